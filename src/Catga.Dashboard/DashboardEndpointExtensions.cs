@@ -76,6 +76,7 @@ public static class DashboardEndpointExtensions
         RouteGroupBuilder page, IServiceProvider services, NodeQueryRunner queries, RunAndMessageStatistics figures)
     {
         TimeProvider clock = services.GetRequiredService<TimeProvider>();
+        ViewerLinks links = new(services.GetService<IConfiguration>());
         ActionEndpoints buttons = new(page, figures);
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted
             .Register(() => _ = WriteAuthorizationPolicy.CheckAsync(services, buttons));
@@ -110,7 +111,7 @@ public static class DashboardEndpointExtensions
         }
 
         void MapList(string name, IRunOrMessageList list) =>
-            new ListEndpoints(list, queries, figures.Forget).Map(page, name);
+            new ListEndpoints(list, queries, links, figures.Forget).Map(page, name);
     }
 
     // The page shows the last hour, so the requests are also counted while nobody has it open.

@@ -248,6 +248,7 @@ public interface IJobScheduler
         throw new NotSupportedException();
 
     /// <summary>Stops a run. If it has started, its handler is canceled within two seconds.</summary>
+    /// <remarks>When the run has stopped, Catga sends <see cref="RunStopped{TCommand}"/> to its handlers.</remarks>
     /// <param name="id">The run ID.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>

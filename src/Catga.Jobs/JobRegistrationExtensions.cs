@@ -60,7 +60,7 @@ public static class JobRegistrationExtensions
         services.AddHostedService<HandlerRegistrationService>();
         services.AddHostedService(static provider => provider.GetRequiredService<PreStartupJobBuffer>());
         services.AddSingleton<IStartupCheck, QueueConfigurationCheck>()
-            .AddSingleton<IStartupCheck, RunFailedHandlerCheck>();
+            .AddSingleton<IStartupCheck, RunEventHandlerCheck>();
         ProcessRole.AddTo(services, ProcessRoleKind.Jobs, Describe);
         AddOptions(services);
         return services
@@ -143,7 +143,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunningProcessRegistry>()
         .AddSingleton<DuplicateRunIdPolicy>()
         .AddSingleton<IDeliveryQueue, DeliveryEnqueuer>()
-        .AddSingleton<IRunFailedDeliveryFactory, RunFailedDeliveryFactory>()
+        .AddSingleton<IRunEventFactory, RunEventFactory>()
         .AddSingleton<RunFactory>()
         .AddSingleton<PreStartupJobBuffer>()
         .AddSingleton<JobChangeHandler>()

@@ -63,7 +63,8 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
             MessageContentFormatter.ForOpened(Encoding.UTF8.GetBytes(run.Content)),
             run.Error,
             run.StackTrace,
-            run.Headers);
+            run.Headers,
+            run.TraceId);
     }
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(

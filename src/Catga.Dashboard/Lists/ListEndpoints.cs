@@ -6,8 +6,9 @@ namespace Catga.Dashboard.Lists;
 /// <summary>Maps the routes that search, open and change the items of a list.</summary>
 /// <param name="list">The list.</param>
 /// <param name="queries">Turns exceptions into errors.</param>
+/// <param name="links">Creates the links of an opened item.</param>
 /// <param name="changed">Called after an action, so that the counts are refreshed.</param>
-internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner queries, Action changed)
+internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner queries, ViewerLinks links, Action changed)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
@@ -34,7 +35,12 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
         context,
         ListJson.Default.ListItemDetails,
         ReadTimeout,
-        token => list.OpenAsync(Guid.Parse((string)context.GetRouteValue("id")!), token));
+        async token =>
+        {
+            Guid id = Guid.Parse((string)context.GetRouteValue("id")!);
+            CatgaResult<ListItemDetails> found = await list.OpenAsync(id, token).ConfigureAwait(false);
+            return found.IsSuccess ? found.Value with { Links = links.Create(id, found.Value.TraceId) } : found;
+        });
 
     private Task ChangeAsync(HttpContext context) => AnswerAsync(
         context,

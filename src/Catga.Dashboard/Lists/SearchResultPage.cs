@@ -57,7 +57,12 @@ internal sealed record ListItemDetails(
     string Content,
     string? Error,
     string? StackTrace,
-    IReadOnlyDictionary<string, string>? Headers);
+    IReadOnlyDictionary<string, string>? Headers,
+    [property: JsonIgnore] string? TraceId)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ViewerLink>? Links { get; init; }
+}
 
 /// <summary>A text or a time with its label. The page leaves out a fact that has neither.</summary>
 internal sealed record LabeledValue(string Label, string? Text = null, DateTimeOffset? At = null);

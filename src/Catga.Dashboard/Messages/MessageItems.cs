@@ -34,7 +34,8 @@ internal static class MessageItems
         MessageContentFormatter.ForOpened(message.Payload),
         error,
         details?.StackTrace,
-        message.Headers);
+        message.Headers,
+        FindTraceId(message));
 
     private static bool Has(string? whole, string part) =>
         whole?.Contains(part, StringComparison.OrdinalIgnoreCase) == true;

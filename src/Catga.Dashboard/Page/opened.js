@@ -37,7 +37,7 @@ export function showOpened(view, id) {
   });
 }
 
-function show(view, { item, facts, content, error, stackTrace, headers }) {
+function show(view, { item, facts, content, error, stackTrace, headers, links = [] }) {
   const state = item.state.toLowerCase();
   byId("opened").hidden = false;
   byId("opened-list").href = findLastSearch(view)
@@ -46,6 +46,9 @@ function show(view, { item, facts, content, error, stackTrace, headers }) {
   showState(byId("opened-state"), item.state);
   showActs(byId("opened-acts"), view, item);
   showActivity(activity, item);
+  byId("opened-links").hidden = links.length === 0;
+  list(byId("opened-links"), links, link => `${link.label} ${link.url}`,
+    ({ label, url }) => element("a", { href: url, target: "_blank", rel: "noopener noreferrer" }, label));
   showFacts(byId("opened-facts"),
     [{ label: "Attempts", text: number(item.attempts) }, ...facts.filter(fact => fact.text || fact.at)]);
   showFacts(byId("opened-headers"), Object.entries(headers ?? {}).map(([label, text]) => ({ label, text })));

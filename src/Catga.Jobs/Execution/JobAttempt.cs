@@ -38,6 +38,7 @@ internal sealed class JobAttempt(
     {
         // 1. Find the handler, and reject a second start if the handler allows only one.
         JobRun run = active.Run;
+        using IDisposable? scope = RunMetrics.LogScopeOf(run).Begin(logger);
         if (rules.Find(run.Message) is not { } rule)
             return new(run, AttemptOutcomeKind.Interrupted);
         if (rule.BeginsOnce && run.Starts - run.Failures > 1)

@@ -5,38 +5,30 @@ namespace Catga.Jobs.Execution;
 
 /// <summary>Stores many changes together. If one of them is wrong or too large, the others are still stored.</summary>
 internal sealed class JobWriter(
-    IRunStore store, JobHistoryTrimmer history, IRunFailedDeliveryFactory failureEvents,
-    ILogger<Running.JobWriter> logger)
+    IRunStore store, JobHistoryTrimmer history, IRunEventFactory events, ILogger<Running.JobWriter> logger)
 {
-    /// <summary>Stores changes. A run that fails is stored atomically with its failure events.</summary>
+    /// <summary>Stores changes. A run that fails or stops is stored atomically with its events.</summary>
     /// <returns>The runs of the changes that are stored, with their new versions.</returns>
     internal async Task<IReadOnlyList<JobRun>> SaveAsync(JobChanges[] changes, CancellationToken cancellationToken)
     {
-        if (!Array.Exists(changes, static change => change.Runs.Any(static run => run.State == JobRunState.Failed)))
+        if (!Array.Exists(changes, MayHaveEvents))
             return await SaveTogetherAsync(changes, cancellationToken).ConfigureAwait(false);
 
         var complete = new JobChanges[changes.Length];
         for (int index = 0; index < changes.Length; index++)
-            complete[index] = await AddFailureEventsAsync(changes[index], cancellationToken).ConfigureAwait(false);
+            complete[index] = await AddEventsAsync(changes[index], cancellationToken).ConfigureAwait(false);
         HashSet<Guid> given = [.. changes.SelectMany(change => change.Runs).Select(run => run.Id)];
         IReadOnlyList<JobRun> saved = await SaveTogetherAsync(complete, cancellationToken).ConfigureAwait(false);
         return [.. saved.Where(run => given.Contains(run.Id))];
     }
 
-    private async Task<JobChanges> AddFailureEventsAsync(JobChanges change, CancellationToken cancellationToken)
-    {
-        List<JobRun> runs = [];
-        foreach (JobRun run in change.Runs)
-        {
-            JobRun[] events = run.State == JobRunState.Failed
-                ? await failureEvents.CreateAsync(run, cancellationToken).ConfigureAwait(false)
-                : [];
-            JobRun stored = run with { Cause = null };
-            runs.AddRange([events is [] ? stored : stored.WithHeader(JobRun.FailureEventHeader, "stored"), .. events]);
-        }
+    /// <inheritdoc cref="IRunEventFactory.AddEventsAsync"/>
+    internal ValueTask<JobChanges> AddEventsAsync(JobChanges change, CancellationToken cancellationToken) =>
+        events.AddEventsAsync(change, cancellationToken);
 
-        return change with { Runs = runs };
-    }
+    private static bool MayHaveEvents(JobChanges change) =>
+        change.Runs.Any(static run => run.State == JobRunState.Failed || run.NeedsStopEvent)
+        || change.RemovedRuns.Any(static run => run.NeedsStopEvent);
 
     private async Task<IReadOnlyList<JobRun>> SaveTogetherAsync(
         JobChanges[] changes, CancellationToken cancellationToken)
@@ -176,11 +168,13 @@ internal sealed class JobWriter(
     {
         foreach (JobRun run in runs)
         {
+            bool isGivenUp = run.State is JobRunState.Failed or JobRunState.Skipped or JobRunState.Missed;
+            using IDisposable? scope = isGivenUp ? RunMetrics.LogScopeOf(run).Begin(logger) : null;
             if (run.State == JobRunState.Failed)
                 JobLog.GivenUp(logger, run.Message, run.Id, run.Starts, run.Error);
-            else if (run.State is JobRunState.Skipped or JobRunState.Missed)
+            else if (isGivenUp)
                 JobLog.NotRun(logger, run.Job, run.DueAt, run.Error);
-            if (run.State is JobRunState.Failed or JobRunState.Skipped or JobRunState.Missed)
+            if (isGivenUp)
                 RunMetrics.RecordGivenUp(run);
             if (run.EndedAt is not null)
                 history.RecordGrowth(run);

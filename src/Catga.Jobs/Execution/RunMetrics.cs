@@ -25,6 +25,9 @@ internal static class RunMetrics
     internal static KeyValuePair<string, object?> QueueTag(string? queue) =>
         new(CatgaTelemetry.QueueName, string.IsNullOrEmpty(queue) ? "(scheduler)" : queue);
 
+    internal static WorkLogScope LogScopeOf(JobRun run) =>
+        WorkLogScope.OfRun(run.Id, run.Message, (string)QueueTag(run.Queue).Value!, run.Starts);
+
     internal static void RecordStart(JobRun run, DateTimeOffset now) =>
         WaitingTime.Record(double.Max((now - DueSince(run)).TotalSeconds, 0), QueueTag(run.Queue));
 

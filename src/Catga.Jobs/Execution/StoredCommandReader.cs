@@ -65,10 +65,10 @@ internal sealed class StoredCommandReader(
             if (!registry.TryGetType(envelope.Name, out _))
                 envelope = envelope with { Name = MessageNames.Of(target.Type) };
 
-            // A failure event must not compensate for a command whose members have lost their values.
-            if (FailureEventNames.FindCommand(target.Type) is { } failed)
+            // The event of a run must not compensate for a command whose members have lost their values.
+            if (RunEventNames.FindCommand(target.Type) is { } failed)
             {
-                JsonElement original = JsonElement.Parse(content).GetProperty(FailureEventNames.Command);
+                JsonElement original = JsonElement.Parse(content).GetProperty(RunEventNames.Command);
                 _ = Deserialize(MessageNames.Of(failed), failed, Encoding.UTF8.GetBytes(original.GetRawText()));
             }
 

@@ -30,6 +30,16 @@ internal sealed class DeliveryEnqueuer(
         MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken)
     {
         HandlerList list = await ReadAsync(origin, cancellationToken).ConfigureAwait(false);
+        return await FindAbsentAsync(list, envelope, origin, content, cancellationToken).ConfigureAwait(false);
+    }
+
+    public ValueTask<RecordedHandler[]> FindKnownAbsentAsync(
+        MessageEnvelope envelope, Type? content, CancellationToken cancellationToken) =>
+        FindAbsentAsync(directory.Last, envelope, CommandContext.OutboxOrigin, content, cancellationToken);
+
+    private async ValueTask<RecordedHandler[]> FindAbsentAsync(
+        HandlerList list, MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken)
+    {
         if (list.Handlers.Length == 0)
             return [];
 

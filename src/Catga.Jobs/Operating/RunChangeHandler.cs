@@ -92,6 +92,8 @@ internal sealed class RunChangeHandler(
             CatgaResult<JobChanges> plan = runs.Select(run => Plan(run, request.Action)).MaxBy(ChangesSomething);
             if (!plan.TryGetValue(out JobChanges? changes, out CatgaError? error))
                 return error;
+
+            changes = await writer.AddEventsAsync(changes, cancellationToken).ConfigureAwait(false);
             if (await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false))
             {
                 Announce([changes]);
@@ -113,7 +115,7 @@ internal sealed class RunChangeHandler(
                 IReadOnlyList<JobRun> found =
                     await RunReader.FindAsync(store, part with { Skip = 0, Max = max }, cancellationToken)
                         .ConfigureAwait(false);
-                JobRun[] fresh = [.. found.Where(run => seen.Add(run.Identity))];
+                JobRun[] fresh = [.. found.Where(run => seen.Add(run.Identity) && !IsSpared(run, request))];
                 foreach (JobRun[] some in fresh.Chunk(MaxChangedAtOnce))
                     changed += await ChangeAsync(some, request.Action, cancellationToken).ConfigureAwait(false);
                 if (found.Count < max)
@@ -125,6 +127,11 @@ internal sealed class RunChangeHandler(
 
         return changed;
     }
+
+    // The stop events of a bulk stop can match its search, and would be stopped before their handlers run.
+    private static bool IsSpared(JobRun run, ChangeRuns request) =>
+        request is { Action: RunAction.Stop, Search: { Id: null, Name: null } } && run.IsDelivery
+        && run.Message.StartsWith($"{RunEventNames.Stopped}<", StringComparison.Ordinal);
 
     /// <summary>Narrows a search to the runs to which its action applies.</summary>
     private static IEnumerable<RunSearch> PartsOf(ChangeRuns request)
@@ -179,14 +186,17 @@ internal sealed class RunChangeHandler(
             (RunAction.Cancel or RunAction.Stop, JobRunState.Cancelled) => new JobChanges(),
             (RunAction.Cancel, JobRunState.Waiting) when run.Starts == 0 => To(JobPlanner.Cancel(run, now)),
             (RunAction.Cancel, _) => CatgaError.Conflict("The command has already been sent, or is being sent."),
-            (RunAction.Stop, JobRunState.Waiting) => To(JobPlanner.Cancel(run, now)),
+            (RunAction.Stop, JobRunState.Waiting) => To(JobPlanner.Stop(run, now)),
             (RunAction.Stop, _) when run.IsStopping => new JobChanges(),
 
             // Stopping its own run would make the commit that contains the stop fail, on every attempt.
             (RunAction.Stop, _) when store.IsInTransaction && run.Id == current.Run?.Id => new JobChanges(),
             (RunAction.Stop, JobRunState.Running) => To(run with { Error = JobRun.StopRequested, StackTrace = null }),
             (RunAction.Stop, _) => CatgaError.Conflict($"The run has already ended: its state is {run.State}."),
-            (RunAction.Discard, JobRunState.Failed) => new JobChanges { RemovedRuns = [run] },
+
+            // If a failure event was final, a stop event would make the application compensate twice.
+            (RunAction.Discard, JobRunState.Failed) =>
+                new JobChanges { RemovedRuns = [run with { NeedsStopEvent = rules.MayRetry(run) }] },
             (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) when !rules.MayRetry(run) =>
                 CatgaError.Conflict(
                     $"The run cannot be retried, because the application got RunFailed<{run.Message}> and may have "

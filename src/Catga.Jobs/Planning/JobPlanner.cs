@@ -68,7 +68,7 @@ internal static class JobPlanner
         return step switch
         {
             PostAttemptAction.Done => Succeed(run, now, outcome.Result),
-            _ when run.IsStopping => Cancel(run, now),
+            _ when run.IsStopping => Stop(run, now),
             PostAttemptAction.GiveBack => run with
             {
                 State = JobRunState.Waiting,
@@ -98,6 +98,9 @@ internal static class JobPlanner
         Error = null,
         StackTrace = null,
     };
+
+    /// <summary>Cancels a run, with a <see cref="RunStopped{TCommand}"/>.</summary>
+    internal static JobRun Stop(JobRun run, DateTimeOffset now) => Cancel(run, now) with { NeedsStopEvent = true };
 
     /// <summary>Ends a stopped run. Its start time becomes the end time, which orders the history.</summary>
     internal static JobRun Cancel(JobRun run, DateTimeOffset now) =>

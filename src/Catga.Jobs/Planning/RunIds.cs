@@ -38,5 +38,8 @@ internal static class RunIds
     internal static Guid OfFailure(JobRun run) => Digest(
         string.Create(CultureInfo.InvariantCulture, $"failure {OfWork(run)} {run.Version} {run.EndedAt?.UtcTicks}"));
 
+    /// <summary>Returns the message ID of a stop event.</summary>
+    internal static Guid OfStop(JobRun run) => Digest($"stop {OfFailure(run)}");
+
     private static Guid Digest(string text) => AttemptIds.Of(Encoding.UTF8.GetBytes(text));
 }

@@ -151,7 +151,7 @@ internal sealed class RetryingMessageProcessor(
 
             TimeSpan? delay =
                 lane.Attempts.Decide(failure.End, failure.Envelope.Id, failedAttempts - forgiven).RetryAfter;
-            Log(failure, ++failedAttempts, delay);
+            Log(arrival, failure, ++failedAttempts, delay);
             FailureHistory history =
                 new(failedAttempts, failure.Reason, clock.GetUtcNow(), progress, FailureDetails.Write(failure.Cause));
             if (delay is not { } pause)
@@ -169,9 +169,11 @@ internal sealed class RetryingMessageProcessor(
         }
     }
 
-    private void Log(HandlerFailure failure, int failedAttempts, TimeSpan? delay)
+    private void Log(ReceivedDelivery arrival, HandlerFailure failure, int failedAttempts, TimeSpan? delay)
     {
         (string name, Guid id) = (failure.Envelope.Name, failure.Envelope.Id);
+        using IDisposable? scope =
+            WorkLogScope.OfDelivery(id, name, $"queue {arrival.Queue}", failedAttempts).Begin(logger);
         Exception? thrown = failure.WasThrown ? failure.Cause : null;
         if (delay is { } pause)
             RabbitMqLog.Failed(logger, thrown, name, id, failure.Reason, failedAttempts, pause);

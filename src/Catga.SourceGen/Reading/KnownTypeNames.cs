@@ -15,6 +15,7 @@ internal static class KnownTypeNames
     internal const string LifetimeAttribute = "Catga.LifetimeAttribute";
     internal const string HandlerOrderAttribute = "Catga.HandlerOrderAttribute";
     internal const string RunFailed = "Catga.RunFailed`1";
+    internal const string RunStopped = "Catga.RunStopped`1";
     internal const string MessageNameAttribute = "Catga.MessageNameAttribute";
     internal const string NotRegisteredAttribute = "Catga.NotRegisteredAttribute";
     internal const string Outbox = "Catga.Outbox.IOutbox";

@@ -15,8 +15,10 @@ internal static class MessageReader
 
     /// <summary>Returns the name outside the process. MessageNames must give the same result at run time.</summary>
     internal static string WireName(INamedTypeSymbol message) =>
-        message.OriginalDefinition.Is(KnownTypeNames.RunFailed) && message.TypeArguments[0] is INamedTypeSymbol command
-            ? $"RunFailed<{WireName(command)}>"
+        (message.OriginalDefinition.Is(KnownTypeNames.RunFailed)
+            || message.OriginalDefinition.Is(KnownTypeNames.RunStopped))
+        && message.TypeArguments[0] is INamedTypeSymbol command
+            ? $"{message.Name}<{WireName(command)}>"
             : message.GetAttributes()
                 .FirstOrDefault(each => each.AttributeClass.Is(KnownTypeNames.MessageNameAttribute))
                 ?.ConstructorArguments.FirstOrDefault().Value as string ?? DefaultName(message);

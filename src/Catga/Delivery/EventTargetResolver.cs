@@ -49,7 +49,7 @@ internal sealed class EventTargetResolver(
     /// takes effect only once.
     /// </summary>
     internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
-        (eventType, !isForEachNode && (defaults.EventsGetTransactions || eventType.IsAssignableTo(typeof(IRunFailed)))),
+        (eventType, !isForEachNode && (defaults.EventsGetTransactions || eventType.IsAssignableTo(typeof(IRunEvent)))),
         static (key, self) => self.Plan(key.Item1, key.Item2), this);
 
     /// <summary>Lists the named event's handlers; none if this process does not know the event.</summary>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Outbox;
+using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Delivery;
@@ -30,6 +31,9 @@ internal sealed class InProcessMessageBus(
     public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
     {
         using Activity? activity = MessageTrace.Start(envelope, "catga");
+        int attempt = ((envelope as OutboxMessage)?.Attempts ?? 0) + 1;
+        using IDisposable? scope =
+            WorkLogScope.OfDelivery(envelope.Id, envelope.Name, CommandContext.OutboxOrigin, attempt).Begin(logger);
         try
         {
             bool isUnread = envelope is OutboxMessage && !IsForEachNode && !registry.TryGetType(envelope.Name, out _)

@@ -5,6 +5,7 @@ using Catga.Cluster.Receiving;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Redelivery;
+using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Delivery;
@@ -35,6 +36,8 @@ internal sealed class MessageReceiver(
         if (!Entries.Contains(envelope.Name) && registry.TryGetType(envelope.Name, out Type? renamed))
             envelope = envelope with { Name = registry.GetName(renamed) };
         using Activity? activity = MessageTrace.Start(envelope, delivery.System);
+        using IDisposable? scope = WorkLogScope
+            .OfDelivery(envelope.Id, envelope.Name, delivery.Origin, delivery.FailedAttempts + 1).Begin(logger);
         try
         {
             CatgaResult<Unit> result = await HandleAsync(envelope, delivery, cancellationToken).ConfigureAwait(false);

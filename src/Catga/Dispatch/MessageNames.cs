@@ -5,13 +5,13 @@ namespace Catga.Dispatch;
 /// <summary>Names a message outside this process. The generator's MessageReader must give the same result.</summary>
 internal static class MessageNames
 {
-    internal static string Of(Type messageType) => FailureEventNames.FindCommand(messageType) is { } command
-        ? FailureEventNames.Of(Of(command))
+    internal static string Of(Type messageType) => RunEventNames.FindCommand(messageType) is { } command
+        ? RunEventNames.Of(messageType, Of(command))
         : messageType.GetCustomAttribute<MessageNameAttribute>()?.Name ?? FullName(messageType);
 
     /// <summary>The former names, with the oldest first. They can include the current one.</summary>
-    internal static string[] FormerOf(Type messageType) => FailureEventNames.FindCommand(messageType) is { } command
-        ? Array.ConvertAll(FormerOf(command), FailureEventNames.Of)
+    internal static string[] FormerOf(Type messageType) => RunEventNames.FindCommand(messageType) is { } command
+        ? Array.ConvertAll(FormerOf(command), name => RunEventNames.Of(messageType, name))
         : messageType.GetCustomAttribute<MessageNameAttribute>()?.FormerNames ?? [];
 
     /// <summary>The name in recorded replies. It is the oldest one, which all releases of a program know.</summary>

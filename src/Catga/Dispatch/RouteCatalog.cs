@@ -141,6 +141,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
         services.Add(
             new ServiceDescriptor(typeof(IStartupCheck), typeof(SelectedDefaultsVersion), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IStartupCheck), typeof(SettingsCheck), ServiceLifetime.Singleton));
+        services.Add(new ServiceDescriptor(typeof(SettingsSection), DashboardLinkSettings.Section));
         services.Add(
             new ServiceDescriptor(typeof(IStartupCheck), typeof(HandlerRequirementCheck), ServiceLifetime.Singleton));
         services.Add(

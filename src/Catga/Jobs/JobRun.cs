@@ -141,6 +141,9 @@ public sealed record JobRun
     /// <summary>Why the run has just failed, for the failure event. It is never stored.</summary>
     internal FailureCause? Cause { get; init; }
 
+    /// <summary>Whether the run was just stopped or discarded, for the stop event. It is never stored.</summary>
+    internal bool NeedsStopEvent { get; init; }
+
     /// <summary>Whether the run delivers a message of the outbox or of a bus.</summary>
     internal bool IsDelivery => Headers?.ContainsKey(MessageIdHeader) == true;
 

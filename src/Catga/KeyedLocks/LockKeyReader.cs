@@ -28,7 +28,7 @@ internal sealed class LockKeyReader(PropertyInfo member)
     {
         string name = handler.Find<OneAtATimeAttribute>()?.Member ?? throw new InvalidOperationException(
             $"{handler.Type.Name} does not specify a key. Add [OneAtATime] to it.");
-        message = FailureEventNames.FindCommand(message) ?? message;
+        message = RunEventNames.FindCommand(message) ?? message;
         foreach (Type type in (Type[])[message, .. message.GetInterfaces()])
         {
             if (Array.Find(type.GetProperties(), each => each.Name == name && each.CanRead) is { } found)
@@ -67,5 +67,5 @@ internal sealed class LockKeyReader(PropertyInfo member)
         }
     }
 
-    private object? ValueOf(object message) => member.GetValue((message as IRunFailed)?.Command ?? message);
+    private object? ValueOf(object message) => member.GetValue((message as IRunEvent)?.Command ?? message);
 }

@@ -1,4 +1,5 @@
 using Catga.Background;
+using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Redelivery;
 using Catga.Telemetry;
@@ -95,6 +96,8 @@ internal sealed class MessagePublisher(
             : RedeliveryPolicy.Event.IsFinal(thrown) ? AttemptOutcomeKind.PermanentFailure
             : AttemptOutcomeKind.Failed;
         TimeSpan? retryAfter = Policy.Decide(end, message.Id, message.Attempts).RetryAfter;
+        using IDisposable? scope =
+            WorkLogScope.OfDelivery(message.Id, message.Name, CommandContext.OutboxOrigin, attempts).Begin(logger);
         if (logger is not null && retryAfter is { } delay)
             OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);
         else if (logger is not null)

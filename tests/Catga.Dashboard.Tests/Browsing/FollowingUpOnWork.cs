@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -47,6 +49,39 @@ public sealed class FollowingUpOnWork(Browser browser)
         await Expect(window.Items().Locator(".pill")).ToHaveTextAsync("Stopped");
         Assert.Contains("it gets no further messages", Assert.Single(questions), StringComparison.Ordinal);
         Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    public async Task A_run_links_to_its_logs_and_its_trace()
+    {
+        await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>(
+            """--Catga:DashboardLinks:Logs=https://logs.example/?q={"id":"{id}"}""",
+            "--Catga:DashboardLinks:Trace=https://traces.example/{traceId}");
+        using Activity request = new Activity("request").Start();
+        CatgaResult<Guid> id = await mailroom.Jobs.SendAtAsync(
+            new SendReminder("Bob"), TimeProvider.System.GetUtcNow().AddDays(1), null, TestContext.Current.CancellationToken);
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, $"runs/{id.Value}");
+
+        await Expect(window.Link("Logs")).ToHaveAttributeAsync("href", $$"""https://logs.example/?q={"id":"{{id.Value}}"}""");
+        await Expect(window.Link("Trace")).ToHaveAttributeAsync("href", $"https://traces.example/{request.TraceId}");
+
+        await mailroom.ExecuteAsync("UPDATE CatgaWork SET TraceParent = '00-../admin-00-01'");
+        await Expect(window.Page.Locator("#opened-links a")).ToHaveTextAsync(["Logs"]);
+        Assert.Empty(window.Errors);
+    }
+
+    [Theory]
+    [InlineData("javascript:alert('{id}')", "must be a URL")]
+    [InlineData("/logs/{id}", "must be a URL")]
+    [InlineData("https://{traceId}/", "must be a URL")]
+    [InlineData("https://logs.example/{runId}", "contains {runId}")]
+    public void An_invalid_link_template_stops_startup(string template, string reason)
+    {
+        using WebApplication application = WebApplication.Create([$"--Catga:DashboardLinks:Logs={template}"]);
+
+        InvalidOperationException refusal = Assert.Throws<InvalidOperationException>(() => application.MapCatgaDashboard());
+
+        Assert.Contains($"Catga:DashboardLinks:Logs {reason}", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -24,6 +24,11 @@ internal static class Payments
 
     internal static readonly string[] Handlers = [Refund, Alert];
 
+    /// <summary>The handlers of stop events. Only the worker has the second one.</summary>
+    internal static readonly string[] StopHandlers = [Void, Audit];
+
+    private const string Void = "Void";
+    private const string Audit = "Audit";
     private const int Attempts = 2;
 
     internal static IServiceCollection AddPayments(this IServiceCollection services, Release release) => services
@@ -38,7 +43,12 @@ internal static class Payments
         where THandler : class, IRequestHandler<TCommand, Unit>
     {
         if (release.IsWorker)
-            services.AddNotificationHandler<RunFailed<TCommand>, AlertHandler<TCommand>>();
+        {
+            services.AddNotificationHandler<RunFailed<TCommand>, AlertHandler<TCommand>>()
+                .AddNotificationHandler<RunStopped<TCommand>, AuditHandler<TCommand>>();
+        }
+
+        services.AddNotificationHandler<RunStopped<TCommand>, VoidHandler<TCommand>>();
         return services.AddCommand<TCommand, THandler>().AddNotificationHandler<RunFailed<TCommand>, RefundHandler<TCommand>>();
     }
 
@@ -83,6 +93,29 @@ internal static class Payments
     private sealed class AlertHandler<TCommand>(Replica replica, IEffects effects, CurrentRun run)
         : FailureHandler<TCommand>(replica, effects, run, Alert)
         where TCommand : IPayment;
+
+    [HandlerName(Void)]
+    [Background(FirstPauseSeconds = 1)]
+    private sealed class VoidHandler<TCommand>(Replica replica, IEffects effects) : StopHandler<TCommand>(replica, effects, Void)
+        where TCommand : IPayment;
+
+    [HandlerName(Audit)]
+    [Background(Queue = "reports", FirstPauseSeconds = 1)]
+    private sealed class AuditHandler<TCommand>(Replica replica, IEffects effects) : StopHandler<TCommand>(replica, effects, Audit)
+        where TCommand : IPayment;
+
+    private abstract class StopHandler<TCommand>(Replica replica, IEffects effects, string name) : INotificationHandler<RunStopped<TCommand>>
+        where TCommand : IPayment
+    {
+        public async ValueTask HandleAsync(RunStopped<TCommand> notification, CancellationToken cancellationToken)
+        {
+            World world = replica.World;
+            (Payment payment, long began) = (world.Payments[notification.Command.Number], world.Moment());
+            world.Note($"{replica} begins {name} of {payment}");
+            await replica.WaitAsync(world.UpTo(world.Choose(0.2, 2)), world.Chance(0.5) ? cancellationToken : default);
+            effects.Add(new(name, payment.Number, began, world.Moment()));
+        }
+    }
 
     private abstract class FailureHandler<TCommand>(Replica replica, IEffects effects, CurrentRun run, string name)
         : INotificationHandler<RunFailed<TCommand>>

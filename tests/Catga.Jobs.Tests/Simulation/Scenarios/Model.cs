@@ -213,7 +213,7 @@ internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter>
     }
 
     private bool HasHandler(string name) =>
-        Payments.Handlers.Contains(name) || fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
+        Payments.Handlers.Contains(name) || Payments.StopHandlers.Contains(name) || fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
 
     internal static async Task<string> ReadHealthAsync(Replica replica)
     {

@@ -3,7 +3,7 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 
 namespace Catga.Jobs.Tests.Simulation.Scenarios;
 
-/// <summary>Adds, stops and retries the commands that have failure events.</summary>
+/// <summary>Adds, stops, discards and retries the commands that have failure events.</summary>
 internal sealed class PaymentCallers(World world, Callers callers)
 {
     private readonly List<Payment> _payments = [];
@@ -24,6 +24,8 @@ internal sealed class PaymentCallers(World world, Callers callers)
             : _payments[^1];
         if (payment.Fault != Fault.Crash && world.Chance(0.15))
             Ask(payment, Verb.Stop, "stop", async (_, jobs) => (await jobs.StopRunAsync(payment.Id)).Error);
+        else if (payment.Fault != Fault.Crash && world.Chance(0.15))
+            Ask(payment, Verb.Discard, "discard", async (_, jobs) => (await jobs.DiscardRunAsync(payment.Id)).Error);
         else
             Ask(payment, Verb.Retry, "retry", async (_, jobs) => (await jobs.RetryRunAsync(payment.Id)).Error);
     }

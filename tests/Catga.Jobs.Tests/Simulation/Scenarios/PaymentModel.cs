@@ -11,24 +11,28 @@ internal sealed class PaymentModel(World world, Payment payment, Effect[] effect
 
     private bool HasFailed => Run?.State == JobRunState.Failed;
 
+    private bool IsDiscarded =>
+        Run is null && !payment.Attempts.IsEmpty && payment.Calls.Any(call => call is { Verb: Verb.Discard, IsAccepted: not false });
+
     private bool AllowsRetry => payment.Kind == PaymentKind.Transfer;
 
     internal async Task CheckAsync(IJobScheduler jobs, Tally<WorkCoverageCounter> tally)
     {
         int[] events = Array.ConvertAll(Payments.Handlers, CountEvents);
         int own = effects.Count(effect => effect.Handler == nameof(Payment));
-        world.Require(Run is not null || !payment.Calls.Any(call => call is { Verb: Verb.Add, IsAccepted: true }), $"{payment} is lost.");
+        world.Require(Run is not null || IsDiscarded || !payment.Calls.Any(call => call is { Verb: Verb.Add, IsAccepted: true }), $"{payment} is lost.");
         world.Require(own == (Run?.State == JobRunState.Succeeded ? 1 : 0), $"{payment} has {own} effects, and is {Run?.State}.");
         world.Require(AllowsRetry || CountRetries(isAccepted: true) == 0, $"{payment} was retried after its failure event.");
 
         // Each retry follows a final failure. A retry call that did not return may or may not have taken effect.
-        int least = (HasFailed ? 1 : 0) + CountRetries(isAccepted: true);
+        int least = (HasFailed || IsDiscarded ? 1 : 0) + CountRetries(isAccepted: true);
         int most = least + (AllowsRetry ? CountRetries(isAccepted: null) : 0);
         world.Require(own == 0 || most > 0 || payment.Events.IsEmpty, $"{payment} has both an effect and a failure event.");
         world.Require(most > 0 || payment.Events.IsEmpty, $"{payment} has a failure event without a final failure.");
         world.Require(
             events.All(count => count == events[0] && count >= least && count <= most),
             $"{payment} has {least} to {most} final failures, but its handlers have {string.Join(" and ", events)} events.");
+        CheckStopEvents(tally);
         if (Run is not { } run)
             return;
 
@@ -40,6 +44,16 @@ internal sealed class PaymentModel(World world, Payment payment, Effect[] effect
         tally.AddIf(payment.Events.Count > events.Sum(), WorkCoverageCounter.RepeatedDeliveries);
         tally.AddIf(events[0] > 1, WorkCoverageCounter.FurtherFailures);
         tally.AddIf(events[0] > 0 && own > 0, WorkCoverageCounter.SuccessfulRetries);
+    }
+
+    private void CheckStopEvents(Tally<WorkCoverageCounter> tally)
+    {
+        int[] events = Array.ConvertAll(Payments.StopHandlers, CountEvents);
+        int expected = Run?.State == JobRunState.Cancelled || (IsDiscarded && AllowsRetry) ? 1 : 0;
+        world.Require(
+            events.All(count => count == expected),
+            $"{payment} needs {expected} stop events, but its handlers have {string.Join(" and ", events)}.");
+        tally.AddIf(expected > 0, IsDiscarded ? WorkCoverageCounter.DiscardedRuns : WorkCoverageCounter.StoppedRuns);
     }
 
     private int CountRetries(bool? isAccepted) => payment.Calls.Count(call => call.Verb == Verb.Retry && call.IsAccepted == isAccepted);

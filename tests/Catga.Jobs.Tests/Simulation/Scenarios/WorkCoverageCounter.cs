@@ -48,6 +48,12 @@ internal enum WorkCoverageCounter
     /// <summary>Runs that have succeeded after a failure event and a manual retry.</summary>
     SuccessfulRetries,
 
+    /// <summary>Stop events of waiting or running runs.</summary>
+    StoppedRuns,
+
+    /// <summary>Stop events of failed runs.</summary>
+    DiscardedRuns,
+
     /// <summary>Histories in which a run was claimed while it was stored.</summary>
     ImmediateClaims,
 

@@ -61,6 +61,7 @@ internal enum Verb
     AddOtherCommand,
     Stop,
     Retry,
+    Discard,
     CancelTimer,
 }
 

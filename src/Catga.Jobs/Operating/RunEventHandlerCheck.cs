@@ -8,17 +8,18 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Fails startup for handlers of <see cref="RunFailed{TCommand}"/> that Catga cannot call.</summary>
-internal sealed class RunFailedHandlerCheck(IServiceProvider services) : IStartupCheck
+/// <summary>Fails startup for handlers of an <see cref="IRunEvent"/> that Catga cannot call.</summary>
+internal sealed class RunEventHandlerCheck(IServiceProvider services) : IStartupCheck
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         foreach (Route route in services.GetRequiredService<RouteCatalog>().Routes.DistinctBy(each => each.MessageType))
         {
-            if (FailureEventNames.FindCommand(route.MessageType) is { } command
+            if (RunEventNames.FindCommand(route.MessageType) is { } command
                 && FindMistake(route.MessageType, command) is { } mistake)
             {
-                report.Refuse($"The handler of RunFailed<{TypeNames.Of(command)}> cannot be used. {mistake}");
+                string name = RunEventNames.Of(route.MessageType, TypeNames.Of(command));
+                report.Refuse($"The handler of {name} cannot be used. {mistake}");
             }
         }
 
@@ -29,7 +30,7 @@ internal sealed class RunFailedHandlerCheck(IServiceProvider services) : IStartu
     private static bool IsRequest(Type type) => Array.Exists(
         type.GetInterfaces(), each => each.IsGenericType && each.GetGenericTypeDefinition() == typeof(IRequest<>));
 
-    private string? FindMistake(Type failure, Type command)
+    private string? FindMistake(Type runEvent, Type command)
     {
         if (command.IsAbstract || !IsRequest(command))
         {
@@ -38,7 +39,7 @@ internal sealed class RunFailedHandlerCheck(IServiceProvider services) : IStartu
         }
 
         MessageSerializerOptions messages = services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value;
-        if (!messages.Json.TryGetTypeInfo(failure, out _))
+        if (!messages.Json.TryGetTypeInfo(runEvent, out _))
         {
             return "The JSON options do not contain the event. Add it to a JsonSerializerContext in "
                 + "MessageSerializerOptions.Json.TypeInfoResolverChain.";

@@ -1,0 +1,134 @@
+using System.Buffers;
+using System.Text.Json;
+using Catga.Cluster;
+using Catga.Delivery;
+using Catga.Jobs.Execution;
+using Catga.Jobs.Planning;
+using Catga.Messaging;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Creates the runs that deliver an <see cref="IRunEvent"/>.</summary>
+/// <remarks>
+/// The process that stores a failure can lack both the command's type and the event's handlers, for example when it
+/// recovers the runs of a crashed worker. It therefore writes the JSON itself, and also uses the recorded handlers.
+/// </remarks>
+internal sealed class RunEventFactory(
+    IRunStore store, BackgroundHandlerRegistry rules, IOptions<MessageSerializerOptions> options,
+    TimeProvider clock, IServiceProvider services) : IRunEventFactory
+{
+    // These services need the mediator, whose handlers need this class.
+    private EventTargetResolver Targets => field ??= services.GetRequiredService<EventTargetResolver>();
+
+    private IDeliveryQueue Deliveries => field ??= services.GetRequiredService<IDeliveryQueue>();
+
+    public async ValueTask<JobChanges> AddEventsAsync(JobChanges change, CancellationToken cancellationToken)
+    {
+        List<JobRun> runs = [];
+        foreach (JobRun run in change.Runs)
+        {
+            bool hasFailed = run.State == JobRunState.Failed;
+            JobRun[] events = hasFailed || run.NeedsStopEvent
+                ? await CreateAsync(run, run.EndedAt!.Value, cancellationToken).ConfigureAwait(false)
+                : [];
+            JobRun stored = run with { Cause = null, NeedsStopEvent = false };
+            runs.Add(hasFailed && events is not [] ? stored.WithHeader(JobRun.FailureEventHeader, "stored") : stored);
+            runs.AddRange(events);
+        }
+
+        foreach (JobRun discarded in change.RemovedRuns.Where(run => run.NeedsStopEvent))
+        {
+            DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
+            runs.AddRange(await CreateAsync(discarded, now, cancellationToken).ConfigureAwait(false));
+        }
+
+        // A custom store can compare a removed run with the stored one.
+        return change with
+        {
+            Runs = runs, RemovedRuns = [.. change.RemovedRuns.Select(run => run with { NeedsStopEvent = false })],
+        };
+    }
+
+    private async ValueTask<JobRun[]> CreateAsync(JobRun ended, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        // No handler could read the event of an unreadable command, and its run must stay retryable after a fix.
+        if (ended is { IsDelivery: true } or { Content: "" } or { Cause.IsUnreadable: true }
+            || store.WhyNoQueues is not null)
+        {
+            return [];
+        }
+
+        MessageEnvelope envelope = new()
+        {
+            Id = ended.NeedsStopEvent ? RunIds.OfStop(ended) : RunIds.OfFailure(ended),
+            Name = RunEventNames.Of(ended.NeedsStopEvent ? RunEventNames.Stopped : RunEventNames.Failed, ended.Message),
+            Payload = Serialize(ended),
+            Headers = ended.Headers ?? MessageHeaders.None,
+            TraceParent = ended.TraceParent,
+        };
+        EventTarget[] local = Targets.Of(envelope.Name);
+        Type? type = local.FirstOrDefault()?.Type;
+
+        // Reading the recorded handlers needs a second connection, which could wait for the caller's transaction.
+        RecordedHandler[] absent = await (store.IsInTransaction
+            ? Deliveries.FindKnownAbsentAsync(envelope, type, cancellationToken)
+            : Deliveries.FindAbsentAsync(envelope, CommandContext.OutboxOrigin, type, cancellationToken))
+            .ConfigureAwait(false);
+        ArrivedMessage message =
+            new(envelope, new() { Origin = CommandContext.OutboxOrigin, Sender = ended.Caller }, envelope.Headers);
+        return
+        [
+            .. local.Select(target => Create(target.Name, rules.Find(target.Name)!.Settings.Queue)),
+            .. absent.Select(handler => Create(handler.Name, handler.Queue)),
+        ];
+
+        JobRun Create(string handler, string queue) =>
+            MessageRunConverter.Write(message, handler, now) with { Queue = queue };
+    }
+
+    private ReadOnlyMemory<byte> Serialize(JobRun run)
+    {
+        ArrayBufferWriter<byte> buffer = new();
+        using (Utf8JsonWriter json = new(buffer))
+        {
+            json.WriteStartObject();
+            json.WritePropertyName(RunEventNames.Command);
+            json.WriteRawValue(run.Content, skipInputValidation: true);
+            if (run.NeedsStopEvent)
+            {
+                json.WriteString(RunEventNames.RunId, run.Id);
+                json.WriteBoolean(RunEventNames.IsDiscarded, run.State == JobRunState.Failed);
+            }
+            else
+            {
+                WriteError(json, run.Cause?.ReturnedError ?? new(CatgaErrorCodes.HandlerFailed, run.Error ?? ""));
+                json.WriteString(RunEventNames.RunId, run.Id);
+                json.WriteNumber(RunEventNames.Attempts, run.Starts);
+            }
+
+            json.WriteEndObject();
+        }
+
+        return buffer.WrittenMemory;
+    }
+
+    private void WriteError(Utf8JsonWriter json, CatgaError error)
+    {
+        json.WriteStartObject(RunEventNames.Error);
+        json.WriteString(NameOf(nameof(error.Code)), error.Code);
+        json.WriteString(NameOf(nameof(error.Message)), error.Message);
+        if (error.Details is { } details)
+        {
+            json.WritePropertyName(NameOf(nameof(error.Details)));
+            JsonSerializer.Serialize(json, details, ErrorJson.Default.IReadOnlyDictionaryStringIReadOnlyListString);
+        }
+
+        json.WriteEndObject();
+    }
+
+    private string NameOf(string property) => options.Value.UsesDeclaredNames
+        ? property
+        : options.Value.Json.PropertyNamingPolicy?.ConvertName(property) ?? property;
+}
