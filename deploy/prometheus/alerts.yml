@@ -72,6 +72,7 @@ groups:
 
       - alert: RunsFailed
         expr: max by (job, catga_queue_name) (catga_queue_length{catga_run_state="failed"}) > 0
+        for: 2m # A saga discards the failed step that it has compensated.
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} runs of {{ $labels.catga_queue_name }} have failed, and wait for a decision."

@@ -24,6 +24,10 @@
     href: ../docs/guides/results-and-limits.md
   - name: Recurring jobs and delayed commands
     href: ../docs/guides/schedules.md
+  - name: Batches
+    href: ../docs/guides/batches.md
+  - name: Sagas
+    href: ../docs/guides/sagas.md
   - name: RabbitMQ
     href: ../docs/guides/rabbitmq.md
   - name: Tenants, correlation IDs and traces
@@ -64,7 +68,7 @@
     href: ../docs/guides/backup.md
   - name: Dashboard
     href: ../docs/guides/dashboard.md
-  - name: Traces and metrics
+  - name: Logs, traces and metrics
     href: ../docs/guides/telemetry.md
   - name: Troubleshooting
     href: ../docs/troubleshooting.md

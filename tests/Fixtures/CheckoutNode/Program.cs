@@ -1,5 +1,6 @@
 using Catga;
 using Catga.AspNetCore;
+using Catga.Dashboard;
 using Catga.Jobs;
 using Catga.Service;
 using CheckoutNode;
@@ -13,11 +14,13 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 bool hangs = builder.Configuration.GetValue<bool>("CarrierHangs");
 builder.Services.AddDbContext<CheckoutContext>(options => options.UseNpgsql(builder.Configuration.GetConnectionString("Shop")));
 builder.Services.AddCatga().WithDatabase<CheckoutContext>();
+builder.Services.AddScoped<BatchTracker>();
+builder.Services.AddScoped<InvoiceSender>().AddAuthorization();
 
 // The first digit of an order's ID selects what the carrier does.
 builder.Services.AddSingleton<Carrier>(async (orderId, cancellationToken) =>
 {
-    if (hangs)
+    if (hangs || $"{orderId}"[0] == 'f')
     {
         Console.WriteLine("The carrier hangs.");
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
@@ -38,14 +41,33 @@ if (builder.Configuration.GetValue<bool>("CreatesTables"))
     await scope.ServiceProvider.GetRequiredService<CheckoutContext>().Database.EnsureCreatedAsync();
 }
 
-app.MapPost("/orders/{id}/accept/{seconds}", (Guid id, int seconds, ISender sender, TimeProvider clock) =>
-    ReportAsync(sender, new OrderAccepted(id, clock.GetUtcNow().AddSeconds(seconds))));
+app.MapPost("/orders/{id}/accept/{seconds}", (Guid id, int seconds, string? customer, ISender sender, TimeProvider clock) =>
+    ReportAsync(sender, new OrderAccepted(id, clock.GetUtcNow().AddSeconds(seconds), customer)));
 app.MapPost("/orders/{id}/pay", (Guid id, ISender sender) => ReportAsync(sender, new PaymentReceived(id)));
 app.MapPost("/orders/{id}/reserve", (Guid id, ISender sender) => ReportAsync(sender, new StockReserved(id)));
 app.MapGet("/outcomes", (CheckoutContext shop, CancellationToken cancellationToken) => shop.ReadOutcomesAsync(cancellationToken));
-app.MapGet("/runs/{state}", async (JobRunState state, IJobScheduler jobs) =>
-    (await jobs.FindRunsAsync(new() { State = state })).GetValueOrThrow().Count);
-app.MapPost("/retry", async (IJobScheduler jobs) => (await jobs.RetryRunsAsync(new())).GetValueOrThrow());
+app.MapGet("/runs/{state}", async (JobRunState state, string? text, IJobScheduler jobs) =>
+    (await jobs.FindRunsAsync(new() { State = state, Text = text })).GetValueOrThrow().Count);
+app.MapPost("/queues/{name}/{isPaused}", async (string name, bool isPaused, IJobScheduler jobs) =>
+    (isPaused ? await jobs.PauseQueueAsync(name) : await jobs.ResumeQueueAsync(name)).ToHttpResult());
+app.MapPost("/customers/{name}/block", (string name, ISender sender) => ReportAsync(sender, new CustomerBlocked(name)));
+app.MapGet("/checkouts/stuck", (DateTimeOffset before, CheckoutContext shop, CancellationToken cancellationToken) =>
+    shop.Checkouts.Where(checkout => checkout.Deadline < before).ToListAsync(cancellationToken));
+app.MapGet("/batches/{id}", (Guid id, CheckoutContext shop) => shop.Batches.FindAsync(id));
+app.MapPost("/batches/{id}", async (Guid id, int items, int hanging, bool? returnsAfterEnd, ISender sender, CheckoutContext shop) =>
+{
+    _ = (await sender.SendAsync(new StartBatch(id, [.. Enumerable.Range(1, items), .. Enumerable.Range(-hanging, hanging)]))).GetValueOrThrow();
+    using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(50));
+    while (returnsAfterEnd == true && !await shop.Batches.AnyAsync(batch => batch.Id == id && batch.HasEnded))
+        await poll.WaitForNextTickAsync();
+});
+
+// Fires a timer now, so that no test waits for a deadline.
+app.MapPost("/expire/{command}/{text}", async (string command, string text, IJobScheduler jobs) =>
+    (await jobs.FindRunsAsync(new() { Name = $"CheckoutNode.{command}", Text = text, State = JobRunState.Waiting })).GetValueOrThrow() is [var timer]
+        ? (await jobs.StartRunAsync(timer.Id)).ToHttpResult()
+        : Results.NotFound());
+app.MapCatgaDashboard().RequireAuthorization(policy => policy.RequireAssertion(_ => true));
 await app.RunAsync();
 
 static async Task<IResult> ReportAsync(ISender sender, INotification fact) =>

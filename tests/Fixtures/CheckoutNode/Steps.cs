@@ -8,12 +8,13 @@ namespace CheckoutNode;
 internal delegate Task<CatgaError?> Carrier(Guid orderId, CancellationToken cancellationToken);
 
 [Background(Queue = "shipping", MaxAttempts = 2, FirstPauseSeconds = 0)]
-internal sealed class ShipOrderHandler(CheckoutContext shop, Carrier carrier) : IRequestHandler<ShipOrder>
+internal sealed class ShipOrderHandler(CheckoutContext shop, Carrier carrier, IOutbox outbox) : IRequestHandler<ShipOrder>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(ShipOrder request, CancellationToken cancellationToken)
     {
         shop.Outcomes.Add(new(Guid.NewGuid(), request.OrderId, "ship"));
         await shop.SaveChangesAsync(cancellationToken);
+        outbox.Enqueue(new OrderShipped(request.OrderId));
         return await carrier(request.OrderId, cancellationToken) ?? CatgaResult.Success();
     }
 }

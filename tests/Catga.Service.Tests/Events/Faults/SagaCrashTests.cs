@@ -1,8 +1,9 @@
 using Catga.TestKit.Waiting;
+using CheckoutNode;
 
 namespace Catga.Service.Tests.Events.Faults;
 
-/// <summary>The saga of docs/guides/events.md on two processes, one of which is killed during a step.</summary>
+/// <summary>The saga of docs/guides/sagas.md on two processes, one of which is killed during a step.</summary>
 public sealed class SagaCrashTests(Databases databases)
 {
     private const int Shipped = 0;
@@ -42,11 +43,71 @@ public sealed class SagaCrashTests(Databases databases)
             (await ReadOutcomesAsync(survivor)).Count(order => order.Value.Length >= Expected[_orders[order.Key]].Length) == _orders.Count
             && await survivor.ReadAsync<int>("/runs/Waiting") + await survivor.ReadAsync<int>("/runs/Running") == 0);
 
-        Assert.Equal("0", await survivor.TryAsync(HttpMethod.Post, "/retry"));
         Assert.Equal(_orders.ToDictionary(order => order.Key, order => Expected[order.Value]), await ReadOutcomesAsync(victim));
-        Assert.Equal(_orders.Values.Count(kind => kind is Refused or CarrierDown), await survivor.ReadAsync<int>("/runs/Failed"));
+        Assert.Equal(0, await survivor.ReadAsync<int>("/runs/Failed"));
         TestContext.Current.SendDiagnosticMessage("{0} orders ended correctly", _orders.Count);
+
+        await StopStepsAsync(replicas);
+        await BlockCustomerAsync(replicas);
+        await SendUnmatchedMessageAsync(replicas);
     }
+
+    // The carrier hangs for these orders. An operator stops the first two steps, and the third exceeds its deadline.
+    private static async Task StopStepsAsync(Replica[] replicas)
+    {
+        foreach (string end in (string[])["waiting", "running", "deadline"])
+        {
+            Guid id = Guid.Parse($"f{Guid.NewGuid().ToString()[1..]}");
+            await PostAsync(replicas, $"/queues/shipping/{end == "waiting"}");
+            foreach (string fact in (string[])["accept/3600", "reserve", "pay"])
+                await PostAsync(replicas, $"/orders/{id}/{fact}");
+            Checkout checkout = await Poll.UntilAsync("the step", async () =>
+                Array.Find(await ReadOpenAsync(replicas[0]), each => each.Id == id && each.Decision == "ship"));
+
+            string stop = $"/catga/dashboard/lists/runs/stop?state={end}&text={checkout.ShipmentRunId}";
+            await (end == "deadline"
+                ? PostAsync(replicas, $"/expire/StopStep/{checkout.ShipmentRunId}")
+                : Poll.UntilAsync($"a {end} step", async () => await PostAsync(replicas, stop) == "1"));
+
+            await ExpectAsync(replicas[1], id, "cancel refund");
+        }
+    }
+
+    private static async Task BlockCustomerAsync(Replica[] replicas)
+    {
+        Guid[] orders = [.. Enumerable.Range(0, 40).Select(_ => Guid.NewGuid())];
+        foreach (Guid id in orders)
+            await PostAsync(replicas, $"/orders/{id}/accept/3600?customer=Ann");
+        await Poll.UntilAsync("all orders", async () => (await ReadOpenAsync(replicas[0])).Count(each => each.Customer == "Ann") == orders.Length);
+
+        await PostAsync(replicas, "/customers/Ann/block");
+
+        foreach (Guid id in orders)
+            await ExpectAsync(replicas[1], id, "cancel");
+    }
+
+    private static async Task SendUnmatchedMessageAsync(Replica[] replicas)
+    {
+        Guid id = Guid.Parse($"{Shipped}{Guid.NewGuid().ToString()[1..]}");
+        await PostAsync(replicas, $"/orders/{id}/pay");
+        await PostAsync(replicas, $"/expire/ReportUnmatched/{id}");
+
+        await Poll.UntilAsync("the report", async () => await replicas[1].ReadAsync<int>($"/runs/Failed?text={id}") == 1);
+        Assert.Contains(await ReadOpenAsync(replicas[1]), checkout => checkout.Id == id);
+
+        await PostAsync(replicas, $"/orders/{id}/accept/3600");
+        await PostAsync(replicas, $"/orders/{id}/reserve");
+        await ExpectAsync(replicas[1], id, "ship");
+        await Poll.UntilAsync("the end of all sagas", async () => await ReadOpenAsync(replicas[1]) is []);
+        Assert.Equal(0, await replicas[1].ReadAsync<int>("/runs/Failed"));
+    }
+
+    private static async Task ExpectAsync(Replica replica, Guid id, string expected) => Assert.Equal(
+        expected,
+        await Poll.UntilAsync(expected, async () =>
+            (await ReadOutcomesAsync(replica)).GetValueOrDefault(id) is { } outcome && outcome.Length >= expected.Length ? outcome : null));
+
+    private static Task<Checkout[]> ReadOpenAsync(Replica replica) => replica.ReadAsync<Checkout[]>("/checkouts/stuck?before=2999-01-01T00:00:00Z");
 
     private static Task<Dictionary<Guid, string>> ReadOutcomesAsync(Replica replica) =>
         replica.ReadAsync<Dictionary<Guid, string>>("/outcomes");

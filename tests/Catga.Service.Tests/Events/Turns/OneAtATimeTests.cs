@@ -99,7 +99,7 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
         {
             CheckoutContext shop = scope.GetRequiredService<CheckoutContext>();
             Checkout[] all = await shop.Checkouts.ToArrayAsync(App.Cancelled);
-            return all.Count(each => orders.Contains(each.Id) && each is { PayBefore: not null, IsPaid: true, IsReserved: true } && each.IsLate == isLate) == orders.Length
+            return all.Count(each => orders.Contains(each.Id) && each is { PayBefore: not null, IsPaid: true, IsReserved: true, Deadline: null } && each.IsLate == isLate) == orders.Length
                 && await shop.Outcomes.CountAsync(App.Cancelled) >= all.Sum(each => each.Decision == "refund" ? 2 : 1);
         }));
 
@@ -118,6 +118,9 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
         .AddNotificationHandler<OrderAccepted, CheckoutProcess>()
         .AddNotificationHandler<PaymentReceived, CheckoutProcess>()
         .AddNotificationHandler<StockReserved, CheckoutProcess>()
+        .AddNotificationHandler<OrderShipped, CheckoutProcess>()
+        .AddRequestHandler<ReportUnmatched, Unit, CheckoutTimeouts>()
+        .AddRequestHandler<StopStep, Unit, CheckoutTimeouts>()
         .AddRequestHandler<EndWaiting, Unit, CheckoutProcess>()
         .AddRequestHandler<ShipOrder, Unit, ShipOrderHandler>()
         .AddNotificationHandler<CheckoutDecided, CheckoutDecidedHandler>()
