@@ -39,6 +39,8 @@ internal sealed class LoadedCluster : IAsyncDisposable
     /// <summary>The requests that the measuring node has sent to the leader during all loads for the owner.</summary>
     public int LeaderRequestsForOwner { get; private set; }
 
+    private TimeSpan ProcessorTime => TimeSpan.FromTicks(_members.Sum(member => member.ProcessorTime.Ticks));
+
     public static async Task<LoadedCluster> StartAsync(
         string program, string folder, CancellationToken cancellationToken)
     {
@@ -61,12 +63,24 @@ internal sealed class LoadedCluster : IAsyncDisposable
             $"{NodePaths.Load}?target={target}&leader={leader}&inFlight={inFlight}&seconds={seconds}");
         Uri counter = new(follower, $"{NodePaths.LeaderRequests}?port={new Uri(leader).Port}");
         int before = await _http.GetFromJsonAsync<int>(counter, cancellationToken);
+        TimeSpan start = ProcessorTime;
         using HttpResponseMessage response = await _http.PostAsync(
             new Uri(follower, query), content: null, cancellationToken);
+        TimeSpan used = ProcessorTime - start;
         response.EnsureSuccessStatusCode();
         if (target == LoadTargets.Owner)
             LeaderRequestsForOwner += await _http.GetFromJsonAsync<int>(counter, cancellationToken) - before;
-        return (await response.Content.ReadFromJsonAsync<Measurement>(cancellationToken))!;
+        Measurement load = (await response.Content.ReadFromJsonAsync<Measurement>(cancellationToken))!;
+        return load with { ProcessorTime = used / double.Max(1, load.WritesPerSecond * seconds) };
+    }
+
+    /// <summary>Fills the leader's reply cache, and returns its managed heap after a full collection.</summary>
+    public async Task<double> MeasureHeapMegabytesAsync(CancellationToken cancellationToken)
+    {
+        for (double sent = 0; sent < new Cluster.ForwardingOptions().MaxRecordedReplies;)
+            sent += (await MeasureAsync(LoadTargets.Forward, 64, seconds: 1, cancellationToken)).WritesPerSecond;
+        (_, string leader) = await FindFollowerAsync(cancellationToken);
+        return await _http.GetFromJsonAsync<long>(new Uri(new Uri(leader), NodePaths.Heap), cancellationToken) / 1e6;
     }
 
     public async ValueTask DisposeAsync()

@@ -20,6 +20,11 @@ try
     await using LoadedCluster? other = settings.OtherBuild is { } program
         ? await LoadedCluster.StartAsync(program, folder, CancellationToken.None)
         : null;
+    Console.WriteLine("The leader's heap with a full reply cache:");
+    Console.WriteLine($"- This build: {await own.MeasureHeapMegabytesAsync(CancellationToken.None):0.0} MB");
+    if (other is not null)
+        Console.WriteLine($"- The other build: {await other.MeasureHeapMegabytesAsync(CancellationToken.None):0.0} MB");
+    Console.WriteLine();
     ILookup<LoadedCluster, Measurement> rounds =
         await Rounds.RunAsync(other is null ? [own] : [own, other], settings, CancellationToken.None);
     LoadTable.Write(Console.Out, rounds[own]);

@@ -13,13 +13,13 @@ internal static class Rounds
         (int InFlight, string Target, LoadedCluster Cluster)[] loads =
         [
             .. from inFlight in settings.InFlight
-            from target in LoadTargets.All
+            from target in settings.Targets.Distinct(StringComparer.Ordinal)
             from cluster in clusters
             where target != LoadTargets.Owner || cluster.HasOwner
             select (inFlight, target, cluster),
         ];
         foreach ((int inFlight, string target, LoadedCluster cluster) in loads)
-            await cluster.MeasureAsync(target, inFlight, settings.WarmUp, cancellationToken);
+            await cluster.MeasureAsync(target, inFlight, settings.WarmUp / settings.InFlight.Count, cancellationToken);
 
         List<(LoadedCluster Cluster, Measurement Load)> measured = [];
         for (int round = 0; round < settings.Rounds; round++)

@@ -25,7 +25,7 @@ internal sealed class LoadSettings(string[] arguments)
 
     public double Seconds => double.Parse(_given.GetValueOrDefault("seconds", "1.5"), CultureInfo.InvariantCulture);
 
-    public double WarmUp => double.Parse(_given.GetValueOrDefault("warm-up", "5"), CultureInfo.InvariantCulture);
+    public double WarmUp => double.Parse(_given.GetValueOrDefault("warm-up", "15"), CultureInfo.InvariantCulture);
 
     public int Claims => Number("claims", 10_000);
 

@@ -1,15 +1,17 @@
 using System.Net.Http.Headers;
+using System.Security.Claims;
 using System.Text.Json;
 using Catga.Forward.Load.Node;
 
 namespace Catga.Forward.Load.Loads;
 
 /// <summary>The ways to send a request to the leader. Each returns whether it got a response.</summary>
-internal sealed class LoadTargets(ISender sender) : IDisposable
+internal sealed class LoadTargets(ISender sender, IHttpContextAccessor requests) : IDisposable
 {
     public const string Bare = "bare";
     public const string Typed = "typed";
     public const string Forward = "forward";
+    public const string User = "user";
     public const string Owner = "owner";
     public const string PostedWrite = "posted-write";
     public const string Write = "write";
@@ -20,13 +22,14 @@ internal sealed class LoadTargets(ISender sender) : IDisposable
     private int _written;
     private readonly byte[] _body = JsonSerializer.SerializeToUtf8Bytes(Nothing.Example, NodeJson.Default.Nothing);
 
-    public static IReadOnlyList<string> All { get; } = [Bare, Typed, Forward, Owner, PostedWrite, Write];
+    public static IReadOnlyList<string> All { get; } = [Bare, Typed, Forward, User, Owner, PostedWrite, Write];
 
     public Func<CancellationToken, ValueTask<bool>> Find(string target, Uri leader) => target switch
     {
         Bare => cancellationToken => PostBytesAsync(new Uri(leader, NodePaths.Bare), cancellationToken),
         Typed => cancellationToken => PostTypedAsync(new Uri(leader, NodePaths.Typed), cancellationToken),
         Forward => SendAsync,
+        User => SignIn(),
         Owner => SendToOwnerAsync,
         PostedWrite => cancellationToken => PostWriteAsync(new Uri(leader, NodePaths.Write), cancellationToken),
         Write => WriteAsync,
@@ -34,6 +37,14 @@ internal sealed class LoadTargets(ISender sender) : IDisposable
     };
 
     public void Dispose() => _http.Dispose();
+
+    // The commands are sent within the HTTP request that has started the load.
+    private Func<CancellationToken, ValueTask<bool>> SignIn()
+    {
+        Claim[] claims = [new(ClaimTypes.NameIdentifier, "42"), new(ClaimTypes.Name, "Ann"), new(ClaimTypes.Role, "a")];
+        requests.HttpContext!.User = new(new ClaimsIdentity(claims, "Cookies"));
+        return SendAsync;
+    }
 
     private async ValueTask<bool> PostBytesAsync(Uri endpoint, CancellationToken cancellationToken)
     {

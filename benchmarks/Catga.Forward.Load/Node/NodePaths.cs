@@ -18,4 +18,7 @@ internal static class NodePaths
 
     /// <summary>Sends the command that writes to the store, as an application does for its clients.</summary>
     public const string Write = "/write";
+
+    /// <summary>The size of the managed heap after a full collection.</summary>
+    public const string Heap = "/heap";
 }

@@ -40,6 +40,7 @@ internal static class NodeProgram
             toLeader.Port = port;
             return toLeader.Count;
         });
+        app.MapGet(NodePaths.Heap, () => GC.GetTotalMemory(forceFullCollection: true));
         app.MapPost(NodePaths.Bare, (RequestDelegate)AnswerAsync);
         app.MapPost(NodePaths.Typed, (Nothing command) => TypedResults.Ok(new Done(command.Number == 42)));
         app.MapPost(NodePaths.Write, async (WriteNumber command, ISender sender, CancellationToken cancellationToken) =>

@@ -16,6 +16,8 @@ internal sealed class MemberProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
+    public TimeSpan ProcessorTime => _process.TotalProcessorTime;
+
     public async ValueTask DisposeAsync()
     {
         _process.Kill();

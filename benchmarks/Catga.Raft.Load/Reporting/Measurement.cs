@@ -19,6 +19,9 @@ internal sealed record Measurement(
     double? WritesPerSync,
     int Failures)
 {
+    /// <summary>The CPU time of all members per call; zero if not measured.</summary>
+    public TimeSpan ProcessorTime { get; init; }
+
     /// <summary>Aggregates the latencies of all writers.</summary>
     /// <param name="target">What was measured.</param>
     /// <param name="latencies">Ticks of the stopwatch by writer; negative where a write was not acknowledged.</param>
@@ -42,6 +45,7 @@ internal sealed record Measurement(
     public static Measurement MedianOf(IReadOnlyList<Measurement> rounds) => rounds[0] with
     {
         WritesPerSecond = Median(rounds.Select(round => round.WritesPerSecond)),
+        ProcessorTime = Median(rounds.Select(round => round.ProcessorTime)),
         P50 = Median(rounds.Select(round => round.P50)),
         P99 = Median(rounds.Select(round => round.P99)),
         WritesPerSync = rounds.All(round => round.WritesPerSync is null)
