@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
+using System.Threading.Channels;
 using Catga.Messaging;
 using Catga.Startup;
 using Microsoft.AspNetCore.Http.Features;
@@ -114,19 +115,40 @@ internal sealed class CommandEndpoint(
             return;
         }
 
-        IAsyncEnumerator<Task<ForwardedCommandResponse>> answers = Task
-            .WhenEach(commands.Select((each, index) => Task.Run(() => RunAsync(each, index, context.RequestAborted))))
-            .GetAsyncEnumerator(context.RequestAborted);
-        Task<bool> next = answers.MoveNextAsync().AsTask();
-        await BeginAsync(writer, next, commands, context.RequestAborted).ConfigureAwait(false);
-        while (await next.ConfigureAwait(false))
+        ChannelReader<ForwardedCommandResponse> answers = RunAll(commands, context.RequestAborted);
+        Task first = answers.WaitToReadAsync(context.RequestAborted).AsTask();
+        await BeginAsync(writer, first, commands, context.RequestAborted).ConfigureAwait(false);
+        for (int left = commands.Length; left > 0; left--)
         {
-            Write(writer, await answers.Current.ConfigureAwait(false), request.Proof);
-            next = answers.MoveNextAsync().AsTask();
+            Write(writer, await answers.ReadAsync(context.RequestAborted).ConfigureAwait(false), request.Proof);
 
             // Flush now if no other response is ready, so that a slow command does not block a fast one.
-            if (!next.IsCompleted)
+            if (left > 1 && !answers.TryPeek(out _))
                 await writer.FlushAsync(context.RequestAborted).ConfigureAwait(false);
+        }
+    }
+
+    // Each command has its own work item, because its handler can block the thread.
+    private ChannelReader<ForwardedCommandResponse> RunAll(
+        ForwardedCommand[] commands, CancellationToken cancellationToken)
+    {
+        Channel<ForwardedCommandResponse> answers = Channel.CreateUnbounded<ForwardedCommandResponse>();
+        for (int index = 0; index < commands.Length; index++)
+            ThreadPool.QueueUserWorkItem(each => _ = RunOneAsync(each), index, preferLocal: false);
+        return answers.Reader;
+
+        async Task RunOneAsync(int index)
+        {
+            try
+            {
+                answers.Writer.TryWrite(
+                    await RunAsync(commands[index], index, cancellationToken).ConfigureAwait(false));
+            }
+            catch (Exception)
+            {
+                // The dispatcher throws only if the sender has left.
+                answers.Writer.TryComplete(new OperationCanceledException(cancellationToken));
+            }
         }
     }
 
@@ -137,7 +159,7 @@ internal sealed class CommandEndpoint(
     private static async ValueTask BeginAsync(
         PipeWriter writer, Task first, ForwardedCommand[] commands, CancellationToken cancellationToken)
     {
-        if (first.IsCompleted)
+        if (first.IsCompleted || commands is [])
             return;
 
         // A command that records its reply waits for a disk write on several nodes. Later commands can share that write

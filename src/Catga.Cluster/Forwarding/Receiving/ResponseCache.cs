@@ -17,8 +17,11 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     private static readonly TimeSpan MaxNetworkDelay = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<InboxKey, LinkedListNode<CachedResponse>> _byKey = [];
-    private readonly LinkedList<CachedResponse> _byAge = [];
+    private readonly Dictionary<InboxKey, CachedResponse> _running = [];
+
+    // Ended commands outlive several garbage collections, so they are structs instead of linked objects.
+    private readonly Dictionary<Identity, EndedCommand> _ended = [];
+    private readonly Queue<Expiration> _byEnd = [];
     private long _bytes;
 
     // An earlier process on this node may have run a command, and its record is gone. A leader's cache does not need
@@ -52,7 +55,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
                 return false;
             }
 
-            record = Add(key, now);
+            _running[key] = record = new(key, now);
             record.AddSend(command);
             MakeRoom();
             return true;
@@ -73,10 +76,8 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     {
         lock (_lock)
         {
-            record.EndedAt = clock.GetTimestamp();
-            record.Bytes = answer.Value?.Length ?? FailureDetails.TraceIn(answer.Error)?.Length ?? 0;
-            _bytes += record.Bytes;
-            MakeRoom();
+            _running.Remove(record.Key);
+            AddEnded(record.Key, record, answer);
         }
 
         record.Complete(answer);
@@ -89,7 +90,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
         {
             Withdraw(record, answer);
             foreach (Guid send in record.Sends)
-                Complete(Add(record.Key with { MessageId = send }, record.BegunAt), answer);
+                AddEnded(record.Key with { MessageId = send }, record, answer);
         }
     }
 
@@ -97,58 +98,68 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     public void Withdraw(CachedResponse record, ForwardedCommandResponse refusal)
     {
         lock (_lock)
-        {
-            if (_byKey.Remove(record.Key, out LinkedListNode<CachedResponse>? node))
-                _byAge.Remove(node);
-        }
+            _running.Remove(record.Key);
 
         record.Complete(refusal);
     }
 
     private CachedResponse? Join(ForwardedCommand command, InboxKey key)
     {
-        if (command.SendId is { } send && _byKey.GetValueOrDefault(key with { MessageId = send }) is { } own)
-            return own.Value;
+        if (command.SendId is { } send && FindEnded(key with { MessageId = send }) is { } own)
+            return own;
 
-        CachedResponse? record = _byKey.GetValueOrDefault(key)?.Value;
+        CachedResponse? record = _running.GetValueOrDefault(key);
         record?.AddSend(command);
-        return record;
+        return record ?? FindEnded(key);
     }
 
-    private CachedResponse Add(InboxKey key, long begunAt) =>
-        (_byKey[key] = _byAge.AddLast(new CachedResponse(key, begunAt))).Value;
+    private CachedResponse? FindEnded(InboxKey key) =>
+        _ended.TryGetValue(Identity.Of(key), out EndedCommand ended) ? ended.ToRecord(key) : null;
+
+    // The new response stays until the next command, even if it exceeds the size limit by itself.
+    private void AddEnded(InboxKey key, CachedResponse record, ForwardedCommandResponse answer)
+    {
+        int bytes = answer.Value?.Length ?? FailureDetails.TraceIn(answer.Error)?.Length ?? 0;
+        _ended[Identity.Of(key)] = new(record, answer);
+        _bytes += bytes;
+        MakeRoom();
+        _byEnd.Enqueue(new(Identity.Of(key), record.BegunAt, clock.GetTimestamp(), bytes));
+    }
 
     private bool IsForgotten(TimeSpan age, long now) =>
         _forgottenUntil != long.MinValue && age + MaxNetworkDelay >= clock.GetElapsedTime(_forgottenUntil, now);
 
     private void ForgetOld(long now)
     {
-        while (_byAge.First is { Value.Answer.IsCompleted: true } oldest
-            && clock.GetElapsedTime(oldest.Value.EndedAt, now) > options.ReplyWindow)
-        {
-            Forget(oldest);
-        }
+        while (_byEnd.TryPeek(out Expiration oldest) && clock.GetElapsedTime(oldest.EndedAt, now) > options.ReplyWindow)
+            ForgetOldest();
     }
 
     private void MakeRoom()
     {
-        LinkedListNode<CachedResponse>? node = _byAge.First;
-        while (node is not null && (_byKey.Count > options.MaxRecordedReplies || _bytes > options.MaxRecordedBytes))
+        while (_byEnd.Count > 0
+            && (_running.Count + _ended.Count > options.MaxRecordedReplies || _bytes > options.MaxRecordedBytes))
         {
-            LinkedListNode<CachedResponse>? next = node.Next;
-            if (node.Value.Answer.IsCompleted)
-                Forget(node);
-            node = next;
+            ForgetOldest();
         }
     }
 
-    private void Forget(LinkedListNode<CachedResponse> node)
+    private void ForgetOldest()
     {
-        _byAge.Remove(node);
-        _byKey.Remove(node.Value.Key);
-        _bytes -= node.Value.Bytes;
-        _forgottenUntil = Math.Max(_forgottenUntil, node.Value.BegunAt);
+        Expiration oldest = _byEnd.Dequeue();
+        _ended.Remove(oldest.Command);
+        _bytes -= oldest.Bytes;
+        _forgottenUntil = Math.Max(_forgottenUntil, oldest.BegunAt);
     }
+
+    private readonly record struct Identity(string Message, Guid Id, string? Caller)
+    {
+        public static Identity Of(InboxKey key) => new(key.MessageName, key.MessageId, key.Caller);
+
+        public override int GetHashCode() => HashCode.Combine(Id, Caller);
+    }
+
+    private readonly record struct Expiration(Identity Command, long BegunAt, long EndedAt, int Bytes);
 }
 
 /// <summary>A command that was started on this node, and its response.</summary>
@@ -163,12 +174,6 @@ internal sealed class CachedResponse(InboxKey key, long begunAt)
     public InboxKey Key => key;
 
     public long BegunAt => begunAt;
-
-    /// <summary>When the command completed. It can run for longer than responses are cached.</summary>
-    public long EndedAt { get; set; }
-
-    /// <summary>The size of the response.</summary>
-    public int Bytes { get; set; }
 
     /// <summary>Whether the handler has returned a success, or an error that a repeat would get again.</summary>
     public bool IsFinal { get; set; }

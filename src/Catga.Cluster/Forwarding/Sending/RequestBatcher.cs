@@ -20,6 +20,7 @@ internal sealed class RequestBatcher(
     private readonly List<WaitingCommand> _waiting = [];
     private int _starting;
     private bool _isGathering;
+    private volatile bool _wasShared;
 
     public NodeConnection Connection => connection;
 
@@ -29,10 +30,10 @@ internal sealed class RequestBatcher(
         lock (_lock)
         {
             _waiting.Add(command);
-            if (command.Command.RecordedSince is not null)
+            if (command.Command.RecordedSince is not null || _wasShared)
             {
-                // One disk write completes many commands at once, and their senders continue together. Deferring the
-                // send lets their next commands share a request, and so the next disk write.
+                // One disk write or response completes many commands at once, and their senders continue together.
+                // Deferring the send lets their next commands share a request, and so the next disk write.
                 if (!_isGathering)
                     ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
                 _isGathering = true;
@@ -190,6 +191,7 @@ internal sealed class RequestBatcher(
         WaitingCommand[] batch,
         CancellationToken cancellationToken)
     {
+        _wasShared = batch.Length > 1;
         int maxLineLength = options.MaxReplyBytes + EnoughBytes;
         Stream stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         PipeReader lines = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: EnoughBytes));

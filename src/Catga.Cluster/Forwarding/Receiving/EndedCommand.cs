@@ -1,0 +1,35 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Catga.Inbox;
+
+namespace Catga.Cluster.Forwarding.Receiving;
+
+/// <summary>What a duplicate needs from a command that has ended. A success keeps no object except its value.</summary>
+internal readonly struct EndedCommand
+{
+    private readonly Digest _digest;
+    private readonly ReadOnlyMemory<byte> _value;
+    private readonly string? _node;
+    private readonly ForwardedCommandResponse? _failure;
+    private readonly bool _isFinal;
+
+    public EndedCommand(CachedResponse record, ForwardedCommandResponse answer)
+    {
+        record.Key.Digest.Span.CopyTo(_digest);
+        (_value, _node, _isFinal) = (answer.Value.GetValueOrDefault(), answer.Node, record.IsFinal);
+        _failure = answer.Outcome == ForwardedOutcome.Succeeded ? null : answer;
+    }
+
+    public CachedResponse ToRecord(InboxKey key)
+    {
+        CachedResponse record = new(key with { Digest = _digest[..].ToArray() }, begunAt: 0) { IsFinal = _isFinal };
+        record.Complete(_failure ?? new() { Outcome = ForwardedOutcome.Succeeded, Value = _value, Node = _node });
+        return record;
+    }
+
+    [InlineArray(SHA256.HashSizeInBytes)]
+    private struct Digest
+    {
+        private byte _element;
+    }
+}
