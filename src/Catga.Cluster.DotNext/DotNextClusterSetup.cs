@@ -23,7 +23,7 @@ internal sealed class DotNextClusterSetup(
         to.PublicEndPoint = AddressOf(from.LocalNodeEndpoint);
         to.LowerElectionTimeout = (int)from.ElectionTimeout.TotalMilliseconds;
         to.UpperElectionTimeout = to.LowerElectionTimeout * 2;
-        to.HeartbeatThreshold = from.HeartbeatInterval / from.ElectionTimeout;
+        to.HeartbeatThreshold = from.EffectiveHeartbeatInterval / from.ElectionTimeout;
         to.ColdStart = false;
     }
 

@@ -42,7 +42,7 @@ public sealed class RaftClusterConfiguration
 
     /// <summary>How long a follower waits to hear from the leader before it starts an election.</summary>
     /// <value>
-    /// At least three times <see cref="HeartbeatInterval"/>, and at most one minute. Default: 150 ms or three heartbeat
+    /// Greater than zero, and at most one minute. Default: 150 ms or three heartbeat
     /// intervals, whichever is greater. A node waits up to five times as long if it has just started or if heartbeats
     /// arrived late in the last 30 seconds. If the nodes are in different data centers, use at least 300 ms.
     /// </value>
@@ -54,14 +54,18 @@ public sealed class RaftClusterConfiguration
 
     /// <summary>How often the leader sends a heartbeat.</summary>
     /// <value>
-    /// Greater than zero, up to one third of <see cref="ElectionTimeout"/>. Default: 50 ms or one third of that
-    /// timeout, whichever is less.
+    /// Greater than zero, and at most one minute. A node uses at most one third of <see cref="ElectionTimeout"/>.
+    /// Default: 50 ms or one third of that timeout, whichever is less.
     /// </value>
     public TimeSpan HeartbeatInterval
     {
         get => _times.HeartbeatInterval;
         set => _times = _times with { ChosenInterval = value };
     }
+
+    /// <summary>The interval that applies. It is short enough that one lost heartbeat starts no election.</summary>
+    internal TimeSpan EffectiveHeartbeatInterval =>
+        HeartbeatInterval < ElectionTimeout / 3 ? HeartbeatInterval : ElectionTimeout / 3;
 
     /// <summary>The folder for the log and votes. The node creates a subfolder named after itself.</summary>
     /// <value>

@@ -18,6 +18,8 @@
     href: ../docs/guides/migration-from-hangfire.md
   - name: Migrate from DotNext
     href: ../docs/guides/cluster-for-dotnext-users.md
+  - name: Differences from the Catga Cluster Guide
+    href: ../docs/guides/cluster-differences.md
 - name: Examples
   items:
   - name: Examples

@@ -120,9 +120,8 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
         bool isElection = election > TimeSpan.Zero && election <= TimeSpan.FromMinutes(1);
         Check(result, options.ElectionTimeout, isElection, "must be more than zero and at most 00:01:00");
         Check(result, options.HeartbeatInterval,
-            !isElection || (options.HeartbeatInterval > TimeSpan.Zero && options.HeartbeatInterval <= election / 3),
-            $"must be more than zero and at most a third of {Section}:{nameof(options.ElectionTimeout)} ({election}), "
-            + $"which is {election / 3}");
+            !isElection || options.HeartbeatInterval.Ticks is > 0 and <= TimeSpan.TicksPerMinute,
+            "must be more than zero and at most 00:01:00");
         CheckTime(result, options.HandOverTimeout, Hour, mayBeZero: true);
     }
 

@@ -10,6 +10,7 @@ using Catga.Cluster.Telemetry;
 using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Messaging;
+using Catga.Outbox;
 using Catga.Settings;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -101,6 +102,7 @@ public static class ClusterRegistrationExtensions
         services.AddNetworkGuard();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, RelativeStatePathCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeartbeatIntervalCheck>());
         ProcessRole.AddTo(services, ProcessRoleKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();
@@ -178,8 +180,30 @@ public static class ClusterRegistrationExtensions
     public static IServiceCollection AddOutboxProcessor(this IServiceCollection services)
     {
         services.AddInProcessMessageBus();
-        ProcessRole.AddTo(services, ProcessRoleKind.Relay, static _ => "on the leader");
-        return services.AddSingletonTask<OutboxProcessor>();
+        RelayRegistration.AddBuiltIn(services, "on the leader", () => services.AddSingletonTask<OutboxProcessor>());
+        return services;
+    }
+
+    /// <summary>
+    /// Replaces the built-in outbox relay with a singleton task of the application. Call this method in every process
+    /// that uses the outbox, before or after you register the store.
+    /// </summary>
+    /// <remarks>
+    /// The task reads messages with <see cref="IOutboxStore.GetPendingAsync"/>, and removes each published one with
+    /// <see cref="IOutboxStore.MarkProcessedAsync"/>. If no message bus is registered, this method also registers the
+    /// bus that calls the notification handlers in this process.
+    /// </remarks>
+    /// <typeparam name="TTask">The task that publishes the messages on the leader.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
+    public static IServiceCollection AddOutboxProcessor<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TTask>(
+        this IServiceCollection services)
+        where TTask : SingletonTaskRunner
+    {
+        services.AddInProcessMessageBus();
+        RelayRegistration.ReplaceBuiltIn(services, $"{typeof(TTask).Name} on the leader");
+        return services.AddSingletonTask<TTask>();
     }
 
     internal static IClusterCoordinator MissingCluster(IServiceProvider all) => throw new InvalidOperationException(

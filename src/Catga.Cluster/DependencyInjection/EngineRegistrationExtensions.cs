@@ -143,7 +143,7 @@ public static class EngineRegistrationExtensions
         foreach ((string name, string value) in from.Metadata)
             to.Metadata[name] = value;
         to.ElectionTimeout = from.ElectionTimeout;
-        to.HeartbeatInterval = from.HeartbeatInterval;
+        to.HeartbeatInterval = from.EffectiveHeartbeatInterval;
         to.PersistentStatePath = from.PersistentStatePath;
 
         // A single node never shares its secret, so a random one is enough.

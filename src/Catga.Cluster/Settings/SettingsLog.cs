@@ -7,6 +7,11 @@ internal static partial class SettingsLog
         Message = "CATGA3900: Catga ignores these unknown settings: {Settings}")]
     internal static partial void Unknown(ILogger logger, string settings);
 
+    [LoggerMessage(EventId = 3910, Level = LogLevel.Information,
+        Message = "Cluster:HeartbeatInterval ({Configured:0.#} ms) exceeds a third of the election timeout. This node "
+            + "uses an election timeout of {Timeout:0.#} ms and a heartbeat interval of {Interval:0.#} ms")]
+    internal static partial void HeartbeatShortened(ILogger logger, double configured, double timeout, double interval);
+
     // The whitespace is not trimmed, because all nodes of a running cluster may have it in their secret.
     [LoggerMessage(EventId = 3901, Level = LogLevel.Warning,
         Message = "CATGA3901: Cluster:Secret ends with a space or a line break. This node rejects nodes whose secret "

@@ -100,8 +100,9 @@ public static class EntityFrameworkRegistrationExtensions
     {
         services.AddInProcessMessageBus();
         services.TryAddSingleton(static provider => ActivatorUtilities.CreateInstance<WorkLease>(provider).Register());
-        ProcessRole.AddTo(services, ProcessRoleKind.Relay, static _ => "in the process that holds its lease");
-        return services.AddHostedService<LeasedRelay>();
+        RelayRegistration.AddBuiltIn(
+            services, "in the process that holds its lease", () => services.AddHostedService<LeasedRelay>());
+        return services;
     }
 
     private static void AddTransactions<TDbContext>(IServiceCollection services)

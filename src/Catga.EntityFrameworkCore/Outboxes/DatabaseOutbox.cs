@@ -17,6 +17,7 @@ internal sealed class DatabaseOutbox(
     RelayStatements relay,
     OutboxPoller poller,
     PrimaryDatabaseCheck served,
+    CustomRelayMonitor customRelay,
     TimeProvider clock)
     : IOutboxStore, IOutboxOperations, IRelayedOutbox, IFairOutbox, IListedOutbox
 {
@@ -108,7 +109,13 @@ internal sealed class DatabaseOutbox(
         return [.. rows.Select(row => row.ToMessage())];
     }
 
-    public async ValueTask MarkProcessedAsync(Guid messageId, CancellationToken cancellationToken = default) =>
+    public async ValueTask MarkProcessedAsync(Guid messageId, CancellationToken cancellationToken = default)
+    {
+        await RemoveAsync(messageId, cancellationToken).ConfigureAwait(false);
+        customRelay.RecordProcessed();
+    }
+
+    internal async ValueTask RemoveAsync(Guid messageId, CancellationToken cancellationToken) =>
         await database.RunInTransactionAsync(
             async (context, token) =>
             {

@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// message. <paramref name="wake"/> tells the relay that a message can be published.
 /// </summary>
 internal sealed class DatabaseOutboxBrowser(
-    ApplicationDatabase database, IOutboxStore store, Action wake, TimeProvider clock) : IOutboxList
+    ApplicationDatabase database, DatabaseOutbox store, Action wake, TimeProvider clock) : IOutboxList
 {
     private const int MaxBytes = 16 * 1024 * 1024;
 
@@ -69,7 +69,7 @@ internal sealed class DatabaseOutboxBrowser(
         ListedMessage? found = await FindAsync(messageId, cancellationToken).ConfigureAwait(false);
         if (found is null or { State: MessageState.Failed })
             return ListedMessage.NotWaiting(messageId);
-        await store.MarkProcessedAsync(messageId, cancellationToken).ConfigureAwait(false);
+        await store.RemoveAsync(messageId, cancellationToken).ConfigureAwait(false);
         wake();
         return Unit.Value;
     }

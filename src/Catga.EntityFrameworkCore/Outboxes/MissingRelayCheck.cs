@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -9,7 +10,11 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 /// <summary>Warns when this process stores messages and no process publishes them.</summary>
 /// <remarks>A relay claims the oldest message at once. If it is still there after a while, no relay runs.</remarks>
 internal sealed class MissingRelayCheck(
-    ApplicationDatabase database, OutboxPoller poller, TimeProvider clock, ILogger<RelayCheck> logger)
+    ApplicationDatabase database,
+    OutboxPoller poller,
+    RelayRegistration relays,
+    TimeProvider clock,
+    ILogger<RelayCheck> logger)
     : BackgroundService
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
@@ -24,7 +29,8 @@ internal sealed class MissingRelayCheck(
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        while (!poller.RelayStarted.IsCompleted)
+        // A custom relay claims nothing, so its messages would look abandoned.
+        while (!relays.IsCustom && !poller.RelayStarted.IsCompleted)
         {
             await Task.WhenAny(_stored, poller.RelayStarted).WaitAsync(cancellationToken).ConfigureAwait(false);
             _stored = poller.StoredForOthers.Next;

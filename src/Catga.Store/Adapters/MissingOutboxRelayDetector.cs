@@ -1,3 +1,4 @@
+using Catga.Outbox;
 using Catga.Store.Machine;
 using Catga.Store.Outboxes;
 
@@ -9,17 +10,18 @@ namespace Catga.Store.Adapters;
 /// there and unclaimed at two checks, no relay runs.
 /// </remarks>
 internal sealed class MissingOutboxRelayDetector(
-    StoreLogClient log, TimeProvider clock, ILogger<SenderCheck>? logger = null)
+    StoreLogClient log, RelayRegistration relays, TimeProvider clock, ILogger<SenderCheck>? logger = null)
     : BackgroundService
 {
     internal const string Advice =
         "Messages are waiting in the outbox, but nothing is sending them. Call AddOutboxProcessor() where you "
-        + "register the services";
+        + "register the services. If a task of your own sends them, register it with AddOutboxProcessor<TTask>() "
+        + "instead";
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private volatile bool _hasNoSender;
-    private volatile bool _isReadByApplication;
+    private volatile bool _isReadByApplication = relays.IsCustom;
 
     /// <summary>Whether messages are waiting and no relay is sending them.</summary>
     internal bool HasNoSender => _hasNoSender;

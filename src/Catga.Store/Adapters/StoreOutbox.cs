@@ -17,6 +17,7 @@ internal sealed class StoreOutbox(
     AmbientStoreTransaction current,
     StoreCapacity capacity,
     MissingOutboxRelayDetector watch,
+    CustomRelayMonitor customRelay,
     IOptions<StoreOptions> options,
     TimeProvider clock,
     RuntimeWarnings? runtimeWarnings = null)
@@ -166,6 +167,7 @@ internal sealed class StoreOutbox(
         CatgaResult<Unit> result = await log.ProposeAsync<Unit>(command, cancellationToken).ConfigureAwait(false);
         if (!result.IsSuccess)
             throw new StoreException(result.Error);
+        customRelay.RecordProcessed();
     }
 
     public async ValueTask<IReadOnlyList<OutboxMessage>> GetDeadAsync(

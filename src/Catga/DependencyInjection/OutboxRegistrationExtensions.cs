@@ -32,6 +32,8 @@ public static class OutboxRegistrationExtensions
 
         // With a factory, an application that publishes nothing needs no message bus.
         services.TryAddSingleton(CreateRelay);
+        _ = RelayRegistration.Of(services);
+        services.TryAddSingleton<CustomRelayMonitor>();
         StalledWorkMonitor.AddTo(services);
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<OutboxRelayOptions>, CoreOptionsValidator>());
@@ -64,9 +66,11 @@ public static class OutboxRegistrationExtensions
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<InMemoryOutboxOptions>, CoreOptionsValidator>());
         SettingsSection.AddTo<InMemoryOutboxOptions>(services, "InMemoryOutbox");
-        ProcessRole.AddTo(services, ProcessRoleKind.Relay, static _ => "in this process, from an outbox in memory");
         services.AddOptions<InMemoryOutboxOptions>().ValidateOnStart();
-        services.AddHostedService<OutboxRelayService>();
+        RelayRegistration.AddBuiltIn(
+            services,
+            "in this process, from an outbox in memory",
+            () => services.AddHostedService<OutboxRelayService>());
         return services;
     }
 

@@ -11,7 +11,10 @@ namespace Catga.Outbox;
 /// While the process runs, the store meets all guarantees of <see cref="IOutboxStore"/>.
 /// </remarks>
 internal sealed class InMemoryOutboxStore(
-    IOptions<InMemoryOutboxOptions> options, TimeProvider clock, ILogger<InMemoryOutboxStore>? logger = null)
+    IOptions<InMemoryOutboxOptions> options,
+    TimeProvider clock,
+    ILogger<InMemoryOutboxStore>? logger = null,
+    CustomRelayMonitor? customRelay = null)
     : IOutboxStore, IOutboxOperations, IRelayedOutbox, IFairOutbox, IListedOutbox
 {
     // Timers support at most 49 days. Waking up once a day for a message that is due much later costs nothing.
@@ -151,8 +154,10 @@ internal sealed class InMemoryOutboxStore(
         {
             Remove(messageId);
             _change.Fire();
-            return ValueTask.CompletedTask;
         }
+
+        customRelay?.RecordProcessed();
+        return ValueTask.CompletedTask;
     }
 
     public ValueTask<IReadOnlyList<OutboxMessage>> GetDeadAsync(int max, CancellationToken cancellationToken = default)

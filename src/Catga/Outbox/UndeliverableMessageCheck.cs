@@ -7,7 +7,7 @@ namespace Catga.Outbox;
 /// <summary>Finds messages that would be enqueued, and then not reach their handlers.</summary>
 internal sealed class UndeliverableMessageCheck(
     RouteCatalog catalog, MediatorRoot mediator, IEnumerable<MessageWithoutLocalHandler> registered,
-    ExternalBus? bus = null) : IStartupCheck
+    RelayRegistration relays, ExternalBus? bus = null) : IStartupCheck
 {
     private bool DeliversInProcess =>
         catalog.Services.LastOrDefault(service => service is { IsKeyedService: false }
@@ -37,8 +37,17 @@ internal sealed class UndeliverableMessageCheck(
         {
             report.Warn(
                 WarningCode.MissingRelay,
-                "Handlers add messages to the outbox, but this process does not publish them. Unless another process "
-                + "does, call AddOutboxRelay() where you register the services, or AddOutboxProcessor() in a cluster.");
+                "Handlers add messages to the outbox, but this process has no registered relay. If a task of your "
+                + "own publishes them, register it with AddOutboxProcessor<TTask>(). If nothing in any process does, "
+                + "call AddOutboxRelay() where you register the services, or AddOutboxProcessor() in a cluster.");
+        }
+
+        if (relays.BuiltInCount > 1)
+        {
+            report.Warn(
+                WarningCode.TwoBuiltInRelays,
+                "Two relays compete for the outbox. Remove AddOutboxProcessor(), because WithDatabase(), "
+                + "AddOutboxRelay() and AddInMemoryOutbox() each include a relay.");
         }
 
         CheckTransactions(report);

@@ -124,6 +124,12 @@ internal enum WarningCode
     /// <summary>The attributes of a request handler also apply to its events.</summary>
     AttributesApplyToEvents = 7210,
 
+    /// <summary>The application publishes outbox messages itself, and so does a built-in relay.</summary>
+    CustomRelayBesideBuiltIn = 7211,
+
+    /// <summary>The application has registered two built-in relays.</summary>
+    TwoBuiltInRelays = 7212,
+
     // The database
 
     /// <summary>The database cannot be reached.</summary>

@@ -23,6 +23,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.DashboardPolicyNotChecked,
         WarningCode.ReturnedAfterCancellation,
         WarningCode.LateEnqueue,
+        WarningCode.CustomRelayBesideBuiltIn,
         WarningCode.IdleTransactionEnded,
         WarningCode.SavedRowsUndone,
         WarningCode.ResultStatusIgnored,

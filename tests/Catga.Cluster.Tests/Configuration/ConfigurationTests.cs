@@ -116,8 +116,7 @@ public sealed class ConfigurationTests
     [InlineData("ElectionTimeout", "150ms", "Cluster:ElectionTimeout is '150ms'; it must be a time span, such as 00:00:00.150.")]
     [InlineData("ElectionTimeout", "00:00:00", "Cluster:ElectionTimeout is 00:00:00; it must be more than zero")]
     [InlineData("HeartbeatInterval", "00:00:00",
-        "Cluster:HeartbeatInterval is 00:00:00; it must be more than zero and at most a third of "
-        + "Cluster:ElectionTimeout (00:00:00.1500000), which is 00:00:00.0500000.")]
+        "Cluster:HeartbeatInterval is 00:00:00; it must be more than zero and at most 00:01:00.")]
     [InlineData("NodeId", "../elsewhere", "Cluster:NodeId is '../elsewhere'; it must have 1 to 100")]
     [InlineData("Secret", "short", "Cluster:Secret has 5 characters; it must have at least 16.")]
     [InlineData("Metadata:public-address", "node1.example.com",

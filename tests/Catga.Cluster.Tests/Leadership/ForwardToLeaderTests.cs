@@ -24,6 +24,17 @@ public sealed class ForwardToLeaderTests
     }
 
     [Fact]
+    public async Task A_forwarder_needs_only_the_overload_without_a_context()
+    {
+        await using Node node = new(services => services.AddSingleton<IClusterForwarder, AddressForwarder>());
+        node.Host.Follows(FakeRaftHost.There, term: 3);
+
+        CatgaResult<string> result = await node.Mediator.SendAsync(new PlaceOrder("tea"));
+
+        Assert.Equal(FakeRaftHost.There, result.Value);
+    }
+
+    [Fact]
     public async Task A_command_keeps_its_own_id_and_one_without_an_id_gets_a_new_one()
     {
         Guid id = Guid.NewGuid();
@@ -224,5 +235,12 @@ public sealed class ForwardToLeaderTests
             commands.Running!.Reach(CommandProgress.InTransaction);
             return next.InvokeAsync(request, cancellationToken);
         }
+    }
+
+    private sealed class AddressForwarder : IClusterForwarder
+    {
+        public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
+            TRequest request, string leaderEndpoint, CancellationToken cancellationToken = default)
+            where TRequest : IRequest<TResponse> => Task.FromResult(CatgaResult<TResponse>.Success((TResponse)(object)leaderEndpoint));
     }
 }

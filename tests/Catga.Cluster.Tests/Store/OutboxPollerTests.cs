@@ -1,3 +1,5 @@
+using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.SingletonTasks;
 using Catga.Outbox;
 using Catga.Store;
 using Catga.Store.Adapters;
@@ -40,7 +42,7 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     [Fact]
     public async Task The_log_the_health_check_and_the_statistics_report_the_missing_call()
     {
-        await CheckTwiceAsync();
+        await CheckTwiceAsync(_store);
 
         Assert.Contains("AddOutboxProcessor()", Assert.Single(Warnings()));
         Assert.True((await ReadAsync()).HasNoSender);
@@ -54,7 +56,7 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     {
         await _store.Get<IOutboxStore>().ClaimAsync(new FencingToken(1), max: 1, Cancelled);
 
-        await CheckTwiceAsync();
+        await CheckTwiceAsync(_store);
 
         Assert.Empty(Warnings());
         Assert.False((await ReadAsync()).HasNoSender);
@@ -65,24 +67,38 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     {
         await _store.Get<IOutboxStore>().GetPendingAsync(max: 1, Cancelled);
 
-        await CheckTwiceAsync();
+        await CheckTwiceAsync(_store);
 
         Assert.Empty(Warnings());
+    }
+
+    [Fact]
+    public async Task A_node_with_a_custom_processor_does_not_warn_although_it_never_reads_the_messages()
+    {
+        using TestStore store = new(more: services => services.AddOutboxProcessor<OutboxProcessor>());
+        MissingOutboxRelayDetector watch = store.Get<MissingOutboxRelayDetector>();
+        await watch.StartAsync(Cancelled);
+        await store.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("one")], Cancelled);
+
+        await CheckTwiceAsync(store);
+
+        await watch.StopAsync(Cancelled);
+        Assert.False(watch.HasNoSender);
     }
 
     private string[] Warnings() =>
         [.. _log.Lines.Where(line => line.StartsWith("Warning: Messages are waiting", StringComparison.Ordinal))];
 
     /// <summary>Advances the clock through the next two checks. After each one, the monitor waits again.</summary>
-    private async Task CheckTwiceAsync()
+    private static async Task CheckTwiceAsync(TestStore store)
     {
         for (int check = 0; check < 2; check++)
         {
-            await Poll.UntilAsync("the watch waits", () => _store.Clock.ActiveTimers == 1);
-            _store.Clock.Advance(TimeSpan.FromSeconds(5));
+            await Poll.UntilAsync("the watch waits", () => store.Clock.ActiveTimers == 1);
+            store.Clock.Advance(TimeSpan.FromSeconds(5));
         }
 
-        await Poll.UntilAsync("the watch has checked twice", () => _store.Clock.ActiveTimers == 1);
+        await Poll.UntilAsync("the watch has checked twice", () => store.Clock.ActiveTimers == 1);
     }
 
     private async Task<OutboxStatistics> ReadAsync() =>

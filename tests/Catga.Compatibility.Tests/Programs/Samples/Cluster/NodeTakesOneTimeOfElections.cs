@@ -7,8 +7,6 @@ Assert.Equal((100, 33), await StartWithAsync("Cluster:ElectionTimeout=00:00:00.1
 Assert.Equal((300, 100), await StartWithAsync("Cluster:HeartbeatInterval=00:00:00.100"));
 Assert.Equal((300, 50), await StartWithAsync("Cluster:ElectionTimeout=00:00:00.300"));
 Assert.Equal((150, 25), await StartWithAsync("Cluster:HeartbeatInterval=00:00:00.025"));
-Exception? both = await Record.ExceptionAsync(() => StartWithAsync("Cluster:ElectionTimeout=00:00:00.100", "Cluster:HeartbeatInterval=00:00:00.100"));
-Assert.Contains("at most a third", both?.Message);
 
 static async Task<(int, int)> StartWithAsync(params string[] settings)
 {
