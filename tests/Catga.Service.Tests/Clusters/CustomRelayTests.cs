@@ -148,7 +148,8 @@ public sealed class CustomRelayTests(Databases databases)
     private IServiceCollection AddStore(IServiceCollection services, string store) => store switch
     {
         "database" => services.AddDbContext<RelayContext>(databases.Create(isPostgres: true))
-            .AddScoped<ShopContext>(static scope => scope.Get<RelayContext>()).WithDatabase<RelayContext>().UseLeader(),
+            .AddScoped<ShopContext>(static scope => scope.Get<RelayContext>())
+            .WithDatabase<RelayContext>(static options => options.RelayLease = TimeSpan.FromMinutes(5)).UseLeader(),
         "store" => services.WithReplicatedStore(),
         "memory" => services.AddCatgaCluster().AddInMemoryOutbox(),
         _ => services.AddCatgaCluster().AddReplicatedStore(),
