@@ -83,7 +83,7 @@ public sealed class OperatingThreeNodes(Databases databases)
         await AssertTenMessagesAsync(cluster);
     }
 
-    // ReturningWithoutState is the faster counterpart.
+    // ReplacementTests is the faster counterpart.
     [Fact(Explicit = true)]
     public async Task A_node_whose_folder_is_deleted_while_all_are_stopped_gets_the_data_from_the_others()
     {
