@@ -12,6 +12,12 @@ internal sealed class FileBus(IConfiguration settings, TimeProvider clock) : IMe
         using JsonDocument message = JsonDocument.Parse(envelope.Payload);
         await File.AppendAllLinesAsync(
             settings["Bus:File"]!, [message.RootElement.GetProperty("number").GetRawText()], cancellationToken);
-        await Task.Delay(settings.GetValue<TimeSpan>("Bus:Latency"), clock, cancellationToken);
+
+        // A slow broker has the message before it confirms it.
+        if (settings.GetValue<TimeSpan?>("Bus:Latency") is { } latency)
+        {
+            using PeriodicTimer confirmation = new(latency, clock);
+            await confirmation.WaitForNextTickAsync(cancellationToken);
+        }
     }
 }
