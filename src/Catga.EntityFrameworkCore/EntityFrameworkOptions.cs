@@ -102,6 +102,13 @@ public sealed class EntityFrameworkOptions
     public bool? SavesNestedCommands { get; set; }
 
     /// <summary>
+    /// Whether Catga saves again if interceptors or their event handlers change entities after a command's last save.
+    /// If false, the commit omits these changes. A transaction with several contexts always saves them.
+    /// </summary>
+    /// <value>Default: true.</value>
+    public bool SavesFollowUpChanges { get; set; } = true;
+
+    /// <summary>
     /// Whether changes to runs and jobs, such as <c>CancelAsync</c>, join a transaction that the application began on
     /// its context. If false, a rollback does not undo these changes. New runs are not affected.
     /// </summary>

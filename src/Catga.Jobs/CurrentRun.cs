@@ -36,7 +36,7 @@ public sealed class CurrentRun
     /// <summary>The run, as it was stored when the attempt began; null if the command was sent directly.</summary>
     internal JobRun? Run => Active?.Run;
 
-    private ActiveRun? Active => (ActiveRun?)_commands.Context.Run;
+    internal ActiveRun? Active => (ActiveRun?)_commands.Context.Run;
 
     /// <summary>Reports progress. The call is inexpensive, and the value becomes visible within two seconds.</summary>
     /// <param name="percent">0 to 100. Other values are clamped to this range.</param>

@@ -63,6 +63,13 @@ public sealed class JobOptions
     /// </value>
     public bool? RefusesRenamedMembers { get; set; }
 
+    /// <summary>
+    /// Whether a <c>[NotTransactional]</c> or <c>[ForwardToOwner]</c> run of a timer continues, with its retries, when
+    /// a later run sets that timer again. If false, the earlier run is canceled, so that runs cannot pile up.
+    /// </summary>
+    /// <value>Default: true. The value applies to the runs that this replica starts.</value>
+    public bool DetachesTimerRuns { get; set; } = true;
+
     internal TimeSpan? ChosenStop { get; private set; }
 
     /// <summary>The host's shutdown timeout. Only the one-call setup can read the actual value.</summary>

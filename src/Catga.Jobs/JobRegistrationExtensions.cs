@@ -146,6 +146,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<IRunEventFactory, RunEventFactory>()
         .AddSingleton<RunFactory>()
         .AddSingleton<PreStartupJobBuffer>()
+        .AddSingleton<PostponedCommandCheck>()
         .AddSingleton<JobChangeHandler>()
         .AddSingleton<RunChangeHandler>()
         .AddSingleton<BulkEnqueueHandler>()
@@ -158,6 +159,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunResultSerializer>()
         .AddSingleton<RunCompletionPoller>()
         .AddSingleton<RunResultWaiter>()
+        .AddSingleton<ResultTypeCheck>()
         .AddSingleton<ClockSkewRepair>()
         .AddSingleton<RunReader>();
 

@@ -4,6 +4,7 @@ namespace Catga.Cluster.SingletonTasks;
 
 /// <summary>Hosts an ordinary hosted service while this node leads, with a new instance for each start.</summary>
 internal sealed class HostedServiceOnLeader<TService>(
+    string name,
     Func<IServiceProvider, TService> create,
     IServiceScopeFactory scopes,
     IClusterCoordinator coordinator,
@@ -15,7 +16,7 @@ internal sealed class HostedServiceOnLeader<TService>(
 {
     private readonly TimeProvider _clock = clock;
 
-    protected override string TaskName => typeof(TService).Name;
+    protected override string TaskName => name;
 
     protected override async Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken)
     {

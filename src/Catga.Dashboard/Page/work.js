@@ -53,11 +53,13 @@ function createRow({ view, queue, name }) {
     element("td", {}, queue ? element("div", { className: "buttons" }, element("button", { type: "button" })) : ""));
 }
 
-function showPause(button, queue, isPaused) {
+function showPause(button, queue, isPaused, isHeld) {
+  const resumed = `The "${queue}" queue was resumed.`
+    + (isHeld ? ' The run that held it still waits. To start it, find it and select "Start now" or "Retry".' : "");
   setText(button, isPaused ? "Resume" : "Pause");
   button.ariaLabel = `${button.textContent} the ${queue} queue`;
   button.onclick = () => isPaused
-    ? press(button, `queues/resume?name=${encodeURIComponent(queue)}`, `The "${queue}" queue was resumed.`)
+    ? press(button, `queues/resume?name=${encodeURIComponent(queue)}`, resumed)
     : press(button, `queues/pause?name=${encodeURIComponent(queue)}`, `The "${queue}" queue is paused.`);
 }
 
@@ -73,7 +75,7 @@ function showRow(row, { queue, name, note, counts, seconds }, isOld) {
     figure.title = `${name}: ${label.toLowerCase()}`;
   });
   if (queue)
-    showPause(row.querySelector("button"), queue, Boolean(counts.pausedAt));
+    showPause(row.querySelector("button"), queue, Boolean(counts.pausedAt), Boolean(counts.heldUntil));
   setText(cells.at(-2), Number.isFinite(seconds) ? duration(seconds) : "–");
   cells.at(-2).className = Number.isFinite(seconds) ? "" : "unused";
 }

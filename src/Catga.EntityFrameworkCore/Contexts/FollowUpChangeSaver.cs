@@ -27,6 +27,7 @@ internal sealed class FollowUpChangeSaver(DbContext context, ScopeContexts scope
                     return changes;
 
                 knownEvents = _events.Count;
+                saves.ReportRewrites();
                 if (!await saves.SaveAsync(context, cancellationToken).ConfigureAwait(false)
                     || !ScopeContexts.HasChanges(context))
                 {

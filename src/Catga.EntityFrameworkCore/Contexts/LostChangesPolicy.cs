@@ -31,6 +31,8 @@ internal sealed class LostChangesPolicy(
     /// <summary>Whether the application may rely on earlier rollbacks, which discarded the caller's changes.</summary>
     internal bool WarnsOfKeptChanges => Options.EntitiesOfCallerChoice is null && !defaults.RestoresEntities;
 
+    internal bool WarnsOfRewrites { get; } = runtimeWarnings?.IsEnabled(WarningCode.SavedEntitySavedAgain) == true;
+
     private bool Refuses => Options.UnsavedChangesChoice ?? (defaults.RefusesLostChanges || Options.SharesTransaction);
 
     /// <summary>Whether a handler can succeed with unsaved changes, which its sender may still save.</summary>
@@ -95,6 +97,13 @@ internal sealed class LostChangesPolicy(
         $"Repeated saves of {TypeNames.Of(request)} keep leaving changes, so the commit misses the last ones: "
         + $"{changes}. Their events are still published. Make these changes before the save, as in SavingChangesAsync, "
         + "or call SaveChangesAsync in the code that makes them.");
+
+    internal void ReportRewrite(Type request, string[] properties) => runtimeWarnings?.Warn(
+        WarningCode.SavedEntitySavedAgain,
+        $"The save of {TypeNames.Of(request)} has written an entity and then changed it, so Catga saves these "
+        + $"properties again: {StartupReport.List(properties.Order(StringComparer.Ordinal))}. If the new values must "
+        + "not be stored, such as decrypted text, use a value converter, or set Catga:Database:SavesFollowUpChanges to "
+        + "false. Otherwise, call SaveChangesAsync in the code that sets them.");
 
     internal void LogInnerBehaviors(string behaviors) => ContextLog.RunInside(logger, behaviors);
 

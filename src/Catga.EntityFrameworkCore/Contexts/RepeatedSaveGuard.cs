@@ -8,6 +8,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
 {
     private readonly List<(DbContext, ChangeTracker)> _watched = [];
     private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _left = [];
+    private readonly List<EntityEntry> _written = [];
     private int _running;
 
     /// <summary>Whether a save is calling the application's interceptors or its SaveChanges override.</summary>
@@ -51,6 +52,21 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
         && new TrackedEntries(context) is var now && now.Unsaved.Count() == left.Entries.Length
         && left.Entries.All(entry => entry.IsSame(now));
 
+    /// <summary>Reports the entities that Catga's last save has written, and that are modified again.</summary>
+    internal void ReportRewrites()
+    {
+        string[] properties =
+        [
+            .. from entry in _written
+               where entry.State == EntityState.Modified
+               from member in entry.Properties.Concat<MemberEntry>(entry.ComplexProperties)
+               where member.IsModified
+               select $"{entry.Metadata.ShortName()}.{member.Metadata.Name}",
+        ];
+        if (properties.Length > 0)
+            rules.ReportRewrite(request, properties);
+    }
+
     /// <summary>Saves a context. Returns false if the remaining changes are old and must not be saved twice.</summary>
     internal async Task<bool> SaveAsync(DbContext context, CancellationToken cancellationToken)
     {
@@ -70,6 +86,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
                 ContextLog.SavesAgain(rules.Warnings, request.Name, repeated.Type.ClrType.Name);
         }
 
+        _written.Clear();
         (int before, bool wasAutomatic, IsAutomatic) = (_running++, IsAutomatic, true);
 
         // An interceptor can suppress the save, and an override can leave its changes unaccepted.
@@ -78,6 +95,8 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
         {
             Keys.RecordKey(sender, change);
             isAccepted |= change.NewState is EntityState.Unchanged or EntityState.Detached;
+            if (change.NewState == EntityState.Unchanged && rules.WarnsOfRewrites)
+                _written.Add(change.Entry);
         };
         context.ChangeTracker.StateChanged += noteChange;
         try

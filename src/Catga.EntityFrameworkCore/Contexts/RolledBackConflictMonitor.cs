@@ -80,9 +80,8 @@ internal sealed class RolledBackConflictMonitor(LostChangesPolicy rules, Detache
         throw new InvalidOperationException(
             $"A concurrency conflict on a {lost.Entry.Metadata.ClrType.Name} was resolved after Catga had rolled back "
             + $"the handler of {lost.Request.Name}, so the change cannot be saved. Resolve the conflict in the "
-            + "handler, or run the handler again. To discard the change, call ReloadAsync. A behavior inside the "
-            + "transaction can also resolve the conflict if you set Catga:UndoesFailedAttempts to false, but retries "
-            + "then keep the rows and events of failed attempts.");
+            + "handler, or run the handler again. To discard the change, call ReloadAsync. To report the conflict or "
+            + "write the row with ExecuteUpdate, read GetDatabaseValuesAsync, but do not set the entry's values.");
     }
 
     private void Check(object? context, SavingChangesEventArgs saving)

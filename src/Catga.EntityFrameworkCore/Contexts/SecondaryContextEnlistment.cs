@@ -54,7 +54,7 @@ internal sealed class SecondaryContextEnlistment(
     internal async Task SaveAsync(bool isLast, CancellationToken cancellationToken)
     {
         if (await Saves.SaveAsync(own, cancellationToken).ConfigureAwait(false) && isLast && _inside.Count == 0
-            && ScopeContexts.HasChanges(own)
+            && rules.Options.SavesFollowUpChanges && ScopeContexts.HasChanges(own)
             && await new FollowUpChangeSaver(own, scope, Saves).RunAsync(cancellationToken).ConfigureAwait(false)
                 is { } lost)
         {

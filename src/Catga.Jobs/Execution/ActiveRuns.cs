@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Catga.Background;
 using Catga.Jobs.Planning;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Execution;
 
@@ -18,14 +19,18 @@ internal sealed class ActiveRuns
     private int _hasUsedQueue;
     private volatile bool _isStopping;
 
-    public ActiveRuns(StalledWorkMonitor monitor, TimeProvider clock)
+    public ActiveRuns(StalledWorkMonitor monitor, IOptions<JobOptions> options, TimeProvider clock)
     {
+        JobOptions jobs = options.Value;
+        Worker = Guid.NewGuid().ToString("N") + (jobs.DetachesTimerRuns ? DetachedTimerRuns.WorkerSuffix : "");
         _givenUp = new(TimeToForget, clock);
         monitor.ProblemSources.Enqueue(FindProblems);
+        if (jobs.DetachesTimerRuns)
+            monitor.ProblemSources.Enqueue(() => TimerOverlapDetector.FindProblems(All, jobs, clock.GetUtcNow()));
     }
 
     /// <summary>Identifies this process instance in the store.</summary>
-    internal string Worker { get; } = Guid.NewGuid().ToString("N") + DetachedTimerRuns.WorkerSuffix;
+    internal string Worker { get; }
 
     /// <summary>Whether the process is stopping, and claims no more runs.</summary>
     internal bool IsStopping => _isStopping;
@@ -55,6 +60,10 @@ internal sealed class ActiveRuns
 
     /// <summary>Returns whether a run of a queue has begun since the last call.</summary>
     internal bool TakeHasUsedQueue() => Interlocked.Exchange(ref _hasUsedQueue, 0) == 1;
+
+    /// <summary>Finds the runs that have set their timer again and still work, including detached ones.</summary>
+    internal IEnumerable<JobRun> FindRunsOfTimer(Guid timer) =>
+        _all.Where(each => each.Key.Timer == timer && each.Key.IsWorking).Select(each => each.Key.Run);
 
     internal void Cancel(Func<JobRun, bool> isMeant)
     {
@@ -111,6 +120,11 @@ internal sealed class ActiveRun(JobRun run)
     internal CancellationToken? OfHandler { get; set; }
 
     internal RunProgress? Progress { get; set; }
+
+    /// <summary>The first ID of the run's timer, once the handler has set that timer again; otherwise null.</summary>
+    internal Guid? Timer { get; set; }
+
+    internal bool IsWorking => !Attempt.IsCompleted && !_cancelled.IsCancellationRequested;
 
     /// <summary>How long the handler wants its queue to pause; null if it has not asked for a pause.</summary>
     internal TimeSpan? Hold { get; set; }

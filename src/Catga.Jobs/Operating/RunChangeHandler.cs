@@ -109,6 +109,17 @@ internal sealed class RunChangeHandler(
         (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
         foreach (RunSearch part in PartsOf(request))
         {
+            if (request.Action is RunAction.Retry or RunAction.RetryNow && part.State == JobRunState.Failed)
+            {
+                BulkRetryOrder order = new(
+                    await BulkRetryOrder.FindAsync(store, part, rules.MayRetry, cancellationToken)
+                        .ConfigureAwait(false),
+                    JobPlanner.Round(clock.GetUtcNow()));
+                seen.UnionWith(order.Runs.Select(run => run.Identity));
+                changed += await RetryAsync(order, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
             // A changed run can match the search again, so each one is changed only once.
             for (int max = MaxChangedAtOnce; ;)
             {
@@ -152,13 +163,55 @@ internal sealed class RunChangeHandler(
     private static bool ChangesSomething(CatgaResult<JobChanges> plan) =>
         plan.IsSuccess && plan.Value.Runs.Count + plan.Value.RemovedRuns.Count > 0;
 
-    private async Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken)
+    private async Task<int> RetryAsync(BulkRetryOrder order, CancellationToken cancellationToken)
+    {
+        HashSet<(Guid, bool)> retried = [];
+        foreach ((JobRun holder, JobRun first) in order.Holders)
+        {
+            if (await TryRetryWithKeyAsync(order, first, holder, cancellationToken).ConfigureAwait(false))
+                retried.Add(first.Identity);
+        }
+
+        int changed = retried.Count;
+        foreach (JobRun[] some in order.Runs.ExceptBy(retried, run => run.Identity).Chunk(MaxChangedAtOnce))
+        {
+            JobRun[] runs = await BulkRetryOrder.LoadAsync(store, some, cancellationToken).ConfigureAwait(false);
+            changed += await ChangeAsync(runs, RunAction.Retry, order, cancellationToken).ConfigureAwait(false);
+        }
+
+        return changed;
+    }
+
+    // The run that failed last would start first if it kept its key. After a conflict, its queue has taken the key.
+    private async Task<bool> TryRetryWithKeyAsync(
+        BulkRetryOrder order, JobRun first, JobRun holder, CancellationToken cancellationToken)
+    {
+        if (await BulkRetryOrder.LoadAsync(store, [first, holder], cancellationToken).ConfigureAwait(false)
+                is not [var next, { HoldsKey: true } ended]
+            || Plan(next, RunAction.Retry, order) is not { IsSuccess: true, Value.Runs: [var waiting] })
+        {
+            return false;
+        }
+
+        JobRun[] step = next.Id == ended.Id ? [waiting] : ConcurrencyKeyPlanner.PassOn(ended, waiting);
+        if (!await store.SaveAsync(new() { Runs = step }, cancellationToken).ConfigureAwait(false))
+            return false;
+
+        store.Announce(waiting.Queue!);
+        return true;
+    }
+
+    private Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken) =>
+        ChangeAsync(runs, action, order: null, cancellationToken);
+
+    private async Task<int> ChangeAsync(
+        JobRun[] runs, RunAction action, BulkRetryOrder? order, CancellationToken cancellationToken)
     {
         int changed = 0;
         for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts && runs.Length > 0; attempt++)
         {
             JobChanges[] changes =
-                [.. runs.Select(run => Plan(run, action)).Where(ChangesSomething).Select(plan => plan.Value)];
+                [.. runs.Select(run => Plan(run, action, order)).Where(ChangesSomething).Select(plan => plan.Value)];
             IReadOnlyList<JobRun> saved = await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false);
             Announce(changes);
 
@@ -177,7 +230,7 @@ internal sealed class RunChangeHandler(
         return changed;
     }
 
-    private CatgaResult<JobChanges> Plan(JobRun run, RunAction action)
+    private CatgaResult<JobChanges> Plan(JobRun run, RunAction action, BulkRetryOrder? order = null)
     {
         DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
         static JobChanges To(JobRun changed) => new() { Runs = [changed] };
@@ -206,7 +259,7 @@ internal sealed class RunChangeHandler(
                 To(run.WithResult(null).WithHeader(JobRun.FailureEventHeader, null) with
                 {
                     State = JobRunState.Waiting,
-                    StartAt = now,
+                    StartAt = order?.StartOf(run) ?? now,
                     EndedAt = null,
                     Starts = run.Failures,
                 }),

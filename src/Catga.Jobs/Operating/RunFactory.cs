@@ -21,6 +21,7 @@ internal sealed class RunFactory(
     MessageSerializer serializer,
     CommandScope commands,
     CommandCallerResolver caller,
+    PostponedCommandCheck postponed,
     IServiceProvider root,
     IOptions<JobOptions> options,
     JobDefaults defaults,
@@ -75,6 +76,7 @@ internal sealed class RunFactory(
     internal CatgaResult<JobRun> Create(object command, DateTimeOffset? time, Guid? id, IServiceProvider services)
     {
         BackgroundHandlerDescriptor rule = Find(command);
+        postponed.Run(command, rule.Target);
         bool isQueued = time is null || rule.IsQueued;
         int limit = options.Value.MaxCommandBytes;
         if ((isQueued ? serializer.SerializeWithin(command, limit) : serializer.Serialize(command)) is not { } content)

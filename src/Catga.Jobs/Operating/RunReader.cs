@@ -32,7 +32,8 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
             .. from id in request.Ids
                let run = runs[id].FirstOrDefault()
                let shown = request.WithResults ? run : null
-               select new RunOutcome(id, run?.State, run?.Queue, shown?.Error, shown?.Result),
+               select new RunOutcome(id, run?.State, run?.Queue, shown?.Error, shown?.Result)
+                   { Message = run?.Message },
         ]);
     }
 

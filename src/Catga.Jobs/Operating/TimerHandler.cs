@@ -11,7 +11,7 @@ namespace Catga.Jobs.Operating;
 /// </remarks>
 internal sealed class TimerHandler(
     IRunStore store, BackgroundHandlerRegistry rules, JobHistoryTrimmer history, RuntimeWarnings runtimeWarnings,
-    TimeProvider clock)
+    ActiveRuns process, TimeProvider clock)
     : IRequestHandler<ChangeTimer, Unit>, IRequestHandler<TryCancelTimer, bool>
 {
     private DateTimeOffset Now => JobPlanner.Round(clock.GetUtcNow());
@@ -25,8 +25,8 @@ internal sealed class TimerHandler(
             return result.Error;
 
         // A handler that sets its own timer again can find its previous run, whose end is not stored yet.
-        if (!isOwnHandler)
-            Array.ForEach(open, WarnIfTooLate);
+        if (!isOwnHandler && runtimeWarnings.IsEnabled(WarningCode.TimerAlreadyRunning))
+            Array.ForEach([.. open, .. process.FindRunsOfTimer(request.Ids[0])], WarnIfTooLate);
         return Unit.Value;
 
         async ValueTask<JobRun[]> PlanAsync(IReadOnlyList<JobRun> stored)
@@ -65,6 +65,12 @@ internal sealed class TimerHandler(
                     .Select(run => JobPlanner.Cancel(run, Now)),
             ]),
             cancellationToken);
+
+    internal void WarnOfDetachedRetry(JobRun run) => runtimeWarnings.Warn(
+        WarningCode.DetachedRunRetried,
+        $"A run of {run.Message} is retried although later runs have taken over its timer. CancelTimerAsync does not "
+        + "stop such retries, but StopRunsAsync does. To prevent them, set the next timer as the handler's last step, "
+        + "or set Catga:Jobs:DetachesTimerRuns to false.");
 
     // Without a transaction, a handler outlives the change that canceled or moved its timer, and must not undo it.
     private static bool HasReplacedCaller(JobRun stored, ChangeTimer request) =>

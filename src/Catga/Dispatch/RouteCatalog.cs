@@ -146,6 +146,8 @@ internal sealed class RouteCatalog(IServiceCollection services)
             new ServiceDescriptor(typeof(IStartupCheck), typeof(HandlerRequirementCheck), ServiceLifetime.Singleton));
         services.Add(
             new ServiceDescriptor(typeof(IStartupCheck), typeof(HandlerLifetimeCheck), ServiceLifetime.Singleton));
+        services.Add(
+            new ServiceDescriptor(typeof(IStartupCheck), typeof(BehaviorRegistrationCheck), ServiceLifetime.Singleton));
     }
 
     private void Add(CatgaModule module, ChainPartRegistrar parts)

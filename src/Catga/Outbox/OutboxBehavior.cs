@@ -31,7 +31,7 @@ public sealed class OutboxBehavior<TRequest, TResponse>(OutboxBuffer outbox, IOu
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        OutboxSession session = outbox.StartSession(typeof(TRequest));
+        OutboxSession session = outbox.StartSession(typeof(TRequest), request as IIdentified);
         try
         {
             CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);

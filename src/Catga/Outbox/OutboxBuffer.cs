@@ -55,6 +55,8 @@ public sealed class OutboxBuffer : IOutbox
             envelope = envelope with { Headers = ContextHeaders.Collect(envelope.Headers, _scope) };
         }
 
+        if (key is not null && delay == TimeSpan.Zero && session is { IsClosed: false, Outer: { } sender })
+            CheckOrder(sender, envelope.Name, key);
         session.Add(new EnqueuedMessage(envelope, delay) { HasNewId = true });
         (_commands.Context.Transaction as IEnqueueObserver)?.Enqueued(envelope);
         return envelope.Id;
@@ -67,11 +69,24 @@ public sealed class OutboxBuffer : IOutbox
     public IReadOnlyList<EnqueuedMessage> TakeMessages() => Session?.TakeMessages() ?? [];
 
     /// <summary>Starts a session for the current asynchronous flow and the flows that it starts.</summary>
-    internal OutboxSession StartSession(Type? request = null)
+    internal OutboxSession StartSession(Type? request = null, IIdentified? message = null)
     {
-        OutboxSession session = new(this, (OutboxSession?)_commands.Context.OutboxSession, request);
+        OutboxSession session = new(this, (OutboxSession?)_commands.Context.OutboxSession, request, message);
         _commands.Context = _commands.Context with { OutboxSession = session };
         return session;
+    }
+
+    private void CheckOrder(OutboxSession sender, string message, string key)
+    {
+        if (_runtimeWarnings?.IsEnabled(WarningCode.NestedMessageOvertakes) == true
+            && sender.FindPending(key) is { } earlier)
+        {
+            _runtimeWarnings.Warn(
+                WarningCode.NestedMessageOvertakes,
+                $"{message} is published before {earlier}, which was enqueued earlier with the same key, because the "
+                + "messages of a nested command are stored before those of its sender. Enqueue both in one handler, "
+                + "or each in its own nested command.");
+        }
     }
 }
 

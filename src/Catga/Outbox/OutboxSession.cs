@@ -4,11 +4,17 @@ namespace Catga.Outbox;
 /// <param name="outbox">The outbox of the handler's scope.</param>
 /// <param name="outer">The session of the handler that has sent the request; null if there is none.</param>
 /// <param name="request">The type of the request; null for a session that a save has started.</param>
-internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, Type? request)
+/// <param name="identified">The request if it has an ID; otherwise null.</param>
+internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, Type? request, IIdentified? identified)
 {
     private readonly Lock _lock = new();
     private List<EnqueuedMessage> _messages = [];
+    private (List<EnqueuedMessage>? List, int Count, Dictionary<string, string> Names) _byKey;
     private bool _isClosed;
+
+    internal OutboxSession? Outer => outer;
+
+    internal IIdentified? Request => identified;
 
     internal bool IsClosed => Volatile.Read(ref _isClosed);
 
@@ -22,6 +28,30 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
     }
 
     internal OutboxSession? Find(OutboxBuffer owner) => owner == outbox ? this : outer?.Find(owner);
+
+    /// <summary>Returns the name of a message with this key that this or an outer session has yet to store.</summary>
+    internal string? FindPending(string key)
+    {
+        lock (_lock)
+        {
+            if (_isClosed)
+                return null;
+
+            // An import can search once per message. A list only grows until it is replaced.
+            if (_byKey.List != _messages)
+                _byKey = (_messages, 0, new(StringComparer.Ordinal));
+            for (; _byKey.Count < _messages.Count; _byKey.Count++)
+            {
+                if (_messages[_byKey.Count] is { Delay.Ticks: 0, Envelope: { Key: { } added } envelope })
+                    _byKey.Names[added] = envelope.Name;
+            }
+
+            if (_byKey.Names.TryGetValue(key, out string? name))
+                return name;
+        }
+
+        return outer?.FindPending(key);
+    }
 
     internal void Add(EnqueuedMessage message)
     {

@@ -83,6 +83,9 @@ internal enum WarningCode
     /// <summary>The text of a [OneAtATime] key depends on the current culture.</summary>
     KeyDependsOnCulture = 7115,
 
+    /// <summary>A behavior is registered only under its interface, so it never runs.</summary>
+    IgnoredBehavior = 7116,
+
     /// <summary>A hosted service is also a handler, with a separate instance.</summary>
     HostedHandler = 7801,
 
@@ -129,6 +132,9 @@ internal enum WarningCode
 
     /// <summary>The application has registered two built-in relays.</summary>
     TwoBuiltInRelays = 7212,
+
+    /// <summary>A nested command's message is stored before its sender's earlier message with that key.</summary>
+    NestedMessageOvertakes = 7215,
 
     // The database
 
@@ -232,6 +238,9 @@ internal enum WarningCode
 
     /// <summary>A behavior returned a success after Catga undid what the failed handler had saved.</summary>
     SavedRowsUndone = 7418,
+
+    /// <summary>A follow-up save changes an entity that the previous save has written.</summary>
+    SavedEntitySavedAgain = 7427,
 
     /// <summary>A save misses a change to an entity that a rollback has detached.</summary>
     DetachedEntityChanged = 4807,
@@ -342,6 +351,18 @@ internal enum WarningCode
     /// <summary>A handler keeps results and skips duplicates, so the caller of a duplicate gets no result.</summary>
     SkippedRunHasNoResult = 7610,
 
+    /// <summary>A handler schedules its command with the same message ID, so the run counts as a duplicate.</summary>
+    PostponedWithOwnId = 7611,
+
+    /// <summary>A detached run of a timer is retried, even if the timer has been canceled.</summary>
+    DetachedRunRetried = 7612,
+
+    /// <summary>A new run has the ID of a failed run.</summary>
+    IdOfFailedRun = 7613,
+
+    /// <summary>The result of a run is read as a type with members that the response lacks.</summary>
+    UnrelatedResultType = 7614,
+
     // The cluster and the replicated store
 
     /// <summary>The cluster has an even number of members.</summary>
@@ -409,6 +430,9 @@ internal enum WarningCode
 
     /// <summary>The state path is relative, and the working directory is not the content root.</summary>
     RelativeStatePath = 7914,
+
+    /// <summary>A service on the leader is registered with several factories, of which only the first runs.</summary>
+    DuplicateLeaderService = 7915,
 
     /// <summary>A command handler injects a DbContext, which the replicated store does not save.</summary>
     ContextWithReplicatedStore = 7921,

@@ -30,6 +30,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.ResultWithoutRequest,
         WarningCode.EnqueuedBeforeSave,
         WarningCode.TimerAlreadyRunning,
+        WarningCode.DetachedRunRetried,
         WarningCode.FailureRepeated,
         WarningCode.CommandWaitsForPausedKey,
         WarningCode.LeaderCommandChangesSenderContext,

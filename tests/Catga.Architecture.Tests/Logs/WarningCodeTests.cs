@@ -31,14 +31,17 @@ public sealed partial class WarningCodeTests
         StringComparer.Ordinal);
 
     [Theory]
+    [InlineData("catga")]
     [InlineData("catga-service")]
     [InlineData("catga-cluster")]
-    public void A_template_lists_only_codes_that_can_be_errors(string template)
+    public void A_template_lists_only_codes_that_can_be_errors_and_that_its_readme_explains(string template)
     {
         string settings = Repository.Read($"templates/Catga.Templates/content/{template}/My-Service/appsettings.json");
         string[] listed = JsonNode.Parse(settings)!["Catga"]!["WarningsAsErrors"].Deserialize<string[]>()!;
 
         Assert.NotEmpty(listed);
+        string readme = Repository.Read($"templates/Catga.Templates/content/{template}/README.md");
+        Assert.All(listed, code => Assert.Contains(code, readme, StringComparison.Ordinal));
         Assert.Empty(listed.Except(FindRows().Where(row => !row.IsLogOnly).Select(row => row.Code), StringComparer.Ordinal));
     }
 

@@ -71,6 +71,27 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
     }
 
     [Fact]
+    public async Task A_service_that_turns_off_automatic_transactions_inserts_its_rows_after_a_takeover()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using Replicas replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService);
+        using Workers workers = _workers;
+        Worker former = await BeginAsync(replicas, Form.HostedService);
+        await TakeOverAsync(replicas, former);
+
+        await former.RunAsync(scope =>
+        {
+            NoteContext database = scope.GetRequiredService<NoteContext>();
+            database.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
+            for (int reading = 0; reading < 20; reading++)
+                AddNote(scope);
+            return database.SaveChangesAsync(Cancelled);
+        });
+
+        Assert.Equal(20, await CountAsync(DatabaseKind.Postgres, connection));
+    }
+
+    [Fact]
     public async Task A_caller_gets_an_unknown_outcome_instead_of_the_exception_of_a_refused_save()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);

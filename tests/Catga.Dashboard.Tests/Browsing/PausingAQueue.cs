@@ -47,6 +47,21 @@ public sealed class PausingAQueue(Browser browser) : IAsyncLifetime
         await Expect(remedy).ToBeVisibleAsync();
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task Resuming_a_held_queue_explains_how_to_start_the_run_that_held_it()
+    {
+        await using DashboardApplication application = await DashboardApplication.StartAsync(
+            "Development", configure: static services => services.AddJobs().AddRequestHandler<SweepFloor, Unit, HoldingHandler>());
+        IJobScheduler jobs = application.Services.GetRequiredService<IJobScheduler>();
+        (await jobs.EnqueueAsync(new SweepFloor(), null, TestContext.Current.CancellationToken)).GetValueOrThrow();
+        await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));
+
+        await window.Button("Resume the default queue").ClickAsync();
+
+        await Expect(window.Page.GetByText("The run that held it still waits")).ToBeVisibleAsync();
+    }
+
     private Task<NginxServer> StartProxyAsync() => NginxServer.StartAsync($$"""
         server {
           listen 127.0.0.1:{{_proxy}};
@@ -75,5 +90,11 @@ public sealed class PausingAQueue(Browser browser) : IAsyncLifetime
         Assert.Contains(_workshop.Application.Log.Lines, line => line.Contains("(anonymous)", StringComparison.Ordinal)
             && line.Contains("queues/pause?name=default", StringComparison.Ordinal));
         Assert.Empty(window.Errors);
+    }
+
+    private sealed class HoldingHandler(CurrentRun run) : IRequestHandler<SweepFloor>
+    {
+        public ValueTask<CatgaResult<Unit>> HandleAsync(SweepFloor request, CancellationToken cancellationToken) =>
+            new(run.HoldQueue(TimeSpan.FromHours(1)));
     }
 }

@@ -86,6 +86,8 @@ await cases.RunAsync("As an error, the warning rolls the command back", async ()
     Assert.Empty(await request.ReadNotesAsync());
 });
 
+Assert.Equal(0, Logged("CATGA7427"));
+
 static void PublishInTurn(Request request, AfterSave interceptor, params INotification[] events)
 {
     Queue<INotification> pending = new(events);

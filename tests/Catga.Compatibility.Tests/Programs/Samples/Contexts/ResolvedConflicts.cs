@@ -58,6 +58,13 @@ foreach (bool isInside in (bool[])[true, false])
             await request.Ledger.SaveChangesAsync();
         });
         await CheckAsync("Database wins", "nobody", (_, entry, _) => entry.ReloadAsync());
+        await CheckAsync("Read the row to report the conflict", "nobody", (_, entry, _) => entry.GetDatabaseValuesAsync());
+        await CheckAsync("Read the row, and write it directly", "bob", async (request, entry, _) =>
+        {
+            var stored = (Seat)(await entry.GetDatabaseValuesAsync())!.ToObject();
+            await request.Ledger.Set<Seat>().Where(seat => seat.Version == stored.Version)
+                .ExecuteUpdateAsync(row => row.SetProperty(seat => seat.Holder, "bob"));
+        });
 
         // Outside, Catga has already reloaded the caller's entity, so this looks exactly like "client wins".
         await CheckAsync("Database wins, value by value", loadsFirst && !isInside ? Refused : "nobody", async (request, entry, _) =>

@@ -1,0 +1,32 @@
+namespace Catga.Jobs.Execution;
+
+/// <summary>Finds timers whose overlapping runs occupy more than half of this replica's slots in a queue.</summary>
+internal static class TimerOverlapDetector
+{
+    // The runs of a quick timer overlap for a moment, which blocks no other work.
+    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
+
+    // Anyone may see the result, so it names the command. The owner and the name of a timer can contain user data.
+    internal static IEnumerable<string> FindProblems(
+        IEnumerable<ActiveRun> all, JobOptions options, DateTimeOffset now) =>
+        from active in all
+        where active is { Timer: not null, IsWorking: true }
+        group active.Run by active.Timer into timer
+        where timer.Skip(1).Any() && now - timer.Min(run => run.BeganAt) >= MinDuration
+        from run in timer
+        group run.Message by run.Queue! into queue
+        let limit = FindLimit(options, queue.Key)
+        let count = queue.Count()
+        where count * 2 > limit
+        select $"Timer runs of {string.Join(", ", queue.Distinct(StringComparer.Ordinal))} pile up: they occupy "
+            + $"{count} of {limit} slots in the queue {queue.Key}. Set the next timer as the handler's last step, or "
+            + "set Catga:Jobs:DetachesTimerRuns to false.";
+
+    private static int FindLimit(JobOptions options, string queue)
+    {
+        int limit = options.QueueLimits.TryGetValue(queue, out int own) ? own : JobOptions.DefaultConcurrencyLimit;
+        if (options.TotalQueueLimits.TryGetValue(queue, out int total))
+            limit = int.Min(limit, total);
+        return int.Min(limit, options.MaxConcurrency ?? limit);
+    }
+}

@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using Catga.Jobs.Execution;
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+/// <summary>A handler without a transaction sets its next timer first, and then calls a partner that hangs.</summary>
+/// <remarks>On SQLite, a late heartbeat cancels no run, so the clock can advance at any speed.</remarks>
+public sealed class OverlappingTimerTests(TestServers servers)
+{
+    private readonly ConcurrentQueue<Call> _partnerCalls = [];
+
+    private static CancellationToken Cancelled => Site.Cancelled;
+
+    [Fact]
+    public async Task Health_names_the_command_whose_runs_pile_up_and_a_cancellation_warns_of_them()
+    {
+        await using Site site = await StartAsync(detaches: true);
+        await FireAsync(site, times: 5);
+        Assert.DoesNotContain("pile up", await ReadHealthAsync(site), StringComparison.Ordinal);
+
+        await FireAsync(site, times: 5);
+
+        await site.UntilAsync("the report", async () => (await ReadHealthAsync(site))!
+            .Contains("Timer runs of WorkNode.Mail pile up: they occupy 10 of 10 slots", StringComparison.Ordinal));
+        (await site.Jobs.CancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow();
+        Assert.Contains("CATGA7608", site.Log, StringComparison.Ordinal);
+        site.Gate.SetResult();
+        await site.RunUntilIdleAsync();
+        Assert.Contains("CATGA7612", site.Log, StringComparison.Ordinal);
+        await WaitForHandlersAsync(site);
+        Assert.DoesNotContain("pile up", await ReadHealthAsync(site), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Without_detaching_other_commands_keep_running_and_no_call_begins_after_the_cancellation()
+    {
+        await using Site site = await StartAsync(detaches: false);
+
+        await FireAsync(site, times: 12);
+        await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("unrelated")), JobRunState.Succeeded);
+        (await site.Jobs.CancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow();
+        site.Gate.SetResult();
+
+        await WaitForHandlersAsync(site);
+        Assert.True(await site.ReadQueueAsync("mails") is { Waiting: 0, Retried: 0, Running: 0, Failed: 0 });
+        Assert.Equal(12, _partnerCalls.Count);
+    }
+
+    private static Task WaitForHandlersAsync(Site site) => site.AdvanceUntilAsync(
+        "the end of the attempts", () => Task.FromResult(site.Replicas[0].GetRequiredService<ActiveRuns>().All.Count == 0));
+
+    private static async Task<string?> ReadHealthAsync(Site site) =>
+        (await site.Replicas[0].GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == "catga-work", Cancelled))
+        .Entries["catga-work"].Description;
+
+    private static async Task SetAsync(Site site, IJobScheduler jobs) =>
+        (await jobs.SetTimerAsync("feed/7", "poll", new Mail("poll"), site.Clock.GetUtcNow().AddDays(1), Cancelled)).GetValueOrThrow();
+
+    // The test starts each firing, so that none begins while it waits for something else.
+    private async Task FireAsync(Site site, int times)
+    {
+        for (int firing = 0; firing < times; firing++)
+        {
+            int before = _partnerCalls.Count;
+            JobRun next = Assert.Single(await site.FindAsync(new RunSearch { State = JobRunState.Waiting }));
+            (await site.Jobs.StartRunAsync(next.Id, Cancelled)).GetValueOrThrow();
+            await site.AdvanceUntilAsync("the call", () => Task.FromResult(_partnerCalls.Count > before));
+            site.Clock.Advance(TimeSpan.FromSeconds(6));
+        }
+    }
+
+    private async Task<Site> StartAsync(bool detaches)
+    {
+        Site site = new(servers, StoreKind.Sqlite, defaults: 2)
+        {
+            Configure = (_, jobs) => jobs.DetachesTimerRuns = detaches,
+            More = static services => services.AddHealthChecks(),
+        };
+        site.Act = async call =>
+        {
+            if (call.Text != "poll")
+                return;
+
+            await SetAsync(site, call.Services.GetRequiredService<IJobScheduler>());
+            _partnerCalls.Enqueue(call);
+            await site.Gate.Task.WaitAsync(call.Cancelled);
+            call.Error = CatgaError.Unavailable("The partner is down.");
+        };
+        await site.StartAsync(replicas: 1);
+        await SetAsync(site, site.Jobs);
+        return site;
+    }
+}
