@@ -57,9 +57,15 @@ public sealed class PausingAQueue(Browser browser) : IAsyncLifetime
         (await jobs.EnqueueAsync(new SweepFloor(), null, TestContext.Current.CancellationToken)).GetValueOrThrow();
         await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));
 
+        // The message disappears after a few seconds, so the page keeps a copy.
+        await window.Page.Locator("#message").EvaluateAsync("""
+            message => new MutationObserver(() => message.title ||= message.textContent)
+              .observe(message, { childList: true, characterData: true, subtree: true })
+            """);
+
         await window.Button("Resume the default queue").ClickAsync();
 
-        await Expect(window.Page.GetByText("The run that held it still waits")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByTitle("The run that held it still waits")).ToBeAttachedAsync();
     }
 
     private Task<NginxServer> StartProxyAsync() => NginxServer.StartAsync($$"""

@@ -54,6 +54,20 @@ public sealed class BulkRetryTests(TestServers servers)
         Assert.Equal(failed[0].Id, Assert.Single(waiting, run => run.HoldsKey).Id);
     }
 
+    // RunUntilIdleAsync can return while retried runs wait for their key. Each wait here covers at most 50 runs.
+    private static async Task DrainAsync(Site site, int count)
+    {
+        for (int left = (count - 1) / 50 * 50; left >= 0; left -= 50)
+        {
+            await site.UntilAsync($"{left} open runs", async () =>
+            {
+                site.Replicas.ForEach(replica => replica.GetRequiredService<JobSignals>().WakeAll());
+                QueueStatus queue = await site.ReadQueueAsync("default");
+                return queue.Waiting + queue.Retried + queue.Running <= left;
+            });
+        }
+    }
+
     private async Task FailAndRetryAsync(StoreKind store, int count, int keys)
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
@@ -61,7 +75,7 @@ public sealed class BulkRetryTests(TestServers servers)
         ConcurrentQueue<string> retried = [];
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The carrier is closed."));
         (await site.Jobs.EnqueueManyAsync(steps, null, Cancelled)).GetValueOrThrow();
-        await site.RunUntilIdleAsync();
+        await DrainAsync(site, count);
         site.Act = call =>
         {
             retried.Enqueue(call.Text);
@@ -70,7 +84,7 @@ public sealed class BulkRetryTests(TestServers servers)
 
         Assert.Equal(count, (await site.Jobs.RetryRunsAsync(new(), Cancelled)).GetValueOrThrow());
 
-        Assert.Empty(await site.RunUntilIdleAsync());
+        await DrainAsync(site, count);
         Assert.Equal(
             steps.OrderBy(step => step.Order, StringComparer.Ordinal).Select(step => $"ship {step.Order} {step.Step}"),
             retried.Distinct(StringComparer.Ordinal).OrderBy(text => text.Split(' ')[1], StringComparer.Ordinal));
