@@ -36,6 +36,9 @@ public sealed record RaftHostStatus
     /// </summary>
     public bool IsDiskHanging { get; init; }
 
+    /// <summary>Whether files of the running node were deleted or replaced.</summary>
+    internal bool AreFilesLost { get; init; }
+
     /// <summary>Why the node is not a member, and the fix; null if it is a member or only has to wait.</summary>
     internal string? Problem { get; init; }
 

@@ -147,6 +147,7 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock)
         IsStateLost = source.Phase == ClusterPhase.StateLost,
         HasFailed = source.Phase == ClusterPhase.Failed,
         IsDiskHanging = source.IsDiskHanging,
+        AreFilesLost = source.AreFilesLost,
         Problem = source.Problem,
         LeftBehind = source.LeftBehind,
     };

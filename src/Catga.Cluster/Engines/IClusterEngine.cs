@@ -145,4 +145,7 @@ public sealed record EngineStatus
     /// Whether the node's disk has been unresponsive for a long time, so that the node cannot store anything.
     /// </summary>
     public bool IsDiskHanging { get; init; }
+
+    /// <summary>Whether files of the running node were deleted or replaced.</summary>
+    internal bool AreFilesLost { get; init; }
 }

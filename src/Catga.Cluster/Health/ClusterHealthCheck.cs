@@ -2,6 +2,7 @@ using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Leadership;
+using Catga.Execution;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -19,10 +20,14 @@ internal sealed class ClusterHealthCheck(
     IClusterEngine engine,
     TimeProvider clock,
     LeaderProbeState? contact = null,
-    DrainedNodes? drained = null)
+    DrainedNodes? drained = null,
+    OnlyLeaderWrites? replicatedStore = null)
     : IHealthCheck
 {
     public const string Name = "cluster";
+
+    private const string FilesLost = "This node's files were deleted or replaced, so it loses its data when it stops. "
+        + "Before you restart any node, follow the steps of event 2110 in its log";
 
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
@@ -49,8 +54,16 @@ internal sealed class ClusterHealthCheck(
             // The wait timed out. The result below reports what is missing.
         }
 
-        // The node stays in service, because its data may have been left on purpose.
+        // Without the replicated store, the files contain no application data, so the node can stay in service.
         HealthCheckResult result = Judge(coordinator.Status);
+        if (engine.Status.AreFilesLost)
+        {
+            return replicatedStore is null && result.Status != HealthStatus.Unhealthy
+                ? HealthCheckResult.Degraded(FilesLost, data: result.Data)
+                : HealthCheckResult.Unhealthy(FilesLost, data: result.Data);
+        }
+
+        // The node stays in service, because its data may have been left on purpose.
         return result.Status == HealthStatus.Healthy && engine.Status.LeftBehind is { } leftBehind
             ? HealthCheckResult.Degraded(leftBehind, data: result.Data)
             : result;

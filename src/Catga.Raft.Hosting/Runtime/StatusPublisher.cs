@@ -11,6 +11,7 @@ internal sealed class StatusPublisher(
     // Even a very slow disk responds within this time.
     private static readonly TimeSpan DiskHangThreshold = TimeSpan.FromSeconds(10);
 
+    private readonly StateFolderMonitor _folderMonitor = new(services);
     private RaftHostStatus _current = BeforeStart(services.Options);
     private Founding? _digested;
     private (ClusterConfiguration? Latest, ClusterConfiguration Committed) _listed;
@@ -37,6 +38,7 @@ internal sealed class StatusPublisher(
 
     public void Publish()
     {
+        _folderMonitor.CheckIfDue();
         RaftHostStatus former = _current;
         RaftStatus? raft = membership.Consensus?.Status;
         LogIndex applied = membership.AppliedIndex;
@@ -49,6 +51,7 @@ internal sealed class StatusPublisher(
             AppliedIndex = raft is null ? applied : LogIndex.Min(applied, raft.CommitIndex),
             Members = MembersOf(raft?.Configuration, former),
             IsDiskHanging = services.Disk.BusyFor >= DiskHangThreshold,
+            AreFilesLost = _folderMonitor.AreFilesLost,
             Problem = FindProblem(),
         };
         if (current.Cluster != former.Cluster && membership.Self.Founding is { } founding)
@@ -93,7 +96,7 @@ internal sealed class StatusPublisher(
         || current.Raft?.Role != former.Raft?.Role || current.Raft?.Term != former.Raft?.Term
         || current.Raft?.Leader != former.Raft?.Leader || current.LeaderEndpoint != former.LeaderEndpoint
         || !ReferenceEquals(current.Members, former.Members) || current.IsDiskHanging != former.IsDiskHanging
-        || current.Problem != former.Problem;
+        || current.Problem != former.Problem || current.AreFilesLost != former.AreFilesLost;
 
     private string? FindProblem()
     {

@@ -42,9 +42,16 @@ internal interface IRaftStorage : IDisposable
 
     /// <summary>
     /// Makes the completed snapshot the newest one, and returns when that is durable. Returns false if a newer snapshot
-    /// has been installed in the meantime. The stream of <see cref="CreateSnapshot"/> must have been disposed.
+    /// has been installed in the meantime, or if the files are lost. The stream of <see cref="CreateSnapshot"/> must
+    /// have been disposed.
     /// </summary>
     bool PublishSnapshot(SnapshotPoint point);
+
+    /// <summary>
+    /// Returns true if files in use were deleted or replaced. The storage then continues with its open files, because
+    /// the running node may have the only copy of the data.
+    /// </summary>
+    bool DetectLostFiles() => false;
 }
 
 /// <summary>A part of the newest snapshot. The offset is zero if an older snapshot was requested.</summary>

@@ -16,6 +16,7 @@ internal sealed class NodeStorage : IRaftStorage
     private readonly StorageSettings _settings;
     private readonly ILogger _logger;
     private readonly SnapshotStore _snapshots;
+    private LostFileDetector? _lostFiles;
     private Journal? _journal;
     private Exception? _failure;
 
@@ -46,7 +47,9 @@ internal sealed class NodeStorage : IRaftStorage
     {
         string folder = FolderName.In(statePath, node);
         RecoveryFolderNames.Refuse(folder);
-        return Open(DiskFiles.Take(folder, new SharingRetry(logger)), settings, logger);
+        NodeStorage storage = Open(DiskFiles.Take(folder, new SharingRetry(logger)), settings, logger);
+        storage._lostFiles = new LostFileDetector(storage._files.Folder, logger);
+        return storage;
     }
 
     /// <summary>Creates a storage in memory, for a node that loses its state when it stops.</summary>
@@ -129,6 +132,19 @@ internal sealed class NodeStorage : IRaftStorage
     public Stream CreateSnapshot(SnapshotPoint point) => Guarded(() => _snapshots.CreateOwn(point));
 
     public bool PublishSnapshot(SnapshotPoint point) => Guarded(() => _snapshots.PublishOwn(point));
+
+    public bool DetectLostFiles()
+    {
+        if (_lostFiles is null || _journal is null)
+            return false;
+
+        List<string> names = [IdentityFile.Name, .. _journal.SegmentNames];
+        if (_snapshots.Newest is { } snapshot)
+            names.Add(SnapshotLayout.NameOf(snapshot));
+        _lostFiles.Check(names, _journal.Tail);
+        _journal.UsesOnlyOpenFiles = _snapshots.SkipsOwn = _lostFiles.AreFilesLost;
+        return _lostFiles.AreFilesLost;
+    }
 
     public void Dispose()
     {

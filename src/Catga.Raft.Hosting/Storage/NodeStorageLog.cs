@@ -36,4 +36,16 @@ internal static partial class NodeStorageLog
         Message = "In the state folder {Folder}, this node will delete the obsolete file {File} later, because another "
             + "program probably has it open")]
     internal static partial void DeletionPostponed(ILogger logger, string folder, string file);
+
+    [LoggerMessage(EventId = 2110, Level = LogLevel.Error,
+        Message = "The file {File} in the state folder {Folder} was deleted or replaced, so this node loses its data "
+            + "when it stops. Do not stop several nodes together. With the replicated store, run the backup command "
+            + "now. With three or more nodes, then restart each affected node with an empty folder, one at a time, and "
+            + "wait until it is ready. With fewer nodes, stop the clients, back up again, and restore that backup")]
+    internal static partial void FilesLost(ILogger logger, string file, string folder);
+
+    [LoggerMessage(EventId = 2111, Level = LogLevel.Warning,
+        Message = "The volume of the state folder {Folder} does not support F_FULLFSYNC, so this node uses fsync. A "
+            + "power failure can lose acknowledged writes. For production data, use an internal disk")]
+    internal static partial void FullSyncUnsupported(ILogger logger, string folder);
 }

@@ -38,6 +38,8 @@ internal sealed class DiskFiles : IFileSystem
             try
             {
                 CheckLock(folder);
+                if (OperatingSystem.IsMacOS() && !NativeSync.SyncOnMacOS(lockHandle, folder))
+                    NodeStorageLog.FullSyncUnsupported(retry.Logger, folder);
                 string holder = Path.Combine(folder, HolderName);
                 string process = Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
                 retry.Run(holder, () => File.WriteAllText(holder, process));

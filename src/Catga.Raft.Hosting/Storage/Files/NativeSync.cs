@@ -20,7 +20,7 @@ internal static partial class NativeSync
         if (OperatingSystem.IsLinux())
             Check(() => SyncData(file), name);
         else if (OperatingSystem.IsMacOS())
-            Check(() => Control(file, FullFileSync), name);
+            SyncOnMacOS(file, name);
         else
             RandomAccess.FlushToDisk(file);
     }
@@ -31,9 +31,32 @@ internal static partial class NativeSync
         if (folder is null)
             return;
         if (OperatingSystem.IsMacOS())
-            Check(() => Control(folder, FullFileSync), name);
+            SyncOnMacOS(folder, name);
         else
             Check(() => SyncAll(folder), name);
+    }
+
+    /// <summary>Syncs a file or folder. Returns false if its volume supports only the weaker fsync.</summary>
+    public static bool SyncOnMacOS(SafeFileHandle file, string name) =>
+        SyncWithFallback(() => Control(file, FullFileSync), () => SyncAll(file), name);
+
+    /// <summary>Makes the second call and returns false if the first is unsupported, but not if it fails.</summary>
+    public static bool SyncWithFallback(Func<int> full, Func<int> fallback, string name)
+    {
+        while (full() != 0)
+        {
+            int error = Marshal.GetLastPInvokeError();
+            if (error is 22 or 25 or 45 or 102) // EINVAL, ENOTTY, ENOTSUP and EOPNOTSUPP on macOS.
+            {
+                Check(fallback, name);
+                return false;
+            }
+
+            if (error != InterruptedError)
+                throw Failed("sync", name, error);
+        }
+
+        return true;
     }
 
     /// <summary>Opens a folder for syncing. Returns null on Windows, which has no call for this.</summary>

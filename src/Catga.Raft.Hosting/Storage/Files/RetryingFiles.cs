@@ -51,9 +51,9 @@ internal sealed class RetryingFiles(IFileSystem files, SharingRetry retry) : IFi
             files.Delete(name);
             return true;
         }
-        catch (FileNotFoundException)
+        catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
         {
-            // The caller has listed the file before its postponed deletion succeeded.
+            // The caller has listed the file before its postponed deletion succeeded, or the folder is gone.
             return true;
         }
         catch (Exception failure) when (retry.IsViolation(failure))

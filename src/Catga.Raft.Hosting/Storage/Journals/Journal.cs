@@ -39,7 +39,12 @@ internal sealed class Journal : IDisposable
 
     public int SegmentCount => _segments.Count;
 
-    private Segment Tail => _segments[^1];
+    public IEnumerable<string> SegmentNames => _segments.Select(segment => segment.Name);
+
+    public Segment Tail => _segments[^1];
+
+    /// <summary>Whether no segments are created or deleted, because the folder is no longer that of this log.</summary>
+    public bool UsesOnlyOpenFiles { get; set; }
 
     /// <summary>Creates the journal of a new node, and makes it durable.</summary>
     public static void CreateFirst(IFileSystem files, StorageSettings settings)
@@ -102,7 +107,7 @@ internal sealed class Journal : IDisposable
     {
         if (!_batch.IsEmpty)
         {
-            Segment? next = _batch.EndOffset >= _settings.SegmentBytes ? BeginNext() : null;
+            Segment? next = _batch.EndOffset >= _settings.SegmentBytes && !UsesOnlyOpenFiles ? BeginNext() : null;
             Tail.Write(_batch.WriteOffset, _batch.SealWhole());
             Tail.File.Sync(DiskSyncReason.Batch);
             Tail.End = _batch.EndOffset;
@@ -116,7 +121,7 @@ internal sealed class Journal : IDisposable
             _batch.Begin(number, Tail.Number, Tail.End);
         }
 
-        if (_hasCoveredSegments)
+        if (_hasCoveredSegments && !UsesOnlyOpenFiles)
             DeleteCovered();
     }
 
@@ -187,16 +192,24 @@ internal sealed class Journal : IDisposable
     }
 
     // The next segment is durable before the batch that refers to it. So a missing segment can be detected.
-    private Segment BeginNext()
+    private Segment? BeginNext()
     {
         long number = Tail.Number + 1;
-        _batch.BeginRecord(RecordKind.Successor).Number(number);
-        _batch.EndRecord();
         SectorBatch first = new();
         first.Begin(_batch.Number + 1, number, Sector.Bytes);
         WriteVote(first, LastVote);
         SegmentHeader header = new(number, _settings.GrowBytes, first.Number, _map.Last, _map.LastTerm);
-        return Segment.Create(_files, header, first);
+        try
+        {
+            Segment next = Segment.Create(_files, header, first);
+            _batch.BeginRecord(RecordKind.Successor).Number(number);
+            _batch.EndRecord();
+            return next;
+        }
+        catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null; // The folder was deleted after its last check. The open segment grows instead.
+        }
     }
 
     // The oldest segment is deleted first. If a deletion is postponed or a crash undoes it, the segment is deleted at

@@ -15,6 +15,7 @@ internal sealed class SnapshotStore : IDisposable
     private SnapshotReader? _newest;
     private LocalSnapshotWriteStream? _own;
     private SnapshotWriter? _incoming;
+    private bool _isOwnSkipped;
 
     /// <summary>Opens the newest snapshot, and deletes older and incomplete ones.</summary>
     /// <exception cref="NodeStorageException">The snapshot is damaged; its entries may exist nowhere else.</exception>
@@ -28,6 +29,9 @@ internal sealed class SnapshotStore : IDisposable
     }
 
     public SnapshotPoint? Newest => _newest?.Header.Point;
+
+    /// <summary>Whether this node's snapshots are discarded, because the folder is no longer its own.</summary>
+    public bool SkipsOwn { get; set; }
 
     /// <summary>Opens the content of the newest snapshot once more, so that any thread can read it.</summary>
     public Stream? OpenNewest() => Newest is { } point ? Open(SnapshotLayout.NameOf(point)) : null;
@@ -49,24 +53,43 @@ internal sealed class SnapshotStore : IDisposable
     public Stream CreateOwn(SnapshotPoint point)
     {
         _own?.Dispose();
-        return _own = new LocalSnapshotWriteStream(Begin(OwnName, point));
+        try
+        {
+            _own = SkipsOwn ? null : new LocalSnapshotWriteStream(Begin(OwnName, point));
+        }
+        catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
+        {
+            _own = null; // The folder was deleted after its last check.
+        }
+
+        _isOwnSkipped = _own is null;
+        return _own ?? Stream.Null;
     }
 
     public bool PublishOwn(SnapshotPoint point)
     {
+        if (_isOwnSkipped || SkipsOwn)
+            return false;
         if (_own is not { IsComplete: true } own || own.Point != point)
             throw new InvalidOperationException($"There is no complete snapshot of entry {point.Index}.");
 
         _own = null;
         own.ThrowIfFailed();
-        if (Newest?.Index >= point.Index)
+        try
         {
-            _files.Delete(OwnName);
-            return false;
-        }
+            if (Newest?.Index >= point.Index)
+            {
+                _files.Delete(OwnName);
+                return false;
+            }
 
-        Publish(OwnName, point);
-        return true;
+            Publish(OwnName, point);
+            return true;
+        }
+        catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false; // The file was deleted while it was written. The log keeps its entries.
+        }
     }
 
     /// <summary>Stores a part of a snapshot from a leader. It has no effect before it is installed.</summary>
@@ -126,11 +149,15 @@ internal sealed class SnapshotStore : IDisposable
     private void Publish(string temporary, SnapshotPoint point)
     {
         string name = SnapshotLayout.NameOf(point);
-        _newest?.Dispose();
-        _newest = null;
+
+        // The previous snapshot stays open in case this fails, unless its own file is replaced.
+        if (Newest is { } previous && SnapshotLayout.NameOf(previous) == name)
+            _newest!.Dispose();
         _files.Rename(temporary, name);
         _files.SyncNames(DiskSyncReason.SnapshotName);
-        _newest = Open(name);
+        SnapshotReader published = Open(name);
+        _newest?.Dispose();
+        _newest = published;
         foreach (string older in _files.List().Where(SnapshotLayout.IsName).Where(older => older != name))
             _files.DeleteObsolete(older);
     }
