@@ -50,6 +50,24 @@ public interface IReplicatedStore
     /// <exception cref="WatchLostException">Thrown by the stream if it has missed changes.</exception>
     IAsyncEnumerable<StoreChange<T>> WatchAsync<T>(string prefix, CancellationToken cancellationToken = default);
 
+    /// <summary>Streams the changes that keep a copy of the entries with a prefix current, on any node.</summary>
+    /// <remarks>
+    /// The first batch waits for a leader. It contains all entries, is as recent as a linearizable read, and can be
+    /// empty. Each later batch contains the differences since the previous one, including deletions, and never a part
+    /// of a transaction. A slow reader skips intermediate values, and is never disconnected.
+    /// </remarks>
+    /// <typeparam name="T">The type of the values.</typeparam>
+    /// <param name="prefix">The prefix; empty for all entries.</param>
+    /// <param name="cancellationToken">Stops the stream.</param>
+    /// <returns>
+    /// A stream that does not end. A batch is sorted by key, and has each key at most once. The version of a deletion
+    /// is the log index of its batch.
+    /// </returns>
+    /// <exception cref="NotSupportedException">A custom implementation does not provide this method.</exception>
+    IAsyncEnumerable<IReadOnlyList<StoreChange<T>>> MirrorAsync<T>(
+        string prefix, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement MirrorAsync.");
+
     /// <summary>
     /// Writes a backup of the entire state. You can call this method on any node, and the store remains available
     /// during the backup. To create a new cluster from a backup, use <c>StoreRecovery.Restore</c>.
@@ -72,7 +90,8 @@ public sealed record StoreChange<T>(string Key, T? Value, bool IsDeleted, long V
 
 /// <summary>
 /// Thrown when a <see cref="IReplicatedStore.WatchAsync"/> stream has missed changes, because the reader was too slow
-/// or this node loaded a snapshot. Call the method again to get the current entries.
+/// or this node loaded a snapshot. Call the method again to get the current entries. They do not include
+/// deletions, so use <see cref="IReplicatedStore.MirrorAsync"/> to maintain a copy.
 /// </summary>
 public sealed class WatchLostException()
     : Exception("The watcher missed some changes to the store. Call WatchAsync again to get the current entries.");

@@ -27,14 +27,14 @@ public interface IStoreSerializer
 /// <summary>Serializes values as JSON, with the same type information as messages.</summary>
 internal sealed class JsonStoreSerializer(IOptions<MessageSerializerOptions> options) : IStoreSerializer
 {
-    private readonly JsonSerializerOptions _json = options.Value.Json;
+    internal JsonSerializerOptions Json { get; } = options.Value.Json;
 
     public byte[] Serialize<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, GetTypeInfo<T>());
 
     public T Deserialize<T>(ReadOnlySpan<byte> bytes) => JsonSerializer.Deserialize(bytes, GetTypeInfo<T>())!;
 
     private JsonTypeInfo<T> GetTypeInfo<T>() =>
-        _json.TryGetTypeInfo(typeof(T), out JsonTypeInfo? typeInfo)
+        Json.TryGetTypeInfo(typeof(T), out JsonTypeInfo? typeInfo)
             ? (JsonTypeInfo<T>)typeInfo
             : throw new InvalidOperationException(
                 $"The JSON options do not contain {typeof(T)}. Add the type to a JsonSerializerContext, and add the "

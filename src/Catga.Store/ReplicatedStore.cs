@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Catga.Background;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Recovery;
 using Catga.Raft.Identity;
@@ -19,6 +20,8 @@ internal sealed class ReplicatedStore(
     TimeProvider clock)
     : IReplicatedStore
 {
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
+
     internal AmbientStoreTransaction Current => current;
 
     public async ValueTask<CatgaResult<IStoreReader>> ReadAsync(
@@ -60,6 +63,37 @@ internal sealed class ReplicatedStore(
             yield return value is not null
                 ? CreateChange<T>(key, value, index)
                 : new StoreChange<T>(StoreKeys.Text(key), default, IsDeleted: true, index);
+        }
+    }
+
+    public async IAsyncEnumerable<IReadOnlyList<StoreChange<T>>> MirrorAsync<T>(
+        string prefix, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        StoreMirror mirror = new(StoreKeys.OfPrefix(prefix));
+
+        // A node that has just started has not applied its log yet, so its entries are not a complete copy.
+        while (await log.ConfirmReadAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)
+            is not null)
+        {
+            await Task.Delay(RetryInterval, clock.Real(), cancellationToken).ConfigureAwait(false);
+        }
+
+        log.Machine.Mirrors.Add(mirror);
+        try
+        {
+            for (bool isFirst = true; ; isFirst = false)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                Task changed = mirror.Changed.Next;
+                List<StoreChange<T>> batch = log.Machine.Mirrors.TakeBatch<T>(mirror, serializer);
+                if (isFirst || batch.Count > 0)
+                    yield return batch;
+                await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            log.Machine.Mirrors.Remove(mirror);
         }
     }
 

@@ -35,6 +35,13 @@ public sealed class StoreOptions
     /// <value>1 to 100. Default: 8.</value>
     public int MaxAttempts { get; set; } = 8;
 
+    /// <summary>
+    /// How long conflicting transactions wait for a handler that runs again after a conflict. A slower handler gets no
+    /// turn, and can conflict again.
+    /// </summary>
+    /// <value>Zero, which disables turns, to 1 hour. Default: 100 ms.</value>
+    public TimeSpan MaxTurnDuration { get; set; } = TimeSpan.FromMilliseconds(100);
+
     /// <summary>The maximum number of pending messages in the outbox.</summary>
     /// <value>At least 1. Default: 100,000.</value>
     public int OutboxCapacity { get; set; } = 100_000;
@@ -82,6 +89,8 @@ internal sealed class StoreOptionsValidator(IOptions<RaftHostOptions> host) : IV
         Check(nameof(options.MaxReplyBytes), options.MaxReplyBytes, min: 1);
         if (options.ReplyWindow <= TimeSpan.Zero)
             result.AddError($"StoreOptions.ReplyWindow must be more than zero, but is {options.ReplyWindow}.");
+        if (options.MaxTurnDuration < TimeSpan.Zero || options.MaxTurnDuration > TimeSpan.FromHours(1))
+            result.AddError($"StoreOptions.MaxTurnDuration must be zero to 1 hour, but is {options.MaxTurnDuration}.");
         if (GetMaxCommandBytes() is var limit && options.MaxTransactionBytes > limit)
         {
             result.AddError(

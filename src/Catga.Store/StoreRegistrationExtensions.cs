@@ -10,6 +10,7 @@ using Catga.Settings;
 using Catga.Startup;
 using Catga.Store.Adapters;
 using Catga.Store.Machine;
+using Catga.Store.Transactions;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -92,6 +93,7 @@ public static class StoreRegistrationExtensions
 
     private static void AddTransactions(IServiceCollection services)
     {
+        services.TryAddSingleton<DroppedMemberCheck>();
         services.TryAddSingleton<TransactionalHandlerRunner>();
         services.TryAddSingleton<ITransactionRunner>(
             static provider => provider.GetRequiredService<TransactionalHandlerRunner>());

@@ -20,8 +20,13 @@ internal sealed class ReplicatedJobStore(
             return TryApply(transaction, changes);
 
         CatgaResult<Unit> result = await store.TransactAsync<Unit>(
-            (attempt, _) => new(new Entries(attempt).TryApply(changes) ? Unit.Value : Outdated), cancellationToken)
-            .ConfigureAwait(false);
+            (attempt, _) =>
+            {
+                // A busy key of one handler must not delay the scheduling of all runs.
+                ((StoreTransaction)attempt).SkipsTurns = true;
+                return new(new Entries(attempt).TryApply(changes) ? Unit.Value : Outdated);
+            },
+            cancellationToken).ConfigureAwait(false);
         return result.Error switch
         {
             null => true,

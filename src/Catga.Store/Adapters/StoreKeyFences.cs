@@ -59,6 +59,7 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner 
     {
         KeyFence fence = request.Fence;
         transaction.UsesReserve = true; // The task may be the one that empties the store.
+        transaction.SkipsTurns = true; // A new owner must not wait for the transactions of the previous one.
         long? newest = Read(transaction, fence);
         if (newest == KeyFence.PausedToken && newest > fence.Token)
             return KeyFence.Paused;

@@ -19,9 +19,14 @@ internal sealed class StoreTransactionRunner(
     CommandScope commands,
     RouteCatalog catalog,
     IOptions<StoreOptions> options,
+    IOptions<RaftClusterConfiguration> cluster,
+    DroppedMemberCheck droppedMembers,
+    TimeProvider clock,
     RuntimeWarnings? runtimeWarnings = null,
     FailedAttemptUndoPolicy? undo = null)
 {
+    private readonly TurnQueue _turns = new();
+
     internal ValueTask<CatgaResult<T>> RunAsync<T>(
         Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
         CancellationToken cancellationToken) => RunAsync(request: null, work, cancellationToken);
@@ -32,17 +37,22 @@ internal sealed class StoreTransactionRunner(
         Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
         CancellationToken cancellationToken)
     {
-        CatgaError? error = null;
-        for (int attempt = 0; attempt < options.Value.MaxAttempts; attempt++)
+        // The wait ends early enough for the sender of a forwarded command to get a definite result.
+        using TurnTaker turn = new(
+            _turns, options.Value.MaxTurnDuration, maxWait: cluster.Value.Forwarding.Timeout / 2, clock.Real());
+        for (int attempt = 1; ; attempt++)
         {
+            await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             if (log.FindRefusal() is { } refusal)
                 return refusal;
 
-            StoreTransaction transaction = new(log.State, serializer, options.Value);
+            StoreTransaction transaction = Begin(turn);
             try
             {
+                turn.OnHandlerStarting();
                 CatgaResult<T> result = await RunWorkAsync(work, transaction, cancellationToken).ConfigureAwait(false);
+                turn.OnHandlerReturned();
                 bool hasSucceeded = request is null ? result.IsSuccess : result.FindError(request) is null;
                 if (!hasSucceeded)
                     transaction.Undo();
@@ -50,14 +60,19 @@ internal sealed class StoreTransactionRunner(
                     !hasSucceeded || !HasFinished(request, cancellationToken),
                     commands.Leadership?.Lost,
                     cancellationToken);
-                error = await EndAsync(transaction, hasSucceeded, finished, cancellationToken).ConfigureAwait(false);
+                bool isLast = attempt >= options.Value.MaxAttempts;
+                TurnTaker? next = isLast || transaction.SkipsTurns ? null : turn;
+                CatgaError? error =
+                    await EndAsync(transaction, hasSucceeded, next, finished, cancellationToken).ConfigureAwait(false);
                 if (error is null && hasSucceeded && transaction.UndoneWriter is { } undone)
                     undo?.WarnOfUndoneWrites(undone);
                 if (error is null)
                     return result;
                 if (error.Code == CatgaErrorCodes.Invalid)
                     throw new InvalidOperationException(error.Message); // See StoreErrors.DuplicateMessage.
-                if (error.Code != CatgaErrorCodes.Conflict)
+                if (error.Code == CatgaErrorCodes.Conflict && isLast)
+                    WarnOfConflicts(request);
+                if (error.Code != CatgaErrorCodes.Conflict || isLast)
                     return error;
             }
             catch (StoreException exception)
@@ -69,8 +84,29 @@ internal sealed class StoreTransactionRunner(
                 transaction.End();
             }
         }
+    }
 
-        return error!;
+    private StoreTransaction Begin(TurnTaker turn)
+    {
+        // A nested transaction must not wait for a turn that cannot end without it.
+        bool isInOuterTurn = current.Transaction is { IsInTurn: true };
+        return new(log.State, serializer, options.Value, droppedMembers)
+        {
+            SkipsTurns = isInOuterTurn,
+            IsInTurn = isInOuterTurn || turn.IsQueued,
+        };
+    }
+
+    private void WarnOfConflicts(Type? request)
+    {
+        if (request is null || options.Value.MaxAttempts == 1)
+            return;
+
+        runtimeWarnings?.Warn(
+            WarningCode.TooManyConflicts,
+            $"The handler of {request.Name} conflicted with other transactions in all its attempts. If it takes longer "
+            + "than Catga:Store:MaxTurnDuration, increase that setting, or add [OneAtATime]. Otherwise, spread the "
+            + "writes over more keys, and do not let a nested command change what the handler has read.");
     }
 
     // A handler that may have returned early because of its token is rolled back. A cancellation after this check comes
@@ -105,23 +141,33 @@ internal sealed class StoreTransactionRunner(
     }
 
     private async ValueTask<CatgaError?> EndAsync(
-        StoreTransaction transaction, bool hasSucceeded, CommitGracePeriod finished,
+        StoreTransaction transaction, bool hasSucceeded, TurnTaker? turn, CommitGracePeriod finished,
         CancellationToken cancellationToken)
     {
         KeyFence? lost = commands.Context.Fence is { } fence ? StoreKeyFences.FindLost(transaction, fence) : null;
         CommitCommand command = transaction.Close(capacity);
-        if (command.WritesNothing)
-            return await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false);
 
         // Confirm before rejecting: a new leader may have read the fence before it applied the newest one.
-        return lost is null
-            ? await CommitAsync(command, finished.Token).ConfigureAwait(false)
+        CatgaError? error =
+            command.WritesNothing ? await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false)
+            : lost is null ? await CommitAsync(command, turn, finished.Token).ConfigureAwait(false)
             : await ConfirmAsync(command, hasSucceeded: true, cancellationToken).ConfigureAwait(false) ?? lost.Refuse();
+        if (error?.Code == CatgaErrorCodes.Conflict)
+            turn?.OnConflict(command);
+        return error;
     }
 
     /// <summary>Commits a transaction. If this node stops leading, the next leader decides the outcome.</summary>
-    private async ValueTask<CatgaError?> CommitAsync(CommitCommand command, CancellationToken cancellationToken)
+    private async ValueTask<CatgaError?> CommitAsync(
+        CommitCommand command, TurnTaker? turn, CancellationToken cancellationToken)
     {
+        if (turn is not null && turn.TryYield(command))
+        {
+            await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+            if (command.FindConflict(log.State[StoreTable.Entries]) is { } conflict)
+                return conflict;
+        }
+
         RunningCommand? running = commands.Running;
         CatgaError? error = (await log.ProposeAsync<Unit>(command, running, cancellationToken)
             .ConfigureAwait(false)).Error;

@@ -22,6 +22,8 @@ internal sealed class StoreStateMachine : IReplicatedState
 
     internal StoreWatchers Watchers { get; } = new();
 
+    internal StoreMirrors Mirrors { get; } = new();
+
     internal StoreState State => _state;
 
     public object? Apply(LogIndex index, ReadOnlyMemory<byte> command)
@@ -46,6 +48,7 @@ internal sealed class StoreStateMachine : IReplicatedState
         object answer = storeCommand.Apply(update);
         _state = update.ToState();
         Watchers.Publish(index.Value, update.Changes);
+        Mirrors.Publish(_state, update.Changes);
         Changed.Fire();
         return answer;
     }
@@ -56,6 +59,7 @@ internal sealed class StoreStateMachine : IReplicatedState
     {
         _state = StoreSnapshot.Read(content, _state);
         Watchers.EndAll();
+        Mirrors.Publish(_state, changes: null);
         Changed.Fire();
     }
 

@@ -26,6 +26,9 @@ internal sealed record ScannedRange(byte[] From, byte[]? Before, int Count)
         return count == Count;
     }
 
+    internal bool Contains(byte[] key) => ByteKeyComparer.Instance.Compare(key, From) >= 0
+        && (Before is null || ByteKeyComparer.Instance.Compare(key, Before) < 0);
+
     internal void Write(ByteWriter writer)
     {
         writer.Bytes(From);

@@ -8,7 +8,8 @@ namespace Catga.Store.Transactions;
 /// One attempt to run a transaction. It collects what the handler reads and writes. Several threads can use it at the
 /// same time.
 /// </summary>
-internal sealed class StoreTransaction(StoreState state, IStoreSerializer serializer, StoreOptions options)
+internal sealed class StoreTransaction(
+    StoreState state, IStoreSerializer serializer, StoreOptions options, DroppedMemberCheck? droppedMembers = null)
     : StoreReader(state, serializer, options), IStoreTransaction
 {
     private readonly Lock _lock = new();
@@ -29,6 +30,12 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
 
     /// <summary>Whether new entries may use the reserved last tenth of the store.</summary>
     internal bool UsesReserve { get; set; }
+
+    /// <summary>Whether the attempt ignores the <see cref="TurnQueue"/>.</summary>
+    internal bool SkipsTurns { get; set; }
+
+    /// <summary>Whether the attempt is running in its own turn, or in that of an enclosing transaction.</summary>
+    internal bool IsInTurn { get; set; }
 
     /// <summary>A request whose handler has written entries that were undone, and has not run again since.</summary>
     internal Type? UndoneWriter { get; private set; }
@@ -53,7 +60,9 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
                 "The command", bytes.Length, (long)limit, nameof(StoreOptions.MaxTransactionBytes)));
         }
 
-        Write(StoreKeys.Of(key, Options), bytes);
+        byte[] keyBytes = StoreKeys.Of(key, Options);
+        droppedMembers?.Run(typeof(T), keyBytes, _entries);
+        Write(keyBytes, bytes);
     }
 
     /// <summary>Adds an entry that only the size of the transaction limits.</summary>
@@ -181,6 +190,7 @@ internal sealed class StoreTransaction(StoreState state, IStoreSerializer serial
     {
         lock (_lock)
             _isClosed = true;
+        IsInTurn = false;
         _onEnded?.Invoke();
     }
 

@@ -446,6 +446,12 @@ internal enum WarningCode
     /// <summary>The replicated store deletes its oldest dead letters.</summary>
     DeadLettersFull = 7924,
 
+    /// <summary>A write to the replicated store drops a member of the stored value.</summary>
+    StoredMemberDropped = 7430,
+
+    /// <summary>A transaction of the replicated store conflicted in all its attempts.</summary>
+    TooManyConflicts = 7431,
+
     /// <summary>Connections with the same key keep replacing each other's claim.</summary>
     ClaimsReplaceEachOther = 7930,
 

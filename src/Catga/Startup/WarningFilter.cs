@@ -36,6 +36,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.LeaderCommandChangesSenderContext,
         WarningCode.RolledBackAfterCancellation,
         WarningCode.DeadLettersFull,
+        WarningCode.TooManyConflicts,
         WarningCode.ClaimsReplaceEachOther,
         WarningCode.ClaimLimitReached,
         WarningCode.DrainedNodeKeepsClaims,
