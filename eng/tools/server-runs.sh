@@ -62,7 +62,7 @@ run_on_server() {
                 -class '*.PausedQueueTests' -class '*.WorkerTests'
             run_project sqlserver Catga.Cluster.Database.Tests -parallel none -class '*SqlServer*' \
                 -class '*.ChangedFences' -class '*.FencedKeys' -class '*.FencedLeaderWork' -class '*.Problems' \
-                -class '*.StaleLeaders' -class '*.WakingTheLeader'
+                -class '*.StaleLeaders' -class '*.WakingTheLeader' -class '*.CanceledStatements' -class '*.ServerSettings'
             ;;
     esac
 }

@@ -72,6 +72,14 @@ public sealed class CatgaHttpOptions
     /// <value>Default: null, which means false, with a warning for each command that returns a result type.</value>
     public bool? UnwrapsBackgroundResults { get; set; }
 
+    /// <summary>
+    /// Whether the status endpoint of <c>MapBackground</c> gets your own attributes of the command and its handler. If
+    /// this is false, a middleware that reads them neither charges for a poll nor protects it. Authorization attributes
+    /// always apply.
+    /// </summary>
+    /// <value>Default: null, which means true, with a warning for each command that has such attributes.</value>
+    public bool? CopiesAttributesToStatus { get; set; }
+
     /// <summary>Customizes an error response, for example to add a link.</summary>
     /// <value>Default: null.</value>
     public Action<HttpContext, CatgaError, ProblemDetails>? CustomizeProblem { get; set; }

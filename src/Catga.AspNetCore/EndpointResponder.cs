@@ -45,10 +45,27 @@ internal static class EndpointResponder
         HttpResponseMapper<TResponse> rules =
             new(typeof(TRequest)) { RuntimeWarnings = services.GetService<RuntimeWarnings>() };
         rules.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
-        return new(
-            async (request, context) => rules.Convert(await SenderOf(context)
-                .SendAsync<TRequest, TResponse>(request, context.RequestAborted).ConfigureAwait(false)),
-            EndpointDescription.OfResponse(rules.BodyType));
+        RuntimeWarnings warnings = ActivatorUtilities.GetServiceOrCreateInstance<RuntimeWarnings>(services);
+        return new(SendAsync, EndpointDescription.OfResponse(rules.BodyType));
+
+        async ValueTask<IResult> SendAsync(TRequest request, HttpContext context)
+        {
+            int initial = context.Response.StatusCode;
+            IResult result = rules.Convert(await SenderOf(context)
+                .SendAsync<TRequest, TResponse>(request, context.RequestAborted).ConfigureAwait(false));
+            int chosen = context.Response.StatusCode;
+            if (chosen != initial && result is IStatusCodeHttpResult { StatusCode: var sent }
+                && sent < StatusCodes.Status300MultipleChoices && sent != chosen)
+            {
+                warnings.Warn(
+                    WarningCode.StatusCodeReplaced,
+                    $"The handler or a behavior of {TypeNames.Of(typeof(TRequest))} sets a status code on its "
+                    + "HttpContext, but the endpoint replaces it with that of a success. Return an error such as "
+                    + "CatgaError.NotFound. For another status or a redirect, write your own endpoint.");
+            }
+
+            return result;
+        }
     }
 
     private static EndpointResponder<TRequest> OfItems<TRequest, TItem>(IServiceProvider _)

@@ -17,6 +17,7 @@ internal sealed class RequestEndpoint<TRequest>
     private readonly Func<TRequest, HttpContext, TRequest>? _prepare;
     private readonly IEndpointRouteBuilder _endpoints;
     private readonly bool _throwsOnBadRequest;
+    private readonly RouteParameterCheck? _routeParameters;
 
     // ASP.NET Core and its filters read the parameters of the endpoint from this function. It must belong to a
     // compiler-generated class, because the OpenAPI document groups endpoints by the class of their functions.
@@ -33,6 +34,9 @@ internal sealed class RequestEndpoint<TRequest>
         _method = method;
         _pattern = pattern;
         _prepare = prepare;
+
+        // A prepare function can read the route itself.
+        _routeParameters = prepare is null ? new(endpoints.ServiceProvider) : null;
         RequestEndpoint<TRequest> endpoint = this;
         _send = (request, context) => endpoint.SendAsync(request, context);
     }
@@ -64,6 +68,7 @@ internal sealed class RequestEndpoint<TRequest>
         RequestBinder binder = plan.CreateBinder(pattern: null);
         plan.WarnOfIgnoredMembers(binder);
         WarnOfLostMembers(binder);
+        _routeParameters?.Run(_pattern, binder);
         plan.RefuseUnreadClaims(binder);
         if (Answer.Result is not null)
             new RequestScopedMemberCheck(typeof(TRequest), services)
@@ -86,6 +91,7 @@ internal sealed class RequestEndpoint<TRequest>
     {
         RequestBinder binder = plan.CreateBinder(endpoint.RoutePattern);
         plan.WarnOfOpenMembers(binder);
+        _routeParameters?.Run(endpoint.RoutePattern, binder);
         WarnOfLostMembers(binder);
         if (Answer.Result is not null || IsForwarded)
         {

@@ -28,6 +28,10 @@ internal sealed class DeviceHub(IKeyClaims<Device> claims) : Hub
                 else
                     lifetime.RequestClose(); // The client reconnects.
             });
+
+            // SignalR skips OnDisconnectedAsync if a later step or a hub filter throws.
+            connection.Features.GetRequiredFeature<IConnectionLifetimeFeature>().ConnectionClosed
+                .Register(() => _ = claim.DisposeAsync().AsTask());
         }
         catch (Exception failure) when (failure is CatgaException or OperationCanceledException)
         {

@@ -1,17 +1,11 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
 using Catga.Startup;
 
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>Warns if a <c>[JsonIgnore]</c> member has a value at the endpoint, but would arrive empty.</summary>
-/// <remarks>
-/// A constructor or an initializer may restore the value. Only a deserialized copy shows that, so the check makes one
-/// when a member first has a value.
-/// </remarks>
 internal sealed class IgnoredValueCheck
 {
     private readonly ConcurrentDictionary<MemberInfo, bool> _checked = new();
@@ -45,23 +39,20 @@ internal sealed class IgnoredValueCheck
     /// <summary>Records which members have a value, and checks them when the command is serialized.</summary>
     internal void Watch(object command)
     {
-        if (TryFind(() => command) is { Count: > 0 } members && !members.All(_checked.ContainsKey))
-            _observers.Add(command, (json, contract) => Compare(members, json, contract));
+        if (Try(() => _finder.FindIn(command)) is { Count: > 0 } members && !members.All(_checked.ContainsKey))
+            _observers.Add(command, () => Report(members, command.GetType()));
     }
 
-    private void Compare(HashSet<MemberInfo> members, byte[] json, JsonTypeInfo contract)
+    private void Report(HashSet<MemberInfo> members, Type command)
     {
-        // A converter can have side effects, such as deleting the file from which it reads a large value.
-        HashSet<MemberInfo>? restored = TryFind(() =>
-            _finder.UsesCustomConverter(contract.Type) ? null : JsonSerializer.Deserialize(json, contract));
         foreach (MemberInfo member in members)
         {
-            if (restored?.Contains(member) == false)
+            if (Try(() => _finder.ArrivesEmpty(member, command)))
             {
                 _warnings.Warn(
                     WarningCode.IgnoredValue,
                     $"{TypeNames.Of(member.DeclaringType!)}.{member.Name} has a value and [JsonIgnore], so it arrives "
-                    + $"empty when {TypeNames.Of(contract.Type)} is enqueued or forwarded. Remove [JsonIgnore], and "
+                    + $"empty when {TypeNames.Of(command)} is enqueued or forwarded. Remove [JsonIgnore], and "
                     + "always set the member where you map the request. If the handler does not need the value, leave "
                     + "the member empty.");
             }
@@ -71,16 +62,16 @@ internal sealed class IgnoredValueCheck
         }
     }
 
-    private HashSet<MemberInfo>? TryFind(Func<object?> read)
+    private static T? Try<T>(Func<T> read)
     {
         try
         {
-            return read() is { } command ? _finder.FindIn(command) : null;
+            return read();
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            // A constructor or a converter can throw anything. A check that only warns must not fail a command.
-            return null;
+            // A type can be unreadable. A check that only warns must not fail a command.
+            return default;
         }
     }
 }

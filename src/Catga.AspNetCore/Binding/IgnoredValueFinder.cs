@@ -25,8 +25,13 @@ internal sealed class IgnoredValueFinder(JsonSerializerOptions json, Func<Member
         return found;
     }
 
-    /// <summary>Whether deserializing a type can call a converter of the application.</summary>
-    internal bool UsesCustomConverter(Type type) => UsesCustomConverter(type, []);
+    /// <summary>Whether no converter and no code in the types of a command can restore a member.</summary>
+    internal bool ArrivesEmpty(MemberInfo member, Type command)
+    {
+        HashSet<Type> types = [];
+        return !UsesCustomConverter(command, types)
+            && !types.Append(member.ReflectedType!).Any(new MemberAssignmentFinder(member).IsAssignedIn);
+    }
 
     private bool UsesCustomConverter(Type? type, HashSet<Type> visited) =>
         type is not null && visited.Add(type) && ContractOf(Nullable.GetUnderlyingType(type) ?? type) is { } contract

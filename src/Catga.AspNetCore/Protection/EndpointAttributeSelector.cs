@@ -62,6 +62,21 @@ internal sealed class EndpointAttributeSelector(
         }
     }
 
+    /// <summary>Reports the attributes that a middleware also finds on the status endpoint of a command.</summary>
+    internal void ReportCopied(Func<object, bool> isReported)
+    {
+        if (Mode != EndpointAttributeMode.Ignore
+            && new WarningFilter(services).Allows(WarningCode.AttributesCopiedToStatus)
+            && StartupReport.List(attributes.Where(isReported).Select(NameOf)) is { Length: > 0 } names)
+        {
+            services.GetService<RuntimeWarnings>()?.Warn(
+                WarningCode.AttributesCopiedToStatus,
+                $"The status endpoint of {request} also has {names}, so a middleware that reads them acts on each "
+                + "poll. If this is intended, set Catga:Http:CopiesAttributesToStatus to true. Otherwise, set it to "
+                + "false, and add each attribute that controls access with MapBackground(...).WithMetadata(...).");
+        }
+    }
+
     private static string NameOf(object attribute) =>
         $"[{attribute.GetType().Name.Replace("Attribute", "", StringComparison.Ordinal)}]";
 

@@ -140,6 +140,8 @@ internal sealed class ClaimHost(
             (startsRenewing, _isRenewing) = (!_isRenewing, true);
         }
 
+        parts.Fences?.ObserveRefusals(OnRefused);
+
         // The caller must not pass on its context, such as its transaction or its user.
         using (ExecutionContext.SuppressFlow())
         {
@@ -149,6 +151,24 @@ internal sealed class ClaimHost(
         }
 
         return true;
+    }
+
+    // No other node can have the key while the lock is valid, so the database has lost or changed the token.
+    private void OnRefused(KeyFence fence)
+    {
+        if (fence.Task is not [KeyFence.ClaimPrefix, .. var name])
+            return;
+
+        KeyClaimRunner? run;
+        lock (_lock)
+            run = _runs.GetValueOrDefault(ClaimsOfNode.LockOf(name, fence.Key))?.Find(each => each.Holds(fence.Token));
+        if (run is null)
+            return;
+
+        if (parts.Options.EndsFencedClaims)
+            _ = run.EndAsync(KeyClaimEndReason.Fenced, parts.TimeToFinish);
+        else
+            monitor.WarnOfLostFence(name);
     }
 
     private void Remove(KeyClaimRunner run)

@@ -58,6 +58,9 @@ internal sealed class KeyClaimRunner(
     // An election with a lease and the grace period after it take about 20 seconds by default.
     private TimeSpan MaxWait => parts.TimeToLive * 6;
 
+    /// <summary>Whether this claim still owns its key with a fencing token.</summary>
+    public bool Holds(long token) => !IsEnding && _owner is { IsOver: false } owner && owner.Fence.Token == token;
+
     /// <summary>Ends the claim.</summary>
     /// <param name="reason">Why it ends. The first reason counts.</param>
     /// <param name="timeToFinish">How long running commands can continue.</param>

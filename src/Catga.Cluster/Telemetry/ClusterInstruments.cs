@@ -39,6 +39,7 @@ internal static class ClusterInstruments
             KeyClaimEndReason.Expired => "expired",
             KeyClaimEndReason.NodeStopping => "node_stopping",
             KeyClaimEndReason.NodeDrained => "node_drained",
+            KeyClaimEndReason.Fenced => "fenced",
             _ => throw new UnreachableException(),
         }));
 

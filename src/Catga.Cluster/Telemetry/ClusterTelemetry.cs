@@ -76,7 +76,8 @@ public static class ClusterTelemetry
     public const string ClaimName = "catga.cluster.claim.name";
 
     /// <summary>
-    /// Tag: <c>disposed</c>, <c>replaced</c>, <c>expired</c>, <c>node_stopping</c> or <c>node_drained</c>.
+    /// Tag: <c>disposed</c>, <c>replaced</c>, <c>expired</c>, <c>node_stopping</c>, <c>node_drained</c> or
+    /// <c>fenced</c>.
     /// </summary>
     public const string ClaimEndReason = "catga.cluster.claim.end_reason";
 

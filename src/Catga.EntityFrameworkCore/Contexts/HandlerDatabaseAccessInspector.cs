@@ -4,6 +4,7 @@ using System.Data.Common;
 using Catga.Dispatch;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
@@ -44,6 +45,13 @@ internal sealed class HandlerDatabaseAccessInspector(
         static (key, self) => self.Reach(key).Any(each => each == ServiceGraph.Any
             || each.IsAssignableTo(typeof(DbContext)) || each.Name is "IHttpContextAccessor"),
         this);
+
+    /// <summary>Lists the scoped services that the handler of a message or its inner behaviors inject.</summary>
+    internal Type[] ScopedServicesOf(Type message) =>
+    [
+        .. Reach(message).Intersect(catalog.Services
+            .Where(service => service.Lifetime == ServiceLifetime.Scoped).Select(service => service.ServiceType)),
+    ];
 
     /// <summary>Lists the methods that the application's implementations of a service call.</summary>
     internal IEnumerable<string> CallsOf(Type service) =>

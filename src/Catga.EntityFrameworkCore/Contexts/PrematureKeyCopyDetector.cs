@@ -100,6 +100,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy rules)
         member.Name.EndsWith("Id", StringComparison.OrdinalIgnoreCase) && member.GetMethod is { IsStatic: false } getter
         && getter.IsDefined(typeof(CompilerGeneratedAttribute));
 
+    // The Equals method of the application can throw for an uninitialized value.
     private static bool IsEmpty(object? id) =>
-        id is ValueType && id.Equals(RuntimeHelpers.GetUninitializedObject(id.GetType()));
+        id is ValueType && RuntimeHelpers.Equals(id, RuntimeHelpers.GetUninitializedObject(id.GetType()));
 }

@@ -14,7 +14,7 @@ internal sealed class SenderContextSnapshot : IDisposable
 
     internal bool HasUnsavedChanges { get; private set; }
 
-    internal void Read(IReadOnlyList<DbContext> contexts, Func<DbContext, bool> hasEvents)
+    internal void Read(IEnumerable<DbContext> contexts, Func<DbContext, bool> hasEvents)
     {
         DbContext[] alive = [.. contexts.Where(ScopeContexts.IsAlive)];
         HasUnsavedChanges = UnsavedChangesReporter.Find(alive) is not null || alive.Any(hasEvents);

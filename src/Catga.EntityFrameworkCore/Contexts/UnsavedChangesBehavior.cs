@@ -81,7 +81,7 @@ internal enum UnsavedChangesAction
 
 /// <summary>Chooses the rule for each command, by its chain.</summary>
 internal sealed class UnsavedChangesPolicy(
-    RouteCatalog catalog, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults)
+    RouteCatalog catalog, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults, IServiceProvider root)
 {
     private const int Order = BehaviorOrder.Outbox + 1;
 
@@ -90,6 +90,8 @@ internal sealed class UnsavedChangesPolicy(
         route => options.Value.RefusesUnsavedChanges && route.IsCommand
             ? Choose(catalog.BehaviorsOf(route), isStrict: defaults.WatchesEachHandler)
             : UnsavedChangesAction.Report);
+
+    internal bool WarnsOfEarlyEnqueue { get; } = new WarningFilter(root).Allows(WarningCode.EnqueuedBeforeSave);
 
     /// <summary>Adds the behavior to the commands that can have a context, and that may have no transaction.</summary>
     internal static void AddTo(IServiceCollection services)

@@ -16,6 +16,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// </remarks>
 internal sealed class UnsavedChangesReporter(
     ScopeContexts scope,
+    UnsavedChangesPolicy policy,
     IOptions<EntityFrameworkOptions> options,
     ILogger<UnsavedChanges> logger,
     DatabaseDefaults defaults) : IUnsavedChanges, IDisposable
@@ -28,7 +29,11 @@ internal sealed class UnsavedChangesReporter(
     /// <summary>The last event that was published directly, outside a transaction.</summary>
     internal Type? Published { get; set; }
 
-    public bool Exist => Find(scope.All) is not null
+    public bool Exist => policy.WarnsOfEarlyEnqueue && scope.All.Where(ScopeContexts.IsAlive).Any(context =>
+        context.Database.CurrentTransaction is not null
+        || (!ContextInspection.MayBeBusy(context) && ContextInspection.HasChanges(context)));
+
+    public bool HasUncommittedWork => Find(scope.All) is not null
         || scope.All.Any(context => ScopeContexts.IsAlive(context) && context.Database.CurrentTransaction is not null);
 
     // An existing application can change an entity on purpose without saving it, for example to calculate a price.
@@ -69,9 +74,9 @@ internal sealed class UnsavedChangesReporter(
 
     public void Dispose()
     {
-        if (Command is { } command && Find(_watched) is { } context)
+        if (Command is { } command && _watched.FirstOrDefault(ContextInspection.HasChanges) is { } context)
             ContextLog.CommandLeftChanges(logger, Level, command.Name, context.GetType().Name);
-        else if (Published is { } published && Find(_watched) is { } left)
+        else if (Published is { } published && _watched.FirstOrDefault(ContextInspection.HasChanges) is { } left)
             ContextLog.EventLeftChanges(logger, LogLevel.Warning, published.Name, left.GetType().Name);
 
         (Command, Published) = (null, null);

@@ -139,7 +139,7 @@ internal class Dialect
         Task.FromResult<TimeSpan?>(null);
 
     /// <summary>The statements that make the database end a transaction whose client stays idle.</summary>
-    internal virtual string[] LimitIdleTime(TimeSpan limit) => [];
+    internal virtual string[] LimitIdleTime(DbConnection connection, TimeSpan limit) => [];
 
     /// <summary>Compares a column, followed by a dot, byte for byte; null if the collation is not known.</summary>
     /// <remarks>Entity Framework accepts the name of a collation only as a constant.</remarks>

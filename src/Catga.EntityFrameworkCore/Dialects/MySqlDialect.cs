@@ -83,7 +83,7 @@ internal sealed partial class MySqlDialect(string provider) : Dialect, INamedLoc
             : $"UPDATE {rows} SET {change.Assignment} WHERE {change.Condition}";
     }
 
-    internal override string[] LimitIdleTime(TimeSpan limit)
+    internal override string[] LimitIdleTime(DbConnection connection, TimeSpan limit)
     {
         long seconds = (long)Math.Ceiling(limit.TotalSeconds);
         return [$"SET SESSION wait_timeout = {seconds}, net_write_timeout = {seconds}"];

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Linq.Expressions;
 using Catga.Jobs;
+using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Npgsql;
 
@@ -12,6 +14,11 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
 {
     // Plain SQL has no statement that raises an error, so casting this text to a number raises one.
     private const string MissedRow = "Catga: the run was stopped or has moved.";
+
+    // What version() contains on Windows and macOS, where the server logs each attempt to set tcp_user_timeout.
+    private static readonly string[] SystemsWithoutSendTimeout = ["windows", "mingw", "Visual C++", "darwin"];
+
+    private readonly ConcurrentDictionary<(string Server, string Database), bool> _lacksSendTimeout = new();
 
     public string Commit => "COMMIT";
 
@@ -165,7 +172,9 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
 
     public string Listen(string channel) => $"LISTEN {channel}";
 
-    public int SessionOf(DbConnection connection) => (connection as NpgsqlConnection)?.ProcessID ?? 0;
+    // With multiplexing, a connection has no session of its own, so it counts as being behind a pooler.
+    public int SessionOf(DbConnection connection) =>
+        connection is NpgsqlConnection session && !HasAny(session, "Multiplexing") ? session.ProcessID : 0;
 
     public async Task ReceiveAsync(
         DbConnection connection,
@@ -194,6 +203,16 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
 
     internal override string IsBehindPooler(DbConnection connection) => $"SELECT NOT {IsOwnSession(connection)}";
 
+    internal override async Task CheckSettingsAsync(
+        DbConnection connection, StartupReport report, CancellationToken cancellationToken)
+    {
+        using DbCommand query = connection.CreateCommand();
+        query.CommandText = "SELECT version()";
+        _lacksSendTimeout[(connection.DataSource, connection.Database)] =
+            await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is string version
+            && Array.Exists(SystemsWithoutSendTimeout, system => version.Contains(system, StringComparison.Ordinal));
+    }
+
     internal override async Task<TimeSpan?> ReadIdleLimitAsync(
         DbConnection connection, CancellationToken cancellationToken)
     {
@@ -213,11 +232,13 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
             : null;
 
     // The second timeout applies while the server cannot send a response, because the process is not reading it.
-    internal override string[] LimitIdleTime(TimeSpan limit) =>
-    [
-        $"SET LOCAL idle_in_transaction_session_timeout = {(long)limit.TotalMilliseconds}",
-        $"SET LOCAL tcp_user_timeout = {(long)limit.TotalMilliseconds}",
-    ];
+    internal override string[] LimitIdleTime(DbConnection connection, TimeSpan limit)
+    {
+        string idle = $"SET LOCAL idle_in_transaction_session_timeout = {(long)limit.TotalMilliseconds}";
+        return _lacksSendTimeout.GetValueOrDefault((connection.DataSource, connection.Database))
+            ? [idle]
+            : [idle, $"SET LOCAL tcp_user_timeout = {(long)limit.TotalMilliseconds}"];
+    }
 
     internal override Expression<Func<TRow, bool>>? CompareExactly<TRow>(string column, string valueWithDot) =>
         row => EF.Property<string>(row!, column) + "." == EF.Functions.Collate(valueWithDot, "C");

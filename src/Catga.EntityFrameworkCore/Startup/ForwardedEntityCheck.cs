@@ -1,49 +1,75 @@
 using Catga.Cluster;
 using Catga.Dispatch;
+using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Messaging;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Startup;
 
-/// <summary>Reports <c>[ForwardToLeader]</c> requests that contain entities.</summary>
-/// <remarks>Only the leader passes the sender's tracked instance to the handler. A follower sends a copy.</remarks>
-internal sealed class ForwardedEntityCheck(RouteCatalog catalog, ApplicationDatabase database) : IStartupCheck
+/// <summary>Reports messages that contain entities, if their handlers can get a copy.</summary>
+internal sealed class ForwardedEntityCheck(
+    RouteCatalog catalog,
+    ApplicationDatabase database,
+    IOptions<MessageSerializerOptions> serializer,
+    IServiceProvider services,
+    RuntimeWarnings? runtimeWarnings = null) : IStartupCheck
 {
+    private const string Consequence = "handler gets an untracked copy, so a change is lost or the entity is inserted "
+        + "again. Pass the entity's ID or its values, and load or create it in the handler.";
+
     // A generic type can contain itself with ever longer type arguments.
     private const int MaxTypes = 1000;
 
     public async ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        Type[] requests =
-        [
-            .. from route in catalog.Routes.OfType<HandlerRoute>()
-               where !route.IsInternal && catalog.Has(route, typeof(ForwardToLeaderBehavior<,>))
-                   && !catalog.Has(route, typeof(ForwardToOwnerBehavior<,>))
-               select route.MessageType,
-        ];
-        if (requests.Length == 0)
+        WarningFilter warnings = new(services);
+        Route[] routes = [.. catalog.Routes.Where(route => !route.IsInternal && warnings.Allows(CodeOf(route)))];
+        if (routes.Length == 0)
             return;
 
+        List<string> forLeader = [];
         AsyncServiceScope scope = database.Open(out DbContext context);
         await using (scope.ConfigureAwait(false))
         {
-            string names = StartupReport.List(
-                from request in requests
-                let entity = FindEntity(request, context.Model)
-                where entity is not null
-                select $"{TypeNames.Of(request)} ({entity.Name})");
-            if (names.Length > 0)
+            foreach (Route route in routes)
             {
-                report.Warn(
-                    WarningCode.LeaderCommandContainsEntity,
-                    $"These [ForwardToLeader] requests contain entities: {names}. If a follower forwards one, the "
-                    + "handler gets an untracked copy, so a change is lost or the entity is inserted again. Pass the "
-                    + "entity's ID or its values, and load or create it in the handler.");
+                if (CalledMethodFinder.Try(() => FindEntity(route.MessageType, context.Model)) is not { } entity)
+                    continue;
+
+                if (CodeOf(route) == WarningCode.LeaderCommandContainsEntity)
+                    forLeader.Add($"{TypeNames.Of(route.MessageType)} ({entity.Name})");
+                else
+                    WarnWhenSerialized(route.MessageType, entity);
             }
         }
+
+        // The leader passes the sender's instance to the handler, so a single node never serializes these requests.
+        if (forLeader.Count > 0)
+        {
+            report.Warn(
+                WarningCode.LeaderCommandContainsEntity,
+                $"These [ForwardToLeader] requests contain entities: {StartupReport.List(forLeader)}. If a follower "
+                + $"forwards one, the {Consequence}");
+        }
+    }
+
+    private WarningCode CodeOf(Route route) =>
+        route is HandlerRoute request && catalog.Has(request, typeof(ForwardToLeaderBehavior<,>))
+        && !catalog.Has(request, typeof(ForwardToOwnerBehavior<,>))
+            ? WarningCode.LeaderCommandContainsEntity
+            : WarningCode.MessageContainsEntity;
+
+    private void WarnWhenSerialized(Type message, Type entity)
+    {
+        string problem = $"{TypeNames.Of(message)} contains the entity {entity.Name}, and is stored or sent as JSON. "
+            + $"Its {Consequence}";
+        serializer.Value.Observers.AddForType(
+            message, () => runtimeWarnings?.Warn(WarningCode.MessageContainsEntity, problem));
     }
 
     private static Type? FindEntity(Type request, IModel model)

@@ -14,12 +14,13 @@ namespace Catga.EntityFrameworkCore.Startup;
 /// <summary>Reports application code that conflicts with the transactions that Catga begins.</summary>
 internal sealed class TransactionUsageCheck(
     RouteCatalog catalog, EventTargetResolver events, HandlerDatabaseAccessInspector dependencies,
-    ApplicationDatabase database, LostChangesPolicy rules) : IStartupCheck
+    ApplicationDatabase database, LostChangesPolicy rules, IServiceProvider root) : IStartupCheck
 {
     private const string Silence = "[Transactional] on a handler turns off this warning.";
     private const string Behavior = "IPipelineBehavior`2";
 
     private readonly CallGraph _calls = new();
+    private readonly WarningFilter _warnings = new(root);
 
     public async ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
@@ -81,9 +82,12 @@ internal sealed class TransactionUsageCheck(
         }
     }
 
-    private static void Warn(
+    private void Warn(
         StartupReport report, IEnumerable<Part> parts, WarningCode code, string problem, string remedy)
     {
+        if (!_warnings.Allows(code))
+            return;
+
         if (StartupReport.List(parts.Select(part => TypeNames.Of(part.Type))) is { Length: > 0 } names)
             report.Warn(code, $"{problem}: {names}. {remedy}");
     }
@@ -192,6 +196,9 @@ internal sealed class TransactionUsageCheck(
     // Only contexts that are registered in the service collection are tracked by their scope.
     private void CheckOtherContainer(StartupReport report, Part[] parts, IServiceProvider scope, DbContext own)
     {
+        if (!_warnings.Allows(WarningCode.ContextOfOtherContainer))
+            return;
+
         Type[] contexts = [own.GetType(), .. parts.SelectMany(part => part.Reached).Where(IsContext)];
         string[] unseen =
         [
@@ -249,6 +256,9 @@ internal sealed class TransactionUsageCheck(
 
     private void CheckOtherContexts(StartupReport report, Part[] parts, IServiceProvider scope, DbContext own)
     {
+        if (!_warnings.Allows(WarningCode.ContextOutsideTransaction))
+            return;
+
         foreach (ServiceDescriptor service in catalog.Services
             .Where(each => each is { IsKeyedService: false, ImplementationFactory.Target: ContextCreationObserver }))
         {

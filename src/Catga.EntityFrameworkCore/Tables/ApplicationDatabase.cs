@@ -96,7 +96,8 @@ internal sealed class ApplicationDatabase(
                     await context.Database.BeginTransactionAsync(token).ConfigureAwait(false);
                 await using ConfiguredAsyncDisposable ending = transaction.ConfigureAwait(false);
                 await TagAsync(context, mayWait: true, token).ConfigureAwait(false);
-                string[] limits = context.Dialect().LimitIdleTime(options.Value.RelayLease);
+                string[] limits =
+                    context.Dialect().LimitIdleTime(context.Database.GetDbConnection(), options.Value.RelayLease);
                 using DbBatch batch =
                     Statement.CreateBatch(context, [.. limits.Select(text => new Statement(text)), .. changes]);
                 int[] counts = await Statement.RunAsync(batch, read: null, token).ConfigureAwait(false);

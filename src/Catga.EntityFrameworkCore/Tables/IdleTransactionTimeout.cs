@@ -29,7 +29,9 @@ internal sealed class IdleTransactionTimeout(DbContext context) : IAsyncDisposab
             _changed = connection;
         }
 
-        return string.Concat(context.Dialect().LimitIdleTime(limit).Select(statement => $"{statement}; "));
+        string[] statements =
+            context.IsRelational() ? context.Dialect().LimitIdleTime(context.Database.GetDbConnection(), limit) : [];
+        return string.Concat(statements.Select(statement => $"{statement}; "));
     }
 
     public async ValueTask DisposeAsync()

@@ -15,6 +15,10 @@ internal sealed class KeyedTaskCommitFence(
     // A node that freezes between the check and the commit keeps the next holder waiting for this long.
     private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(5);
 
+    private volatile Action<KeyFence>? _observer;
+
+    public void ObserveRefusals(Action<KeyFence> observer) => _observer = observer;
+
     // Without a transaction, so that a frozen node keeps no lock.
     public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken) =>
         await database.RunAsync(
@@ -79,6 +83,8 @@ internal sealed class KeyedTaskCommitFence(
             isCurrent = await (isTenant ? IsNewestAsync() : HoldsAsync()).ConfigureAwait(false);
         }
 
+        if (!isCurrent)
+            _observer?.Invoke(fence);
         return isCurrent ? null : fence.Refuse();
 
         // A tenant's database does not have the row, so a process pause right after this check goes undetected.

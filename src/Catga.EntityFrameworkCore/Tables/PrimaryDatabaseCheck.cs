@@ -25,6 +25,7 @@ internal sealed class PrimaryDatabaseCheck(
 
     private readonly ConcurrentDictionary<((string?, IModel) Place, bool AtCommit), bool> _known = new();
     private readonly bool _hasJobs = parts.Any(part => part.Kind == ProcessRoleKind.Jobs);
+    private readonly WarningFilter _warnings = new(services);
     private volatile bool _hasWarned;
 
     /// <summary>Whether this process publishes messages. Otherwise, others can do it for each database.</summary>
@@ -94,6 +95,9 @@ internal sealed class PrimaryDatabaseCheck(
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     internal async ValueTask RequireAsync(bool? isElsewhere, string what, CancellationToken cancellationToken)
     {
+        if (!Refuses && !_warnings.Allows(WarningCode.TenantDatabase))
+            return;
+
         if (options.Value.TenantsHaveWorkers || _hasWarned || !(isElsewhere ?? await database.RunAsync(
             (context, token) => IsOtherDatabaseAsync(context, token).AsTask(), cancellationToken)
             .ConfigureAwait(false)))
@@ -112,7 +116,7 @@ internal sealed class PrimaryDatabaseCheck(
                 $"{problem} Nothing was saved, because {what} would never be processed. {Remedy}"));
         }
 
-        new WarningFilter(services).Warn(
+        _warnings.Warn(
             logger, WarningCode.TenantDatabase, $"{problem} As a result, {what} wait for another process. {Remedy}");
         _hasWarned = true;
     }

@@ -60,7 +60,7 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy rules, CommandSc
     private async Task RunAsync(DbContext? context, List<Func<Task>> actions)
     {
         commands.Context = commands.Context with { IsAfterCommit = true };
-        bool hadChanges = context is null || UnsavedChangesReporter.HasChanges(context);
+        bool hadChanges = context is null || ContextInspection.HasChanges(context);
         foreach (Func<Task> action in actions)
         {
             try
@@ -74,7 +74,7 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy rules, CommandSc
             }
         }
 
-        if (!hadChanges && UnsavedChangesReporter.HasChanges(context!))
+        if (!hadChanges && ContextInspection.HasChanges(context!))
             ContextLog.ActionLeftChanges(rules.Warnings, context!.GetType().Name);
     }
 }

@@ -20,6 +20,7 @@ internal sealed class CommitFenceInterceptor(
     RuntimeWarnings? runtimeWarnings = null) : SaveChangesInterceptor
 {
     private readonly ConditionalWeakTable<DbContext, IdleTransactionTimeout> _limits = [];
+    private readonly bool _warns = new WarningFilter(services).Allows(WarningCode.LateLeaderCommit);
 
     // Creating the engine opens a context, which needs this interceptor.
     private readonly Lazy<ITransactionFence?> _leader =
@@ -66,7 +67,7 @@ internal sealed class CommitFenceInterceptor(
 
         LeadershipChange change = _leader.Value is { KnowsLeader: true } leader
             ? await leader.FindLeadershipChangeAsync(context, work.Term.Term, limit).ConfigureAwait(false)
-            : await work.Term.IsHeldAsync().ConfigureAwait(false) ? LeadershipChange.None : LeadershipChange.Unknown;
+            : await IsLateAsync(work).ConfigureAwait(false) ? LeadershipChange.Unknown : LeadershipChange.None;
         if (change == LeadershipChange.Takeover && !work.HasEnded)
             return work.Refuse();
         if (change != LeadershipChange.None)
@@ -95,7 +96,7 @@ internal sealed class CommitFenceInterceptor(
 
         if (_leader.Value is { KnowsLeader: true } && CanBeginTransaction(context))
             context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
-        else if (!await work.Term.IsHeldAsync().ConfigureAwait(false) && context.ChangeTracker.HasChanges())
+        else if (await IsLateAsync(work).ConfigureAwait(false) && context.ChangeTracker.HasChanges())
             WarnOfLateCommit(work, LeadershipChange.Unknown);
         return result;
     }
@@ -106,6 +107,9 @@ internal sealed class CommitFenceInterceptor(
         && System.Transactions.Transaction.Current is null
         && !(context.Dialect() is SqlServerDialect
             && SqlServerDialect.HasMars(context.Database.GetDbConnection().ConnectionString));
+
+    private async ValueTask<bool> IsLateAsync(LeaderWork work) =>
+        _warns && !await work.Term.IsHeldAsync().ConfigureAwait(false);
 
     private LeaderWork? FindWork(DbContext? context) =>
         commands.LeaderWork is { } work && database.IsUsedByApplication(context) ? work : null;

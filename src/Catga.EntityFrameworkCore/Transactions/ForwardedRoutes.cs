@@ -5,14 +5,19 @@ using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.Inbox;
 using Catga.Outbox;
+using Catga.Startup;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Describes the requests that another node can handle.</summary>
-internal sealed class ForwardedRoutes(RouteCatalog catalog, HandlerDatabaseAccessInspector dependencies)
+internal sealed class ForwardedRoutes(
+    RouteCatalog catalog, HandlerDatabaseAccessInspector dependencies, IServiceProvider root)
 {
     private readonly ConcurrentDictionary<Type, ForwardedRoute> _routes = new();
+
+    internal WarningFilter Warnings { get; } = new(root);
 
     /// <summary>Adds <see cref="ForwardedSendBehavior{TRequest, TResponse}"/> to these requests.</summary>
     internal static void AddTo(IServiceCollection services)
@@ -41,14 +46,26 @@ internal sealed class ForwardedRoutes(RouteCatalog catalog, HandlerDatabaseAcces
     private ForwardedRoute Read(Type request)
     {
         BehaviorPart[] chain = catalog.Find(request) is HandlerRoute route ? catalog.BehaviorsOf(route) : [];
+        bool isTransactional = Array.Exists(chain, part => part.Is(typeof(TransactionalBehavior<,>)));
         return new(
             Array.Exists(chain, IsForOwner),
-            dependencies.UsesContext(request) || Array.Exists(chain, part => part.Is(typeof(TransactionalBehavior<,>))
-                || part.Is(typeof(InboxBehavior<,>)) || part.Is(typeof(OutboxBehavior<,>))));
+            isTransactional || dependencies.UsesContext(request)
+                || Array.Exists(chain, part => part.Is(typeof(InboxBehavior<,>)) || part.Is(typeof(OutboxBehavior<,>))),
+            isTransactional,
+            dependencies.ScopedServicesOf(request));
     }
 }
 
 /// <summary>A request that another node can handle.</summary>
 /// <param name="IsForOwner">Whether it runs on the owner of a key instead of the leader.</param>
 /// <param name="UsesDatabase">Whether its handler or pipeline can read or write in a sender's transaction.</param>
-internal readonly record struct ForwardedRoute(bool IsForOwner, bool UsesDatabase);
+/// <param name="IsTransactional">Whether it has a transaction, which uses all contexts of the scope.</param>
+/// <param name="Services">The scoped services that its handler injects.</param>
+internal readonly record struct ForwardedRoute(
+    bool IsForOwner, bool UsesDatabase, bool IsTransactional, Type[] Services)
+{
+    /// <summary>Whether the request uses a context of its sender, who may use any other one in parallel.</summary>
+    internal bool Shares(DbContext context) => IsTransactional
+        || (Array.Exists(Services, service => service.IsInstanceOfType(context))
+            && ScopeContexts.IsAlive(context) && !ContextInspection.MayBeBusy(context));
+}

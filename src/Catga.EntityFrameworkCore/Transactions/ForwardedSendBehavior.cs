@@ -17,16 +17,18 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
 {
     private static string Name => TypeNames.Of(typeof(TRequest));
 
+    private bool ReadsEntities =>
+        Allows(WarningCode.LeaderCommandWithUnsavedChanges) || Allows(WarningCode.LeaderCommandChangesSenderContext);
+
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        // Requests that leader-only work sends are never forwarded to the leader.
         ForwardedRoute route = routes.Of(typeof(TRequest));
-        if (!route.IsForOwner && (!route.UsesDatabase || parts.Commands.Leadership is not null))
+        if (!CanWarn(route))
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
-        using SenderContextSnapshot sender = Inspect(readsEntities: !route.IsForOwner);
+        using SenderContextSnapshot sender = Inspect(route, isAfterSend: false);
         if (route.IsForOwner)
         {
             if (sender.HasTransaction)
@@ -48,7 +50,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
                 + "leader. If a follower forwards the command, they are not saved with it. Save them first, or make "
                 + "them in the handler.");
         }
-        else
+        else if (Allows(WarningCode.LeaderCommandChangesSenderContext))
         {
             sender.Watch(WarnOfChangedEntity);
             try
@@ -57,27 +59,45 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
             }
             finally
             {
-                WarnOfRemainingChanges();
+                WarnOfRemainingChanges(route);
             }
         }
 
         return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    private SenderContextSnapshot Inspect(bool readsEntities)
+    private bool Allows(WarningCode code) => routes.Warnings.Allows(code);
+
+    // Requests that leader-only work sends are never forwarded to the leader.
+    private bool CanWarn(ForwardedRoute route) => route.IsForOwner
+        ? Allows(WarningCode.OwnerCommitsSeparately)
+        : route.UsesDatabase && parts.Commands.Leadership is null
+            && (Allows(WarningCode.LeaderCommandInTransaction) || ReadsEntities);
+
+    private SenderContextSnapshot Inspect(ForwardedRoute route, bool isAfterSend)
     {
-        SenderContextSnapshot sender = new()
+        SenderContextSnapshot sender = new();
+        try
         {
-            HasTransaction = Transaction.Current is not null || parts.Current.Transaction?.Scope == contexts,
-        };
-        if (!sender.HasTransaction && contexts.All.Any(parts.Database.ContextType.IsInstanceOfType))
-        {
+            sender.HasTransaction = Transaction.Current is not null || parts.Current.Transaction?.Scope == contexts;
+
+            // After the send, this code runs beside whatever else the sender has started.
+            if (sender.HasTransaction || !contexts.All.Any(parts.Database.ContextType.IsInstanceOfType)
+                || (isAfterSend && !contexts.All.Any(route.Shares)))
+            {
+                return sender;
+            }
+
             scope.GetRequiredService<TransactionRunner>().Inspect(() =>
             {
                 sender.HasTransaction = parts.Callers.Find(scope) is not null;
-                if (readsEntities && !sender.HasTransaction)
-                    sender.Read(contexts.All, HasEvents);
+                if (!route.IsForOwner && !sender.HasTransaction && ReadsEntities)
+                    sender.Read(contexts.All.Where(route.Shares), HasEvents);
             });
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // The scope has ended, or the code of an entity has thrown. A warning must not fail the request.
         }
 
         return sender;
@@ -85,9 +105,9 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
 
     private bool HasEvents(DbContext context) => parts.Options.DomainEvents.Exists(each => each.HasEvents(context));
 
-    private void WarnOfRemainingChanges()
+    private void WarnOfRemainingChanges(ForwardedRoute route)
     {
-        using SenderContextSnapshot sender = Inspect(readsEntities: true);
+        using SenderContextSnapshot sender = Inspect(route, isAfterSend: true);
         if (sender.HasUnsavedChanges)
         {
             parts.RuntimeWarnings?.Warn(

@@ -18,7 +18,8 @@ internal sealed class EnqueueValidation<TCommand, TResponse>
             Array.FindAll(services.GetRequiredService<RouteCatalog>().BehaviorsOf(route), IsValidation);
         bool? chosen = services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.ValidatesBeforeEnqueue;
         _behaviors = chosen == true ? behaviors : [];
-        if (chosen is null && Array.Exists(behaviors, part => HasRules(part, services)))
+        if (chosen is null && new WarningFilter(services).Allows(WarningCode.EnqueuedWithoutValidation)
+            && Array.Exists(behaviors, part => HasRules(part, services)))
         {
             services.GetRequiredService<RuntimeWarnings>().Warn(
                 WarningCode.EnqueuedWithoutValidation,

@@ -69,6 +69,11 @@ internal interface IKeyFences
     /// <summary>Removes the token of a key that no longer exists, unless there is a newer one.</summary>
     Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken);
 
+    /// <summary>Reports each fence that rejects a commit of this process, if the store can lose a token.</summary>
+    void ObserveRefusals(Action<KeyFence> observer)
+    {
+    }
+
     /// <summary>Stores many tokens, without waiting for the commit of a former holder.</summary>
     /// <remarks>After an exception, any of the tokens can be stored, even later.</remarks>
     /// <returns>Whether each token is stored. The others need <see cref="RaiseAsync"/>.</returns>

@@ -18,7 +18,8 @@ internal sealed class SharedScope(
     private readonly List<string> _unsaved = [];
     private AsyncServiceScope? _scope;
 
-    internal bool HasUnsavedChanges => _scope?.ServiceProvider.GetService<IUnsavedChanges>()?.Exist == true;
+    internal bool HasUnsavedChanges =>
+        _scope?.ServiceProvider.GetService<IUnsavedChanges>()?.HasUncommittedWork == true;
 
     internal async ValueTask CallAsync(EventTarget target, CancellationToken cancellationToken)
     {

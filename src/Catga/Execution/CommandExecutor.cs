@@ -77,6 +77,8 @@ internal sealed class CommandExecutor(
         catch (Exception failure)
             when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
+            if (Cancellations.IsCancellation(failure) && cancellationToken.IsCancellationRequested)
+                throw new OperationCanceledException(failure.Message, failure, cancellationToken);
             return new(CommandOutcomeKind.Threw, Describe(failure, context), command.HasCertainResult, failure);
         }
     }
@@ -123,8 +125,8 @@ internal sealed class CommandExecutor(
                     ? CommandOutcomeKind.Unknown : CommandOutcomeKind.Answered;
             return isValid ? new(end, result, command.HasCertainResult) : RoleLost<T>(command);
         }
-        catch (OperationCanceledException)
-            when (lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (Exception failure) when (Cancellations.IsCancellation(failure)
+            && lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             return RoleLost<T>(command);
         }

@@ -13,9 +13,10 @@ namespace Catga.KeyedLocks;
 /// <see cref="HeldKeyLock"/> in its context, and locks a row for the other replicas. Waiting here first saves
 /// connections.
 /// </remarks>
-internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runtimeWarnings)
+internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runtimeWarnings, IServiceProvider root)
 {
     private readonly KeyedAsyncLock<string> _locks = new();
+    private readonly bool _checksCulture = new WarningFilter(root).Allows(WarningCode.KeyDependsOnCulture);
 
     internal static KeyedLockTable Of(IServiceProvider services) =>
         services.GetService<KeyedLockTable>() ?? throw new InvalidOperationException(
@@ -42,7 +43,7 @@ internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runt
                 $"A {messageType.Name} has no key for [OneAtATime]. All such messages wait for each other.");
         }
 
-        if (reader.DependsOnCulture(message))
+        if (_checksCulture && DependsOnCulture(reader, message))
         {
             runtimeWarnings.Warn(
                 WarningCode.KeyDependsOnCulture,
@@ -74,6 +75,19 @@ internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runt
         finally
         {
             held.HasEnded = true;
+        }
+    }
+
+    private static bool DependsOnCulture(LockKeyReader reader, object message)
+    {
+        try
+        {
+            return reader.DependsOnCulture(message);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // The key may need a specific culture. A warning must not fail the message.
+            return false;
         }
     }
 }

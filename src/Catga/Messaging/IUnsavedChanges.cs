@@ -4,6 +4,9 @@ namespace Catga.Messaging;
 internal interface IUnsavedChanges
 {
     /// <summary>Whether there are such changes, or a transaction that is not committed.</summary>
+    bool HasUncommittedWork { get; }
+
+    /// <summary>The same for CATGA7603. It skips busy contexts, and is false if that warning is suppressed.</summary>
     bool Exist { get; }
 
     /// <summary>Returns an action that discards later changes to the entities that are unchanged now.</summary>

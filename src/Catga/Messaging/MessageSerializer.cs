@@ -75,7 +75,7 @@ public sealed class MessageSerializer
             JsonTypeInfo contract = TypeInfoOf(message.GetType());
             byte[]? json = SizeLimitedJsonWriter.Write(message, contract, limit);
             if (json is not null)
-                _options.Observers.Notify(message, json, contract);
+                _options.Observers.Notify(message);
             return json;
         }
         catch (NotSupportedException refusal)

@@ -1,21 +1,27 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Catga.Messaging;
 
-/// <summary>Gives a check the JSON that Catga writes for a message, before that JSON is stored or sent.</summary>
-/// <remarks>A check must not serialize the message itself, because a converter may consume a stream.</remarks>
+/// <summary>Tells a check that Catga has serialized a message, before that message is stored or sent.</summary>
+/// <remarks>An observer can throw to reject the message.</remarks>
 internal sealed class SerializationObservers
 {
-    private ConditionalWeakTable<object, Action<byte[], JsonTypeInfo>>? _observers;
+    private readonly ConcurrentDictionary<Type, Action> _byType = new();
+    private ConditionalWeakTable<object, Action>? _byInstance;
 
-    /// <summary>Observes one instance of a message. The observer can throw to reject it.</summary>
-    internal void Add(object message, Action<byte[], JsonTypeInfo> observer) =>
-        LazyInitializer.EnsureInitialized(ref _observers, static () => []).AddOrUpdate(message, observer);
+    /// <summary>Observes one instance of a message.</summary>
+    internal void Add(object message, Action observer) =>
+        LazyInitializer.EnsureInitialized(ref _byInstance, static () => []).AddOrUpdate(message, observer);
 
-    internal void Notify(object message, byte[] json, JsonTypeInfo contract)
+    /// <summary>Observes all messages of a type.</summary>
+    internal void AddForType(Type message, Action observer) => _byType[message] = observer;
+
+    internal void Notify(object message)
     {
-        if (_observers is { } observers && observers.TryGetValue(message, out Action<byte[], JsonTypeInfo>? observer))
-            observer(json, contract);
+        if (_byType.TryGetValue(message.GetType(), out Action? observer))
+            observer();
+        if (_byInstance is { } observers && observers.TryGetValue(message, out observer))
+            observer();
     }
 }

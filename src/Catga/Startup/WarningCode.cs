@@ -307,6 +307,15 @@ internal enum WarningCode
     /// <summary>An endpoint enqueues or forwards a command whose [JsonIgnore] member loses its value.</summary>
     IgnoredValue = 7514,
 
+    /// <summary>The status endpoint of MapBackground gets attributes of the application.</summary>
+    AttributesCopiedToStatus = 7515,
+
+    /// <summary>A route parameter does not bind a member, because their names differ in punctuation.</summary>
+    RouteParameterNotBound = 7516,
+
+    /// <summary>A mapped endpoint replaces the status code that its handler has set.</summary>
+    StatusCodeReplaced = 7517,
+
     // Jobs and the dashboard
 
     /// <summary>Jobs exist only in the memory of the leader.</summary>
@@ -433,6 +442,12 @@ internal enum WarningCode
 
     /// <summary>A service on the leader is registered with several factories, of which only the first runs.</summary>
     DuplicateLeaderService = 7915,
+
+    /// <summary>A stored message or a command for an owner contains an entity, which arrives as a copy.</summary>
+    MessageContainsEntity = 7918,
+
+    /// <summary>The database rejects the commits of a claim that still owns its key.</summary>
+    ClaimFenceLost = 7919,
 
     /// <summary>A command handler injects a DbContext, which the replicated store does not save.</summary>
     ContextWithReplicatedStore = 7921,

@@ -27,6 +27,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.IdleTransactionEnded,
         WarningCode.SavedRowsUndone,
         WarningCode.ResultStatusIgnored,
+        WarningCode.StatusCodeReplaced,
         WarningCode.ResultWithoutRequest,
         WarningCode.EnqueuedBeforeSave,
         WarningCode.TimerAlreadyRunning,
@@ -39,6 +40,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.TooManyConflicts,
         WarningCode.ClaimsReplaceEachOther,
         WarningCode.ClaimLimitReached,
+        WarningCode.ClaimFenceLost,
         WarningCode.DrainedNodeKeepsClaims,
     ];
 

@@ -192,6 +192,32 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
             node.Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, Canceled);
     }
 
+    [Theory]
+    [InlineData(DatabaseKind.Sqlite, false)]
+    [InlineData(DatabaseKind.Postgres, true)]
+    public async Task A_claim_whose_fence_is_lost_is_reported_or_ends_and_the_next_one_commits(DatabaseKind kind, bool ends)
+    {
+        await using TestCluster cluster = await StartAsync(
+            kind, configure: services => services.Configure<KeyedTaskOptions>(options => options.EndsFencedClaims = ends));
+        TestNode owner = cluster.Followers[0];
+        IKeyClaims<Journal> claims = owner.Services.GetRequiredService<IKeyClaims<Journal>>();
+        await using KeyClaim claim = await claims.ClaimAsync("printer", _journal, Canceled);
+        await using (NoteContext database = NoteContext.Open(kind, _connection))
+            await database.Database.ExecuteSqlRawAsync("""DELETE FROM "CatgaFences" WHERE "Resource" LIKE 'task/%'""", Canceled);
+
+        CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(owner, claim));
+
+        Assert.Equal(CatgaErrorCodes.Fenced, refusal.Error.Code);
+        Assert.Equal(ends ? KeyClaimEndReason.Fenced : null, claim.EndReason);
+        Assert.Equal(ends ? 0 : 1, _log.Lines.Count(line => line.Contains("CATGA7919", StringComparison.Ordinal)));
+
+        await claim.DisposeAsync();
+        await using KeyClaim next = await claims.ClaimAsync("printer", _journal, Canceled);
+        await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(owner, claim));
+        await SaveAsync(owner, next);
+        Assert.Null(next.EndReason);
+    }
+
     [Fact]
     public async Task An_unknown_outcome_includes_the_error_of_its_retry_without_saying_that_the_handler_did_not_run()
     {
@@ -286,15 +312,6 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
     internal sealed record Bill(string Tenant) : ICommand<string>;
 
     internal sealed record Print(string Printer) : ICommand<string>;
-
-    private sealed class WithQueues(ModelCustomizerDependencies dependencies) : RelationalModelCustomizer(dependencies)
-    {
-        public override void Customize(ModelBuilder modelBuilder, DbContext context)
-        {
-            base.Customize(modelBuilder, context);
-            modelBuilder.AddCatgaWork();
-        }
-    }
 
     private sealed class Journal
     {

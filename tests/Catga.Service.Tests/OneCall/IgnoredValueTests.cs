@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.AspNetCore;
@@ -55,6 +56,27 @@ public sealed class IgnoredValueTests(Databases databases)
     }
 
     [Fact]
+    public async Task The_check_runs_no_initializer()
+    {
+        await using TestService web = await Create("Catga:Jobs:QueueLimits:default=0").StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/numbered"));
+
+        Assert.Equal(2, new Ticket().Number);
+        Assert.Equal(["Ticket.Shop", "Ticket.Tenant"], ReportedBy(web).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_suppressed_warning_neither_reports_nor_refuses_a_command()
+    {
+        await using TestService web = await Create(Refuses, "Catga:NoWarn=CATGA7514").StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/nested/north"));
+
+        Assert.Empty(ReportedBy(web));
+    }
+
+    [Fact]
     [Trait("Kind", "Elections")]
     public async Task A_follower_reports_the_value_that_it_does_not_forward_or_enqueue()
     {
@@ -82,7 +104,7 @@ public sealed class IgnoredValueTests(Databases databases)
         return response.StatusCode;
     }
 
-    private TestService Create(string setting) => new("Catga:Defaults=2", setting)
+    private TestService Create(params string[] settings) => new(["Catga:Defaults=2", .. settings])
     {
         Register = services => Add(services).AddDbContext<ExportContext>(databases.Create(isPostgres: false)).UseDatabase<ExportContext>(),
         Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
@@ -108,6 +130,7 @@ public sealed class IgnoredValueTests(Databases databases)
 
     private static IServiceCollection Add(IServiceCollection services) => services
         .AddRequestHandler<Nested, string, IgnoredMemberTests.QueuedHandler<Nested>>()
+        .AddRequestHandler<Numbered, string, IgnoredMemberTests.QueuedHandler<Numbered>>()
         .AddRequestHandler<Attached, string, IgnoredMemberTests.QueuedHandler<Attached>>()
         .AddRequestHandler<Filtered, string, IgnoredMemberTests.QueuedHandler<Filtered>>();
 
@@ -129,6 +152,7 @@ public sealed class IgnoredValueTests(Databases databases)
             File = "a.pdf",
             Graph = Enumerable.Range(0, 50).Aggregate(new Fork(null, null), (shared, _) => new(shared, shared)),
         });
+        app.MapBackground<Numbered>("/numbered", static (command, _) => command with { Ticket = new() { Tenant = "north", Shop = "tea" } });
         app.MapBackground<Filtered>("/filtered").AddEndpointFilter(static (invocation, next) =>
         {
             if (invocation.Arguments[0] is Filtered command)
@@ -153,6 +177,22 @@ public sealed class IgnoredValueTests(Databases databases)
         Scope? Scope = null,
         [property: JsonConverter(typeof(FileConverter))] string? File = null,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] Fork? Graph = null) : ICommand<string>;
+
+    internal sealed record Numbered(string Format, Ticket? Ticket = null) : ICommand<string>;
+
+    internal sealed class Ticket
+    {
+        private static readonly StrongBox<int> Issued = new();
+
+        [JsonIgnore]
+        public int Number { get; init; } = Interlocked.Increment(ref Issued.Value);
+
+        [JsonIgnore]
+        public string Tenant { get; init; } = "";
+
+        [JsonIgnore]
+        public string Shop { get; init; } = string.Empty;
+    }
 
     internal sealed record Fork(Fork? Left, Fork? Right);
 

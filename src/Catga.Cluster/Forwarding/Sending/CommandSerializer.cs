@@ -58,7 +58,7 @@ internal sealed class CommandSerializer(
         if (body is null)
             return ClusterErrors.TooLarge(registry.GetName(type), limit, "Cluster:Forwarding:MaxRequestBytes");
 
-        _observers.Notify(request, body, _json.GetTypeInfo(type));
+        _observers.Notify(request);
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
         ForwardedCommand written = new()
         {

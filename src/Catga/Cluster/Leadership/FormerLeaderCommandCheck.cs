@@ -5,8 +5,10 @@ namespace Catga.Cluster.Leadership;
 
 /// <summary>Reports the commands that the work of a former leader sends to the next one.</summary>
 internal sealed class FormerLeaderCommandCheck(
-    CommandScope commands, RouteCatalog catalog, RuntimeWarnings runtimeWarnings)
+    CommandScope commands, RouteCatalog catalog, RuntimeWarnings runtimeWarnings, IServiceProvider services)
 {
+    private readonly bool _warns = new WarningFilter(services).Allows(WarningCode.LateLeaderCommand);
+
     /// <summary>Whether the running code belongs to a leadership term.</summary>
     public bool Applies => commands.LeaderWork is not null;
 
@@ -19,7 +21,7 @@ internal sealed class FormerLeaderCommandCheck(
     /// <inheritdoc cref="CheckAsync(Type)"/>
     public async ValueTask CheckAsync(string command)
     {
-        if (commands.LeaderWork is not { } work || await work.Term.IsHeldAsync().ConfigureAwait(false))
+        if (!_warns || commands.LeaderWork is not { } work || await work.Term.IsHeldAsync().ConfigureAwait(false))
             return;
 
         runtimeWarnings.Warn(

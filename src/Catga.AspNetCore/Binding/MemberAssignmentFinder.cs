@@ -1,0 +1,75 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+using Catga.Messaging;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Finds the code that fills a member, such as an initializer, without running that code.</summary>
+internal sealed class MemberAssignmentFinder(MemberInfo member)
+{
+    // An operation code and a metadata token.
+    private const int InstructionLength = 5;
+    private const int ShortArguments = 4;
+
+    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
+        | BindingFlags.Static | BindingFlags.DeclaredOnly;
+
+    private readonly MemberInfo?[] _targets =
+        [new BackingFieldAccessor(member).Field, (member as PropertyInfo)?.SetMethod];
+
+    /// <summary>Whether a type or one of its base classes can give the member a value.</summary>
+    internal bool IsAssignedIn(Type? type) => type is not null && !BackingFieldAccessor.IsOfTheFramework(type)
+        && (type.GetMembers(Declared).OfType<MethodBase>().Any(Assigns) || IsAssignedIn(type.BaseType));
+
+    private bool Assigns(MethodBase method)
+    {
+        // The setter and a record's copy constructor only pass a value on.
+        if (IsTarget(method) || (method.IsConstructor && method.IsDefined(typeof(CompilerGeneratedAttribute))))
+            return false;
+
+        byte[] code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
+        return Enumerable.Range(0, int.Max(0, code.Length - InstructionLength)).Any(at =>
+            (code[at] == OpCodes.Stfld.Value || code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value)
+            && IsTarget(ReadOperand(method, code.AsSpan(at)) as MemberInfo)
+            && !LoadsEmptyValue(method, code.AsSpan(0, at)) && !LoadsOwnParameter(method, code.AsSpan(0, at)));
+    }
+
+    private bool IsTarget(MemberInfo? used) =>
+        used is not null && Array.Exists(_targets, target => target?.HasSameMetadataDefinitionAs(used) == true);
+
+    // The serializer passes the default value for the parameter of an ignored member.
+    private bool LoadsOwnParameter(MethodBase method, ReadOnlySpan<byte> code)
+    {
+        ParameterInfo? parameter = Array.Find(
+            method.GetParameters(), each => member.Name.Equals(each.Name, StringComparison.OrdinalIgnoreCase));
+        if (parameter is not { RawDefaultValue: null or DBNull or "" or 0 or 0L or false })
+            return false;
+
+        int argument = parameter.Position + 1;
+        return argument < ShortArguments
+            ? code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)(OpCodes.Ldarg_0.Value + argument)])
+            : code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldarg_S.Value, (byte)argument]);
+    }
+
+    private static bool LoadsEmptyValue(MethodBase method, ReadOnlySpan<byte> code) =>
+        code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldnull.Value])
+        || (code.Length > InstructionLength && code[^(InstructionLength + 1)] == OpCodes.Ldarg_0.Value
+            && ReadOperand(method, code[^InstructionLength..]) is "" or FieldInfo { Name: nameof(string.Empty) });
+
+    private static object? ReadOperand(MethodBase method, ReadOnlySpan<byte> instruction)
+    {
+        int token = BitConverter.ToInt32(instruction[1..]);
+        try
+        {
+            return instruction[0] == OpCodes.Ldstr.Value
+                ? method.Module.ResolveString(token)
+                : method.Module.ResolveMember(token, method.DeclaringType!.GetGenericArguments(), []);
+        }
+        catch (SystemException)
+        {
+            // The bytes only looked like an instruction.
+            return null;
+        }
+    }
+}
