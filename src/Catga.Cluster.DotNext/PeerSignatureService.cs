@@ -21,6 +21,7 @@ internal sealed class PeerSignatureService(ClusterSecret secret, TimeProvider cl
     public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
 
     private readonly byte[] _key = DeriveKey(secret.Value);
+    private readonly byte[]? _secondaryKey = secret.Secondary is null ? null : DeriveKey(secret.Secondary);
     private readonly Lock _lock = new();
     private HashSet<string> _recent = new(StringComparer.Ordinal);
     private HashSet<string> _older = new(StringComparer.Ordinal);
@@ -28,7 +29,7 @@ internal sealed class PeerSignatureService(ClusterSecret secret, TimeProvider cl
 
     /// <summary>Signs a request.</summary>
     /// <returns>The time, a dot, and an authentication code.</returns>
-    public string Sign(PeerRequest request) => Sign(request, clock.GetUtcNow().ToUnixTimeMilliseconds());
+    public string Sign(PeerRequest request) => Sign(_key, request, clock.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Whether a signature is right, no older than the tolerance, and used for the first time.</summary>
     public bool Accepts(PeerRequest request, string signature)
@@ -36,19 +37,21 @@ internal sealed class PeerSignatureService(ClusterSecret secret, TimeProvider cl
         long now = clock.GetUtcNow().ToUnixTimeMilliseconds();
         return long.TryParse(signature.Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out long time)
             && Math.Abs(now - time) <= Tolerance.TotalMilliseconds
-            && CryptographicOperations.FixedTimeEquals(
-                Encoding.ASCII.GetBytes(signature), Encoding.ASCII.GetBytes(Sign(request, time)))
+            && (IsSignedWith(_key, time) || (_secondaryKey is not null && IsSignedWith(_secondaryKey, time)))
             && IsFirstUse(signature);
+
+        bool IsSignedWith(byte[] key, long signedAt) => CryptographicOperations.FixedTimeEquals(
+            Encoding.ASCII.GetBytes(signature), Encoding.ASCII.GetBytes(Sign(key, request, signedAt)));
     }
 
-    private string Sign(PeerRequest request, long time)
+    private static string Sign(byte[] key, PeerRequest request, long time)
     {
         StringBuilder text = new($"{time}\n{request.Method}\n{request.Path}\n");
         foreach ((string name, string value) in request.Headers
             .Where(header => IsRead(header.Name)).OrderBy(header => header.Name, StringComparer.OrdinalIgnoreCase))
             text.Append(CultureInfo.InvariantCulture, $"{name.ToUpperInvariant()}:{value}\n");
         text.Append(Convert.ToHexString(request.BodyHash));
-        return $"{time}.{Convert.ToHexString(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes(text.ToString())))}";
+        return $"{time}.{Convert.ToHexString(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text.ToString())))}";
     }
 
     private static byte[] DeriveKey(string? secret) => secret is null

@@ -81,6 +81,13 @@ public sealed class RaftClusterConfiguration
     public string? Secret { get; set; }
 
     /// <summary>
+    /// A second secret that this node accepts from callers, so that you can change <see cref="Secret"/> with rolling
+    /// restarts. The node never uses it for its own requests.
+    /// </summary>
+    /// <value>At least 16 characters. Default: none.</value>
+    public string? SecondarySecret { get; set; }
+
+    /// <summary>
     /// The networks from which other nodes and backup commands can access this node, such as <c>10.0.0.0/8</c>. Client
     /// requests are not affected.
     /// </summary>
@@ -211,6 +218,8 @@ public sealed class RaftClusterConfiguration
             section.Leave("Tasks");
         if (configuration.GetSection($"{SectionName}:{nameof(AllowedPort)}").Exists())
             AllowedPort = (int?)section.Value(nameof(AllowedPort), typeof(int)) ?? AllowedPort;
+        if (configuration.GetSection($"{SectionName}:{nameof(SecondarySecret)}").Exists())
+            SecondarySecret = section.Text(nameof(SecondarySecret)) ?? SecondarySecret;
         if (!isStrict)
             TolerateSimilarNames(configuration, section, parts);
         section.CheckNames();

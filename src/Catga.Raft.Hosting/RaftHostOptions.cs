@@ -75,6 +75,13 @@ public sealed class RaftHostOptions
     /// </value>
     public string? Secret { get; set; }
 
+    /// <summary>
+    /// A second secret that this node accepts from callers, so that you can change <see cref="Secret"/> with rolling
+    /// restarts. The node never uses it for its own requests.
+    /// </summary>
+    /// <value>At least 16 characters. Default: none.</value>
+    public string? SecondarySecret { get; set; }
+
     /// <summary>The certificates for connections between https endpoints.</summary>
     public PeerTlsOptions Tls { get; } = new();
 

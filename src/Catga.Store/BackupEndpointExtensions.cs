@@ -24,7 +24,8 @@ public static class BackupEndpointExtensions
             services.GetRequiredService<IReplicatedStore>(),
             services.GetRequiredService<ClusterSecret>().Value,
             services.GetRequiredService<AuthenticationFailureTracker>(),
-            services.GetRequiredService<ILogger<BackupEndpoint>>());
+            services.GetRequiredService<ILogger<BackupEndpoint>>(),
+            services.GetRequiredService<ClusterSecret>().Secondary);
 
         // With a path base or a route group, the guard's middleware does not recognize the path.
         NetworkGuard guard = services.GetRequiredService<NetworkGuard>();

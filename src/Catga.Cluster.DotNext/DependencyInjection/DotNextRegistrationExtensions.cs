@@ -81,8 +81,8 @@ public static class DotNextRegistrationExtensions
         services.AddHttpClient(PeerSigner.ClientName)
             .UseSocketsHttpHandler(static (handler, provider) => handler.ConnectTimeout = TimeSpan.FromMilliseconds(
                 provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value.LowerElectionTimeout))
-            .UseSocketsHttpHandler(
-                static (handler, _) => handler.ConnectCallback ??= FailFastTcpConnector.Default.OpenStreamAsync)
+            .UseSocketsHttpHandler(static (handler, provider) =>
+                handler.ConnectCallback ??= provider.GetRequiredService<NodeConnector>().OpenStreamAsync)
             .AddHttpMessageHandler(
                 static provider => new PeerSigner(provider.GetRequiredService<PeerSignatureService>()))
             .AddHttpMessageHandler(static provider => new PreVoteDelayHandler(

@@ -82,6 +82,7 @@ internal sealed class ClusterMessenger(
     private async ValueTask<NodeAnswer<TResponse>> SendAsync<TResponse>(
         ClusterMember receiver, ForwardedCommand command, CancellationToken cancellationToken)
     {
+        command = command with { Recipient = receiver.NodeId };
         ForwardedCommandResponse answer =
             await nodes.SendAsync(receiver, command, cancellationToken).ConfigureAwait(false);
         return Read<TResponse>(NameOf(receiver), command, answer);

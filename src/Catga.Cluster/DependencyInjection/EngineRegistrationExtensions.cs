@@ -116,6 +116,7 @@ public static class EngineRegistrationExtensions
         services.AddRaft(static _ => { });
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();
+        services.AddHostedService<StateFolderOwnerCheck>();
         services.AddHostedService<JitProfile>();
         services.AddHostedService<RejoinWarmup>();
         services.AddHostedService(static provider => new StateSizeGauge(
@@ -148,6 +149,7 @@ public static class EngineRegistrationExtensions
 
         // A single node never shares its secret, so a random one is enough.
         to.Secret = from.Secret ?? (from.IsAlone ? Guid.NewGuid().ToString() : null);
+        to.SecondarySecret = from.SecondarySecret;
         to.ReformWhenStateLost = from.ReformWhenStateLost;
     }
 

@@ -38,7 +38,9 @@ internal static class ForwardingRegistration
         services.TryAddSingleton(static provider => new RequestSigner(
             provider.GetRequiredService<ClusterSecret>().Value,
             Tls(provider).ValidateClient,
-            provider.GetRequiredService<TimeProvider>()));
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ClusterSecret>().Secondary));
+        services.TryAddSingleton(CreateConnector);
         services.TryAddSingleton(static provider => new PeerCertificates(
             Tls(provider),
             provider.GetRequiredService<TimeProvider>(),
@@ -120,6 +122,13 @@ internal static class ForwardingRegistration
     private static PeerTlsOptions Tls(IServiceProvider provider) =>
         provider.GetRequiredService<IOptions<RaftHostOptions>>().Value.Tls;
 
+    // The application's clock may be a test clock that never advances.
+    private static NodeConnector CreateConnector(IServiceProvider provider) => new(
+        FailFastTcpConnector.Default,
+        new NodeAddressVerifier(
+            provider.GetRequiredService<RequestSigner>(), provider.GetRequiredService<PeerCertificates>()),
+        TimeProvider.System);
+
     // Requests between nodes must not use a proxy, and they need no cookies.
     private static SocketsHttpHandler CreateHandler(IServiceProvider provider)
     {
@@ -127,7 +136,7 @@ internal static class ForwardingRegistration
         {
             AllowAutoRedirect = false,
             AutomaticDecompression = DecompressionMethods.None,
-            ConnectCallback = FailFastTcpConnector.Default.OpenStreamAsync,
+            ConnectCallback = provider.GetRequiredService<NodeConnector>().OpenStreamAsync,
             ConnectTimeout = ConnectTimeout,
             PooledConnectionLifetime = ConnectionLifetime,
 

@@ -12,4 +12,10 @@ internal sealed class ClusterSecret(IOptions<RaftClusterConfiguration> cluster, 
     /// </summary>
     public string? Value { get; } =
         cluster.Value.Secret ?? host.Value.Secret ?? DefaultSecret.Find(cluster.Value.LocalAddress, host.Value.Tls);
+
+    /// <summary>Another secret that callers may use while the secret is rotated; null if there is none.</summary>
+    public string? Secondary { get; } =
+        (cluster.Value.SecondarySecret ?? host.Value.SecondarySecret) is var text && !string.IsNullOrWhiteSpace(text)
+            ? text
+            : null;
 }

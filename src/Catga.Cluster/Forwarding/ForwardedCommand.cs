@@ -48,6 +48,9 @@ internal sealed record ForwardedCommand
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForThisNode { get; set; }
 
+    /// <summary>The name of the only node that may run the command, or null. Earlier versions ignore it.</summary>
+    public string? Recipient { get; set; }
+
     /// <summary>The name of the lock whose holder must run the command; null if it is not for an owner.</summary>
     public string? Owner { get; set; }
 

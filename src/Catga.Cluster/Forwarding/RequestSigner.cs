@@ -33,11 +33,11 @@ internal sealed class RequestSigner
     // A header contains two process IDs, a counter, a digest and a signature.
     private const int MaxHeaderLength = 256;
 
-    private readonly byte[] _key;
+    private readonly SigningKey _key;
+    private readonly SigningKey? _secondaryKey;
     private readonly bool _isSecret;
     private readonly Func<X509Certificate2, bool>? _validateCertificate;
     private readonly TimeProvider _clock;
-    private readonly ConcurrentQueue<IncrementalHash> _idleHashes = [];
     private readonly ConcurrentDictionary<string, ReplayWindow> _senders = new(StringComparer.Ordinal);
     private long _counter;
 
@@ -47,21 +47,27 @@ internal sealed class RequestSigner
     /// Accepts the certificate of a node that sends a request over https; null when nodes show none.
     /// </param>
     /// <param name="clock">Tells which certificates have expired.</param>
+    /// <param name="secondarySecret">Another secret that callers may use; null if there is none.</param>
     public RequestSigner(
-        string? secret, Func<X509Certificate2, bool>? validateCertificate = null, TimeProvider? clock = null)
+        string? secret, Func<X509Certificate2, bool>? validateCertificate = null, TimeProvider? clock = null,
+        string? secondarySecret = null)
     {
         _isSecret = secret is not null;
         _validateCertificate = validateCertificate;
         _clock = clock ?? TimeProvider.System;
-        _key = HKDF.DeriveKey(
-            HashAlgorithmName.SHA256,
-            Encoding.UTF8.GetBytes(secret ?? ""),
-            HMACSHA256.HashSizeInBytes,
-            info: "catga requests 1"u8.ToArray());
+        _key = new SigningKey(secret ?? "");
+        _secondaryKey = secondarySecret is null ? null : new SigningKey(secondarySecret);
     }
 
     /// <summary>The random ID of this process.</summary>
     public string Number { get; } = RandomNumberGenerator.GetHexString(32, lowercase: true);
+
+    /// <summary>
+    /// Returns the recipient of a request that only asks whether a node has this endpoint. That node rejects it with
+    /// status 200. Other nodes, and those of earlier versions, reject it with 401.
+    /// </summary>
+    public static string RecipientAt(Uri endpoint) => "at-" + Convert.ToHexStringLower(
+        SHA256.HashData(Encoding.UTF8.GetBytes(Endpoints.Format(endpoint))).AsSpan(0, 16));
 
     /// <summary>Signs a request that this node sends.</summary>
     /// <param name="recipient">The process ID of the receiving node.</param>
@@ -82,7 +88,7 @@ internal sealed class RequestSigner
             throw new ArgumentException("The recipient's number is too long.", nameof(recipient));
         }
 
-        Sign("request "u8, header[..end], header.Slice(end + 1, Length));
+        _key.Sign("request "u8, header[..end], header.Slice(end + 1, Length));
         header[end] = (byte)' ';
         return Encoding.UTF8.GetString(header[..(end + 1 + Length)]);
     }
@@ -115,17 +121,17 @@ internal sealed class RequestSigner
     {
         request = null;
         Span<byte> header = stackalloc byte[MaxHeaderLength];
-        Span<byte> expected = stackalloc byte[Length];
         Span<Range> words = stackalloc Range[6];
         if (text.AsSpan().Split(words, ' ') != 5 || Ascii.FromUtf16(text, header, out _) != OperationStatus.Done)
             return "its signature is invalid";
 
-        Sign("request "u8, header[..words[3].End], expected);
-        if (!CryptographicOperations.FixedTimeEquals(expected, header[words[4]]))
+        bool isSecondary = !_key.HasSigned("request "u8, header[..words[3].End], header[words[4]]);
+        if (isSecondary && _secondaryKey?.HasSigned("request "u8, header[..words[3].End], header[words[4]]) != true)
             return "its signature is invalid";
 
         long counter = long.Parse(header[words[2]], CultureInfo.InvariantCulture);
-        request = new SignedRequest(text[words[0]], text[words[1]], counter, text[words[3]], text[words[4]]);
+        request = new SignedRequest(
+            text[words[0]], text[words[1]], counter, text[words[3]], text[words[4]], isSecondary);
         return null;
     }
 
@@ -141,22 +147,18 @@ internal sealed class RequestSigner
     public bool IsNew(SignedRequest request) =>
         _senders.GetOrAdd(request.Sender, static _ => new ReplayWindow()).TryPass(request.Counter);
 
-    /// <summary>Signs the response to a request.</summary>
-    /// <param name="requestProof">The signature of the request, which is the last word of its header.</param>
+    /// <summary>Signs a response with the secret of its request, which may be the caller's only one.</summary>
+    /// <param name="request">The request.</param>
     /// <param name="answer">The response.</param>
     /// <param name="proof">Receives the signature, which has <see cref="Length"/> bytes.</param>
-    public void SignResponse(string requestProof, ReadOnlySpan<byte> answer, Span<byte> proof)
-    {
-        Span<byte> head = stackalloc byte[MaxHeaderLength];
-        Utf8.TryWrite(head, CultureInfo.InvariantCulture, $"answer {requestProof} ", out int length);
-        Sign(head[..length], answer, proof);
-    }
+    public void SignResponse(SignedRequest request, ReadOnlySpan<byte> answer, Span<byte> proof) =>
+        SignResponse(request.UsesSecondarySecret ? _secondaryKey! : _key, request.Proof, answer, proof);
 
-    /// <summary>Returns the signature of a response as a string.</summary>
+    /// <summary>Returns the signature that a response to this node's request must have.</summary>
     public string SignResponse(string requestProof, ReadOnlySpan<byte> answer)
     {
         Span<byte> proof = stackalloc byte[Length];
-        SignResponse(requestProof, answer, proof);
+        SignResponse(_key, requestProof, answer, proof);
         return Encoding.ASCII.GetString(proof);
     }
 
@@ -164,14 +166,18 @@ internal sealed class RequestSigner
     public bool VerifyResponse(string requestProof, ReadOnlySpan<byte> answer, ReadOnlySpan<byte> proof)
     {
         Span<byte> expected = stackalloc byte[Length];
-        SignResponse(requestProof, answer, expected);
+        SignResponse(_key, requestProof, answer, expected);
         return CryptographicOperations.FixedTimeEquals(expected, proof);
     }
 
     /// <summary>Signs a rejection, which confirms that nothing ran and contains this process's ID.</summary>
     /// <returns>The value of the header.</returns>
-    private string SignRefusal(string requestProof, int status) =>
-        $"{Number} {SignResponse(requestProof, Encoding.ASCII.GetBytes($"{status} {Number}"))}";
+    private string SignRefusal(SignedRequest request, int status)
+    {
+        Span<byte> proof = stackalloc byte[Length];
+        SignResponse(request, Encoding.ASCII.GetBytes($"{status} {Number}"), proof);
+        return $"{Number} {Encoding.ASCII.GetString(proof)}";
+    }
 
     /// <summary>Rejects a request that is meant for another process, and returns this process's ID.</summary>
     public void RefuseRecipient(HttpContext context, SignedRequest request)
@@ -187,7 +193,7 @@ internal sealed class RequestSigner
     {
         context.Response.StatusCode = status;
         context.Response.ContentLength = 0;
-        context.Response.Headers[Header] = SignRefusal(request.Proof, status);
+        context.Response.Headers[Header] = SignRefusal(request, status);
     }
 
     /// <summary>Reads the other node's process ID from a rejection.</summary>
@@ -210,17 +216,11 @@ internal sealed class RequestSigner
         Convert.TryToHexStringLower(digest, hexadecimal, out _);
     }
 
-    // Creating an HMAC takes longer than hashing a short text, so the instances are pooled.
-    private void Sign(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, Span<byte> hexadecimal)
+    private static void SignResponse(SigningKey key, string requestProof, ReadOnlySpan<byte> answer, Span<byte> proof)
     {
-        if (!_idleHashes.TryDequeue(out IncrementalHash? hash))
-            hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, _key);
-        Span<byte> proof = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        hash.AppendData(head);
-        hash.AppendData(body);
-        hash.GetHashAndReset(proof);
-        _idleHashes.Enqueue(hash);
-        Convert.TryToHexStringLower(proof, hexadecimal, out _);
+        Span<byte> head = stackalloc byte[MaxHeaderLength];
+        Utf8.TryWrite(head, CultureInfo.InvariantCulture, $"answer {requestProof} ", out int length);
+        key.Sign(head[..length], answer, proof);
     }
 
     /// <summary>Accepts each counter value of one sender once. Requests may arrive out of order.</summary>
@@ -262,4 +262,6 @@ internal sealed class RequestSigner
 /// <param name="Counter">Different for every request of the sender, and greater than zero.</param>
 /// <param name="Digest">The digest of the body.</param>
 /// <param name="Proof">The signature of the request, which the signatures of its responses also cover.</param>
-internal sealed record SignedRequest(string Recipient, string Sender, long Counter, string Digest, string Proof);
+/// <param name="UsesSecondarySecret">Whether the request is signed with the receiver's secondary secret.</param>
+internal sealed record SignedRequest(
+    string Recipient, string Sender, long Counter, string Digest, string Proof, bool UsesSecondarySecret = false);

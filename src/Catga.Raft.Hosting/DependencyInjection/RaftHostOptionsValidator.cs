@@ -108,6 +108,8 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
         string key = prefix + nameof(options.Secret);
         if (options.Secret is { Length: < MinSecretLength } secret)
             yield return $"{key} has {secret.Length} characters; it must have at least {MinSecretLength}.";
+        if (options.SecondarySecret is { Length: > 0 and < MinSecretLength })
+            yield return $"{prefix}{nameof(options.SecondarySecret)} must have at least {MinSecretLength} characters.";
         if (options is { Secret: null, LocalEndpoint: { } local } && !DefaultSecret.IsReplacedByTls(local, options.Tls))
         {
             yield return $"{key} is missing; it must be set, with at least {MinSecretLength} characters and the same "
@@ -134,6 +136,8 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
             or NotSupportedException)
         {
             problem = exception.Message.TrimEnd('.');
+            if (Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true")
+                problem += ". In a .NET container image, use /home/app/data, and mount a volume at /home/app";
         }
 
         if (problem is not null)

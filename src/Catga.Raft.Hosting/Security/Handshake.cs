@@ -23,16 +23,27 @@ internal sealed class Handshake(SharedSecret secret, bool isDialer)
     public const int ProofBytes = HMACSHA256.HashSizeInBytes;
 
     private readonly List<byte[]> _messages = [];
+    private SharedSecret _secret = secret;
 
     /// <summary>Adds the next message of either side, in the order of the connection.</summary>
     public void Add(ReadOnlySpan<byte> message) => _messages.Add(message.ToArray());
 
     /// <summary>Creates the proof of this side. Its own hello must have been added.</summary>
-    public byte[] Prove() => secret.Prove(Transcript(isDialer ? "dialer" : "acceptor"));
+    public byte[] Prove() => _secret.Prove(Transcript(isDialer ? "dialer" : "acceptor"));
 
     /// <summary>Checks the proof of the other side. The other side's hello must have been added.</summary>
-    public bool Accepts(ReadOnlySpan<byte> proof) =>
-        CryptographicOperations.FixedTimeEquals(proof, secret.Prove(Transcript(isDialer ? "acceptor" : "dialer")));
+    public bool Accepts(ReadOnlySpan<byte> proof)
+    {
+        byte[] transcript = Transcript(isDialer ? "acceptor" : "dialer");
+        if (CryptographicOperations.FixedTimeEquals(proof, _secret.Prove(transcript)))
+            return true;
+        if (isDialer || _secret.Secondary is not { } secondary)
+            return false;
+
+        // The acceptor continues with the dialer's secret, which may be the only one that the dialer has.
+        _secret = secondary;
+        return Accepts(proof);
+    }
 
     /// <summary>Derives the keys of the connection. Both proofs must have been checked.</summary>
     public SessionKeys DeriveKeys()
@@ -42,8 +53,8 @@ internal sealed class Handshake(SharedSecret secret, bool isDialer)
         string other = isDialer ? "acceptor" : "dialer";
         return new SessionKeys
         {
-            SendFrames = secret.Derive(transcript, $"catga 1 {own} frames", SessionKeys.KeyBytes),
-            ReceiveFrames = secret.Derive(transcript, $"catga 1 {other} frames", SessionKeys.KeyBytes),
+            SendFrames = _secret.Derive(transcript, $"catga 1 {own} frames", SessionKeys.KeyBytes),
+            ReceiveFrames = _secret.Derive(transcript, $"catga 1 {other} frames", SessionKeys.KeyBytes),
         };
     }
 

@@ -12,11 +12,15 @@ internal sealed class SharedSecret
     /// Derives the key. The secret is empty if mutual TLS is used instead: certificates then identify the nodes, and
     /// the key only serves the protocol.
     /// </summary>
-    public SharedSecret(string text)
+    public SharedSecret(string text, string? secondary = null)
     {
         // HKDF-Extract derives a key of full length from a text of any length (RFC 5869, section 2.2).
         _key = HKDF.Extract(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(text), "catga peer secret 1"u8.ToArray());
+        Secondary = string.IsNullOrWhiteSpace(secondary) ? null : new SharedSecret(secondary);
     }
+
+    /// <summary>Another secret that callers may use while the secret is rotated.</summary>
+    public SharedSecret? Secondary { get; }
 
     /// <summary>Proves knowledge of the secret and of the transcript.</summary>
     public byte[] Prove(ReadOnlySpan<byte> transcript) => HMACSHA256.HashData(_key, transcript);
@@ -47,7 +51,10 @@ internal static class UpgradeProof
         return nonce + Sign(secret, nonce);
     }
 
-    public static bool IsRight(SharedSecret secret, string proof)
+    public static bool IsRight(SharedSecret secret, string proof) =>
+        IsSignedWith(secret, proof) || (secret.Secondary is { } secondary && IsSignedWith(secondary, proof));
+
+    private static bool IsSignedWith(SharedSecret secret, string proof)
     {
         const int NonceLength = 2 * NonceBytes;
         return proof.Length > NonceLength && CryptographicOperations.FixedTimeEquals(

@@ -9,12 +9,17 @@ namespace Catga.Raft.Hosting.Transport;
 /// retransmissions are disabled where they cannot help, and an unresponsive address does not delay the next address of
 /// the same host (RFC 8305). Tests override the system calls.
 /// </remarks>
-internal class FailFastTcpConnector(TimeProvider clock)
+internal class FailFastTcpConnector
 {
     private const int InitialRetransmissionControl = unchecked((int)0x98000011); // SIO_TCP_INITIAL_RTO
 
     // The shortest delay that RFC 8305 recommends. The callers' timeouts start at 150 ms.
     private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly TimeProvider _clock;
+    private readonly DnsLookups _lookups;
+
+    public FailFastTcpConnector(TimeProvider clock) => (_clock, _lookups) = (clock, new DnsLookups(QueryAsync, clock));
 
     public static FailFastTcpConnector Default { get; } = new(TimeProvider.System);
 
@@ -45,7 +50,17 @@ internal class FailFastTcpConnector(TimeProvider clock)
     /// <summary>Returns the first connection that an address of the host accepts.</summary>
     /// <exception cref="SocketException">The name is unknown, or all addresses have failed.</exception>
     public Task<Socket> ConnectAsync(DnsEndPoint host, CancellationToken cancellationToken) =>
-        RaceAsync(host.Host, host.Port, isProbe: false, cancellationToken);
+        ConnectAsync(LookUpAsync(host.Host, cancellationToken), host.Port, cancellationToken);
+
+    /// <summary>Returns the first connection that one of the addresses accepts.</summary>
+    public Task<Socket> ConnectAsync(Task<IPAddress[]> addresses, int port, CancellationToken cancellationToken) =>
+        RaceAsync(addresses, port, isProbe: false, cancellationToken);
+
+    /// <summary>Returns the addresses of a host, which may come from the lookup of an earlier attempt.</summary>
+    public Task<IPAddress[]> LookUpAsync(string host, CancellationToken cancellationToken) =>
+        DnsLookups.AreNeededFor(host)
+            ? _lookups.FindAsync(host, cancellationToken)
+            : ResolveAsync(host, cancellationToken);
 
     /// <summary>Opens a connection, and closes it. The caller limits the time.</summary>
     /// <returns>True if it was accepted, false if it was refused, and null if the result is inconclusive.</returns>
@@ -53,7 +68,9 @@ internal class FailFastTcpConnector(TimeProvider clock)
     {
         try
         {
-            using Socket socket = await RaceAsync(host, port, isProbe: true, cancellationToken).ConfigureAwait(false);
+            // A refused probe can end a lease early, so it never uses an earlier answer.
+            Task<IPAddress[]> fresh = ResolveAsync(host, cancellationToken);
+            using Socket socket = await RaceAsync(fresh, port, isProbe: true, cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (SocketException failure)
@@ -67,8 +84,13 @@ internal class FailFastTcpConnector(TimeProvider clock)
         IPAddress[] addresses = IPAddress.TryParse(host, out IPAddress? literal)
             ? [literal]
             : await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false);
-        return [.. addresses.Where(each => Socket.OSSupportsIPv6 || each.AddressFamily == AddressFamily.InterNetwork)];
+        return Supported(addresses);
     }
+
+    // On Unix, even an asynchronous lookup blocks a thread of the pool, so a silent server could starve the pool.
+    protected virtual Task<IPAddress[]> QueryAsync(string host) => Task.Factory.StartNew(
+        () => Supported(Dns.GetHostAddresses(host)),
+        CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     protected virtual async Task<Socket> AttemptAsync(
         IPEndPoint address, bool retransmits, CancellationToken cancellationToken)
@@ -89,6 +111,9 @@ internal class FailFastTcpConnector(TimeProvider clock)
         }
     }
 
+    private static IPAddress[] Supported(IPAddress[] addresses) =>
+        [.. addresses.Where(each => Socket.OSSupportsIPv6 || each.AddressFamily == AddressFamily.InterNetwork)];
+
     // Address families alternate, so that several IPv6 addresses do not delay the first IPv4 address.
     private static IEnumerable<int> AttemptOrder(IPAddress[] addresses) => Enumerable.Range(0, addresses.Length)
         .OrderBy(index => addresses.Take(index).Count(each => each.AddressFamily == addresses[index].AddressFamily));
@@ -96,7 +121,7 @@ internal class FailFastTcpConnector(TimeProvider clock)
     private static bool HasTimedOut(Task<Socket> attempt) =>
         attempt.Exception?.InnerException is SocketException { SocketErrorCode: SocketError.TimedOut };
 
-    private static void CloseWhenDone(Task<Socket> attempt) => _ = attempt.ContinueWith(
+    internal static void CloseWhenDone(Task<Socket> attempt) => _ = attempt.ContinueWith(
         static done =>
         {
             // Reading the exception also marks it as observed.
@@ -105,9 +130,10 @@ internal class FailFastTcpConnector(TimeProvider clock)
         },
         CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
-    private async Task<Socket> RaceAsync(string host, int port, bool isProbe, CancellationToken cancellationToken)
+    private async Task<Socket> RaceAsync(
+        Task<IPAddress[]> lookup, int port, bool isProbe, CancellationToken cancellationToken)
     {
-        IPAddress[] addresses = await ResolveAsync(host, cancellationToken).ConfigureAwait(false);
+        IPAddress[] addresses = await lookup.ConfigureAwait(false);
         if (addresses.Length == 0)
             throw new SocketException((int)SocketError.NoData);
 
@@ -128,7 +154,7 @@ internal class FailFastTcpConnector(TimeProvider clock)
                     running.Add(attempts[next]);
                 }
 
-                Task[] delay = waiting.Count > 0 ? [Task.Delay(AttemptDelay, clock, race.Token)] : [];
+                Task[] delay = waiting.Count > 0 ? [Task.Delay(AttemptDelay, _clock, race.Token)] : [];
                 if (await Task.WhenAny([.. running, .. delay]).ConfigureAwait(false) is not Task<Socket> ended)
                     continue;
 

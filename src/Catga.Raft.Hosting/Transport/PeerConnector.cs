@@ -14,11 +14,14 @@ internal sealed class PeerConnector : IDisposable
     private readonly SharedSecret _secret;
     private readonly PeerCertificates _certificates;
     private readonly FailFastTcpConnector _hosts;
+    private readonly NodeConnector? _nodes;
 
     public PeerConnector(
-        RaftTransportOptions options, SharedSecret secret, PeerCertificates certificates, FailFastTcpConnector hosts)
+        RaftTransportOptions options, SharedSecret secret, PeerCertificates certificates, FailFastTcpConnector hosts,
+        NodeConnector? nodes = null)
     {
         _hosts = hosts;
+        _nodes = nodes;
         _options = options;
         _secret = secret;
         _certificates = certificates;
@@ -56,9 +59,10 @@ internal sealed class PeerConnector : IDisposable
                 ? new PeerConnectionException(PeerConnectionFailure.NotAuthenticated, refusal)
                 : new PeerConnectionException(PeerConnectionFailure.Unreachable, broken.Message);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new PeerConnectionException(PeerConnectionFailure.Unreachable, "it did not respond in time");
+            throw new PeerConnectionException(
+                PeerConnectionFailure.Unreachable, DnsLookups.Explain(late) ?? "it did not respond in time");
         }
     }
 
@@ -131,7 +135,9 @@ internal sealed class PeerConnector : IDisposable
     private async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
-        Socket socket = await _hosts.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
+        Socket socket = _nodes is not null
+            ? await _nodes.ConnectAsync(context, cancellationToken).ConfigureAwait(false)
+            : await _hosts.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
         try
         {
             socket.Tune();

@@ -74,7 +74,7 @@ internal sealed class PeerEndpoint
         Stream stream = await StreamUpgrade.AcceptAsync(context, RaftTransportOptions.Protocol).ConfigureAwait(false);
         try
         {
-            await _transport.ServeAsync(stream, context.Abort, context.RequestAborted).ConfigureAwait(false);
+            await _transport.ServeAsync(stream, address, context.Abort, context.RequestAborted).ConfigureAwait(false);
         }
         catch (PeerConnectionException refusal)
         {

@@ -1,3 +1,4 @@
+using System.Net;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Hosting.Security;
 
@@ -13,6 +14,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     private readonly PeerClocks _clocks;
     private readonly LogThrottle _logThrottle;
     private readonly PeerConnector _connector;
+    private readonly NodeConnector? _nodes;
     private readonly ConnectionNegotiator _opening;
     private readonly ConnectionNegotiator _spareOpening;
     private readonly HeartbeatConnections _heartbeatConnections;
@@ -21,17 +23,19 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     private volatile ITransportEvents? _events;
     private bool _isDisposed;
 
-    public RaftTransport(RaftTransportOptions options, TimeProvider clock, ILogger<RaftTransport> logger)
+    public RaftTransport(
+        RaftTransportOptions options, TimeProvider clock, ILogger<RaftTransport> logger, NodeConnector? nodes = null)
     {
         _options = options;
         _clock = clock;
         _logger = logger;
+        _nodes = nodes;
         _table = new PeerTable(options.LocalEndpoint);
         _clocks = new PeerClocks(clock);
         _logThrottle = new LogThrottle(clock);
-        Secret = new SharedSecret(options.Secret ?? "");
+        Secret = new SharedSecret(options.Secret ?? "", options.SecondarySecret);
         _connector = new PeerConnector(
-            options, Secret, new PeerCertificates(options.Tls, clock, logger), FailFastTcpConnector.Default);
+            options, Secret, new PeerCertificates(options.Tls, clock, logger), FailFastTcpConnector.Default, nodes);
         _opening = new ConnectionNegotiator(options, Secret, CheckPeer);
         _heartbeatConnections = new HeartbeatConnections(options, clock);
         _spareOpening = new ConnectionNegotiator(options, Secret, (peer, _) => _heartbeatConnections.Check(peer));
@@ -110,8 +114,16 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     }
 
     /// <summary>Accepts the connection of a node, and returns when it ends.</summary>
-    internal Task ServeAsync(Stream stream, Action abort, CancellationToken cancellationToken) =>
-        OpenAndRunAsync((self, inTime) => _opening.AcceptAsync(stream, self, inTime), abort, cancellationToken);
+    internal Task ServeAsync(Stream stream, IPAddress? caller, Action abort, CancellationToken cancellationToken) =>
+        OpenAndRunAsync(
+            async (self, inTime) =>
+            {
+                OpenedStream opened = await _opening.AcceptAsync(stream, self, inTime).ConfigureAwait(false);
+                if (caller is not null)
+                    _nodes?.RememberCaller(opened.Peer.Endpoint, caller);
+                return opened;
+            },
+            abort, cancellationToken);
 
     /// <summary>Logs why no connection could be opened, unless the same reason was logged recently.</summary>
     internal void LogFailure(string peer, PeerConnectionException refusal)

@@ -19,6 +19,8 @@ internal sealed record RaftTransportOptions
     /// <summary>The secret of the cluster; null only if certificates identify the nodes.</summary>
     public string? Secret { get; init; }
 
+    public string? SecondarySecret { get; init; }
+
     public PeerTlsOptions Tls { get; init; } = new();
 
     public int MaxCommandBytes { get; init; } = 1024 * 1024;
@@ -72,6 +74,7 @@ internal sealed record RaftTransportOptions
         LocalEndpoint = EndpointName.Normalise(options.LocalEndpoint
             ?? throw new ArgumentException("A node without a LocalEndpoint cannot be reached.", nameof(options))),
         Secret = options.Secret,
+        SecondarySecret = options.SecondarySecret,
         Tls = options.Tls,
         HeartbeatFallbackAfter = options.HeartbeatInterval * 1.5,
         MaxCommandBytes = options.MaxCommandBytes,

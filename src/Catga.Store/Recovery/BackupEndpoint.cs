@@ -6,11 +6,12 @@ namespace Catga.Store.Recovery;
 
 /// <summary>Sends a backup to callers that know the cluster's secret. The node writes one backup at a time.</summary>
 internal sealed class BackupEndpoint(
-    IReplicatedStore store, string? secret, AuthenticationFailureTracker failedCallers, ILogger<BackupEndpoint> logger)
+    IReplicatedStore store, string? secret, AuthenticationFailureTracker failedCallers, ILogger<BackupEndpoint> logger,
+    string? secondarySecret = null)
 {
     internal const string Path = "/.catga/backup";
 
-    private readonly RequestSigner _signer = new(secret);
+    private readonly RequestSigner _signer = new(secret, secondarySecret: secondarySecret);
     private int _running;
 
     public async Task InvokeAsync(HttpContext context)

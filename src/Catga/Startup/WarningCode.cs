@@ -389,6 +389,12 @@ internal enum WarningCode
     /// <summary>The cluster secret ends with white space.</summary>
     SecretEndsWithWhiteSpace = 3901,
 
+    /// <summary>A message for one node reached another node.</summary>
+    SharedNodeAddress = 7421,
+
+    /// <summary>Another application has written the state folder of this node.</summary>
+    StateOfOtherApplication = 7422,
+
     /// <summary>Catga responds to a health path before the application does.</summary>
     HealthPathTaken = 3950,
 

@@ -15,6 +15,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.AttributeConflict,
         WarningCode.EvenMemberCount,
         WarningCode.CertificateExpires,
+        WarningCode.SharedNodeAddress,
         WarningCode.HealthPathTaken,
         WarningCode.OneConnection,
         WarningCode.TwoQueues,

@@ -22,7 +22,7 @@ internal static class CustomForwarderMessageCodec
         RequestSigner signer, SignedRequest request, ReplyKind kind, ReadOnlySpan<byte> content)
     {
         byte[] reply = [.. new byte[RequestSigner.Length], (byte)kind, .. content];
-        signer.SignResponse(request.Proof, reply.AsSpan(RequestSigner.Length), reply.AsSpan(0, RequestSigner.Length));
+        signer.SignResponse(request, reply.AsSpan(RequestSigner.Length), reply.AsSpan(0, RequestSigner.Length));
         return reply;
     }
 

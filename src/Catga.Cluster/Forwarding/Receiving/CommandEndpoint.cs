@@ -60,8 +60,11 @@ internal sealed class CommandEndpoint(
         string? reason = signer.Check(context, out SignedRequest? request);
         if (reason is null && request!.Recipient != signer.Number)
         {
-            // The sender does not know this process yet.
-            signer.RefuseRecipient(context, request);
+            // The sender is verifying an IP address, or does not know this process yet.
+            if (request.Recipient == RequestSigner.RecipientAt(cluster.Value.LocalAddress))
+                signer.Refuse(context, request, StatusCodes.Status200OK);
+            else
+                signer.RefuseRecipient(context, request);
             return;
         }
 
@@ -111,7 +114,7 @@ internal sealed class CommandEndpoint(
         {
             Task<ForwardedCommandResponse> answer = RunAsync(only, 0, context.RequestAborted);
             await BeginAsync(writer, answer, commands, context.RequestAborted).ConfigureAwait(false);
-            Write(writer, await answer.ConfigureAwait(false), request.Proof);
+            Write(writer, await answer.ConfigureAwait(false), request);
             return;
         }
 
@@ -120,7 +123,7 @@ internal sealed class CommandEndpoint(
         await BeginAsync(writer, first, commands, context.RequestAborted).ConfigureAwait(false);
         for (int left = commands.Length; left > 0; left--)
         {
-            Write(writer, await answers.ReadAsync(context.RequestAborted).ConfigureAwait(false), request.Proof);
+            Write(writer, await answers.ReadAsync(context.RequestAborted).ConfigureAwait(false), request);
 
             // Flush now if no other response is ready, so that a slow command does not block a fast one.
             if (left > 1 && !answers.TryPeek(out _))
@@ -179,11 +182,11 @@ internal sealed class CommandEndpoint(
         return answer.Index == index ? answer : answer with { Index = index };
     }
 
-    private void Write(PipeWriter writer, ForwardedCommandResponse answer, string requestProof)
+    private void Write(PipeWriter writer, ForwardedCommandResponse answer, SignedRequest request)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(answer, ForwardingJson.Default.ForwardedCommandResponse);
         Span<byte> head = stackalloc byte[RequestSigner.Length + 1];
-        signer.SignResponse(requestProof, json, head[..^1]);
+        signer.SignResponse(request, json, head[..^1]);
         head[^1] = (byte)' ';
         writer.Write(head);
         writer.Write(json);

@@ -95,6 +95,13 @@ internal sealed class ForwardedCommandRunner(
                     + "limit set by Cluster:Forwarding:MaxConcurrentRequests."), mayRetry: true);
             }
 
+            if (command.Recipient is { } recipient && recipient != coordinator.NodeId)
+            {
+                CatgaError error = CatgaError.Unavailable(
+                    $"The address of the node {recipient} leads to the node {coordinator.NodeId}. Nothing was done.");
+                return ForwardedCommandResponse.NotExecuted(error) with { Node = coordinator.NodeId };
+            }
+
             ForwardedCommandResponse answer = await FindOrRunAsync(command, cancellationToken).ConfigureAwait(false);
             return answer.Value?.Length > _options.MaxReplyBytes
                 ? ForwardedCommandResponse.Unknown(command, $"The response is {answer.Value.Value.Length} bytes, but "

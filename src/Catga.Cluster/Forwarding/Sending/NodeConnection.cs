@@ -99,7 +99,11 @@ internal sealed class NodeConnection(
     {
         // The handler reports a connect timeout as a cancellation with an inner TimeoutException.
         if (failure is OperationCanceledException)
-            return new($"{endpoint} did not respond in time.", failure.InnerException is not TimeoutException, true);
+        {
+            string cause =
+                DnsLookups.Explain(failure) is { } lookup ? $"cannot be reached: {lookup}" : "did not respond in time";
+            return new($"{endpoint} {cause}.", failure.InnerException is not TimeoutException, true);
+        }
 
         bool isUnreachable = failure is HttpRequestException
         {

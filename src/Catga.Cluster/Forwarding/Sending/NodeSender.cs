@@ -1,4 +1,5 @@
 using Catga.Cluster.Forwarding.Receiving;
+using Catga.Startup;
 using Polly;
 
 namespace Catga.Cluster.Forwarding.Sending;
@@ -12,7 +13,8 @@ internal sealed class NodeSender(
     ICommandTransport transport,
     ForwardedCommandRunner runner,
     IOptions<RaftClusterConfiguration> cluster,
-    TimeProvider clock)
+    TimeProvider clock,
+    RuntimeWarnings? warnings = null)
 {
     private readonly TimeSpan _attemptTimeout = cluster.Value.Forwarding.AttemptTimeout;
 
@@ -35,6 +37,7 @@ internal sealed class NodeSender(
         ForwardedCommandResponse answer =
             await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
+        WarnOfOtherNode(member, answer);
         if (answer.Outcome == ForwardedOutcome.NotExecuted && loss is not null)
         {
             bool isLate = clock.GetElapsedTime(start) >= command.Timeout;
@@ -70,4 +73,16 @@ internal sealed class NodeSender(
     /// <summary>Whether this node is connected to the member at an address.</summary>
     public bool IsConnected(string endpoint) =>
         coordinator.Members.Any(member => member.Endpoint == endpoint && member.IsHealthy);
+
+    private void WarnOfOtherNode(ClusterMember member, ForwardedCommandResponse answer)
+    {
+        if (member is { IsHealthy: true, NodeId: { } expected } && answer.Node is { } actual && actual != expected)
+        {
+            warnings?.Warn(
+                WarningCode.SharedNodeAddress,
+                $"A message for the node at {member.Endpoint} reached another node. Unless that node has just been "
+                + "replaced, several nodes share this address. Set Cluster:LocalNodeEndpoint to each node's own "
+                + "address, not to that of a load balancer.");
+        }
+    }
 }

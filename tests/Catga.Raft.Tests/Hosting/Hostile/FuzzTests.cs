@@ -67,7 +67,7 @@ public sealed class FuzzTests
     {
         (Stream here, Stream there) = DuplexStream.Pair();
         Task serving = node.Transport.ServeAsync(
-            there, () => there.Dispose(), TestContext.Current.CancellationToken);
+            there, caller: null, () => there.Dispose(), TestContext.Current.CancellationToken);
         int kind = random.Next(4);
         byte[] bytes = new byte[random.Next(300)];
         random.NextBytes(bytes);

@@ -1,0 +1,82 @@
+using Catga.Raft.Hosting;
+using Catga.Raft.Hosting.Formation;
+using Catga.Raft.Hosting.Runtime;
+using Catga.Startup;
+
+namespace Catga.Cluster.DependencyInjection;
+
+/// <summary>Warns before a node opens the state that another application has written.</summary>
+/// <remarks>The name is in a separate file in the node's folder, which the storage of every release ignores.</remarks>
+internal sealed class StateFolderOwnerCheck(
+    IServiceProvider services,
+    IOptions<RaftHostOptions> host,
+    ILogger<RaftClusterConfiguration> logger,
+    IHostEnvironment? environment = null) : IHostedLifecycleService
+{
+    private readonly string? _application = environment?.ApplicationName?.Trim();
+    private string? _missingFile;
+
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        WarningFilter filter = new(services);
+        if (host.Value.PersistentStatePath is not { } path || string.IsNullOrEmpty(_application)
+            || !filter.Allows(WarningCode.StateOfOtherApplication))
+        {
+            return;
+        }
+
+        string file = Path.Combine(FolderName.In(path, RunningNode.NameOf(host.Value)), "application");
+        string? owner = await ReadAsync(file).ConfigureAwait(false);
+        if (owner is "")
+        {
+            _missingFile = file;
+        }
+        else if (owner is not null && owner != _application)
+        {
+            filter.Warn(
+                logger,
+                WarningCode.StateOfOtherApplication,
+                $"{_application} is opening the state that {owner} has written. Give each application its own "
+                + "Cluster:PersistentStatePath or volume, and with Compose its own project name. If you have renamed "
+                + $"the application, delete the file {file}.");
+        }
+    }
+
+    // The node has now created its folder, and holds its lock.
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_missingFile is not null)
+                await File.WriteAllTextAsync(_missingFile, _application, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The file only serves a warning, and the next start tries again.
+        }
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Returns the stored name, which is empty if there is none; null if the file cannot be read.</summary>
+    private static async Task<string?> ReadAsync(string file)
+    {
+        try
+        {
+            // The file is not synced, so a power failure can leave zeros in it.
+            return File.Exists(file)
+                ? (await File.ReadAllTextAsync(file, CancellationToken.None).ConfigureAwait(false)).Trim('\0').Trim()
+                : "";
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
