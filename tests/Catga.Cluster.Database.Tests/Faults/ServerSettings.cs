@@ -54,6 +54,7 @@ public sealed class ServerSettings(TestServers servers)
         // With a real clock, the startup would skip its checks if it had to wait for the connection.
         await using Replicas replicas = await Replicas.StartAsync(
             DatabaseKind.Postgres, connection, count: 1, services => services.AddSingleton<TimeProvider>(new FakeTimeProvider()));
+        await replicas.LeaderAsync();
 
         (await replicas.Nodes[0].Services.GetRequiredService<IOutboxStore>().ClaimAsync(new(1), max: 1, Canceled)).GetValueOrThrow();
 
