@@ -72,5 +72,7 @@
     href: ../docs/guides/dashboard.md
   - name: Logs, traces and metrics
     href: ../docs/guides/telemetry.md
+  - name: Make a service faster
+    href: ../docs/guides/tuning.md
   - name: Troubleshooting
     href: ../docs/troubleshooting.md
