@@ -11,7 +11,7 @@ internal sealed partial class ViewerLinks
 
     private readonly List<ViewerLink> _templates = [];
 
-    /// <exception cref="InvalidOperationException">A template is invalid.</exception>
+    /// <summary>Reads the templates, and throws if one is invalid.</summary>
     public ViewerLinks(IConfiguration? configuration)
     {
         (DashboardLinkSettings settings, SettingsSection section) = (new(), DashboardLinkSettings.Section);

@@ -28,7 +28,8 @@ export function findWorkProblems(snapshot) {
     ...(snapshot.keyedTasks?.problems ?? []).map(text => ({ text, target: "#nodes" })),
     outbox?.hasNoSender && {
       text: "No process is sending outbox messages",
-      advice: "Call AddOutboxProcessor() when you register services, or AddOutboxRelay() without a cluster.",
+      advice: "Call AddOutboxProcessor() when you register services, or AddOutboxRelay() without a cluster. "
+        + "If your own task sends them, register it with AddOutboxProcessor<TTask>() instead.",
       target: addressOf("outbox", { state: "waiting" }),
     },
     ...(runs?.queues ?? []).filter(queue => queue.problem).map(({ name, problem, waiting, retried }) => ({

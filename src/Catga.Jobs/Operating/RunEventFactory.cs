@@ -72,10 +72,10 @@ internal sealed class RunEventFactory(
         Type? type = local.FirstOrDefault()?.Type;
 
         // Reading the recorded handlers needs a second connection, which could wait for the caller's transaction.
-        RecordedHandler[] absent = await (store.IsInTransaction
-            ? Deliveries.FindKnownAbsentAsync(envelope, type, cancellationToken)
-            : Deliveries.FindAbsentAsync(envelope, CommandContext.OutboxOrigin, type, cancellationToken))
-            .ConfigureAwait(false);
+        RecordedHandler[] absent = store.IsInTransaction
+            ? await Deliveries.FindKnownAbsentAsync(envelope, type, cancellationToken).ConfigureAwait(false)
+            : await Deliveries.FindAbsentAsync(envelope, CommandContext.OutboxOrigin, type, cancellationToken)
+                .ConfigureAwait(false);
         ArrivedMessage message =
             new(envelope, new() { Origin = CommandContext.OutboxOrigin, Sender = ended.Caller }, envelope.Headers);
         return
