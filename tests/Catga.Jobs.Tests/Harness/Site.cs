@@ -184,8 +184,10 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
 
     private Task ActAsync(Call call)
     {
+        // A test can replace the action as soon as it sees the call.
+        Func<Call, Task> act = Act;
         Calls.Enqueue(call);
-        return Act(call);
+        return act(call);
     }
 }
 

@@ -171,6 +171,7 @@ public sealed class WorkerTests(TestServers servers)
 
         await site.EnqueueAsync(new Mail("innocent"));
         await site.WaitForCallsAsync(2);
+        await site.UntilAsync("the postponed runs", async () => (await site.ReadQueueAsync("mails")).Running <= 2);
 
         Assert.True(await site.ReadQueueAsync("mails") is { Running: 2, Waiting: 2, Due: 0 });
     }
