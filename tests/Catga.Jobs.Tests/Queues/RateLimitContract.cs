@@ -13,17 +13,19 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_rate_limit_follows_the_test_clock_and_idle_time_allows_no_burst()
     {
+        // The clock of a cluster also runs by itself, so a stall could use up a second.
+        TimeSpan unit = store == StoreKind.Replicated ? TimeSpan.FromMinutes(1) : TimeSpan.FromSeconds(1);
         await using Site site = new(servers, store, defaults: 2)
         {
-            Configure = static (_, jobs) => jobs.LimitRate("mails", 6, per: TimeSpan.FromMinutes(1)),
+            Configure = (_, jobs) => jobs.LimitRate("mails", 6, per: unit * 60),
         };
         await site.StartAsync(replicas: 1);
         for (int number = 0; number < 4; number++)
             await site.EnqueueAsync(new Mail($"{number}"));
 
-        foreach ((int seconds, int calls) in ((int, int)[])[(0, 1), (9, 1), (1, 2), (45, 3), (10, 4)])
+        foreach ((int units, int calls) in ((int, int)[])[(0, 1), (9, 1), (1, 2), (45, 3), (10, 4)])
         {
-            site.Clock.Advance(TimeSpan.FromSeconds(seconds));
+            site.Clock.Advance(unit * units);
             Assert.Empty(await site.RunUntilIdleAsync());
             Assert.Equal(calls, site.Calls.Count);
         }
