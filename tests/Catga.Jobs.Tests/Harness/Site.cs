@@ -138,6 +138,13 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
         return condition();
     });
 
+    /// <summary>Makes the replicas poll until a condition holds. Advancing the clocks could make a heartbeat time out.</summary>
+    internal Task WakeUntilAsync(string what, Func<Task<bool>> condition) => UntilAsync(what, () =>
+    {
+        Replicas.ForEach(replica => replica.GetRequiredService<JobSignals>().WakeAll());
+        return condition();
+    });
+
     internal Task UntilAsync(string what, Func<Task<bool>> condition) =>
         Poll.UntilAsync(what, condition, describe: () => string.Join('\n', _log.Lines.TakeLast(10)));
 

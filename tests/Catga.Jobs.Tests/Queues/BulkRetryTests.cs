@@ -59,9 +59,8 @@ public sealed class BulkRetryTests(TestServers servers)
     {
         for (int left = (count - 1) / 50 * 50; left >= 0; left -= 50)
         {
-            await site.UntilAsync($"{left} open runs", async () =>
+            await site.WakeUntilAsync($"{left} open runs", async () =>
             {
-                site.Replicas.ForEach(replica => replica.GetRequiredService<JobSignals>().WakeAll());
                 QueueStatus queue = await site.ReadQueueAsync("default");
                 return queue.Waiting + queue.Retried + queue.Running <= left;
             });

@@ -24,7 +24,7 @@ public sealed class PausedQueueTests(TestServers servers)
         site.Act = call => call.Text == "taken" ? site.Gate.Task : Task.CompletedTask;
         await site.StartAsync();
         Guid taken = await site.EnqueueAsync(new Mail("taken"));
-        await site.AdvanceUntilAsync("the first call", () => Task.FromResult(!site.Calls.IsEmpty));
+        await site.WakeUntilAsync("the first call", () => Task.FromResult(!site.Calls.IsEmpty));
 
         (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
         (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();

@@ -68,7 +68,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
 
         for (int number = 0; number < 8; number++)
             await site.EnqueueAsync(new Mail($"{number}"));
-        await site.AdvanceUntilAsync("three runs", async () => (await site.ReadQueueAsync("mails")).Running >= 3);
+        await site.WakeUntilAsync("three runs", async () => (await site.ReadQueueAsync("mails")).Running >= 3);
         IReadOnlyList<JobRun> running = await site.FindAsync(new RunSearch { State = JobRunState.Running });
         site.Gate.SetResult();
 

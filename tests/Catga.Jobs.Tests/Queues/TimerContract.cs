@@ -113,7 +113,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             ends.Enqueue(call.Text);
         };
         (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("!"), NowOf(site), Cancelled)).GetValueOrThrow();
-        await site.AdvanceUntilAsync("the last timer", async () => await site.FindAsync(new RunSearch { Text = "!!!!!" }) is [_]);
+        await site.WakeUntilAsync("the last timer", async () => await site.FindAsync(new RunSearch { Text = "!!!!!" }) is [_]);
 
         // Several heartbeats pass, and the workers compare their runs with the store.
         DateTimeOffset later = NowOf(site).AddSeconds(7);
@@ -128,7 +128,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         Assert.True((await site.Jobs.TryCancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow());
         site.Gate.SetResult();
 
-        await site.AdvanceUntilAsync(
+        await site.WakeUntilAsync(
             "the ends", async () => await site.FindAsync(new RunSearch { State = JobRunState.Succeeded }) is { Count: >= 4 });
         Assert.Equal(["!", "!", "!!", "!!!", "!!!!"], ends.Order(StringComparer.Ordinal));
         Assert.Empty(await site.FindAsync(new RunSearch { State = JobRunState.Waiting }));
@@ -184,7 +184,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
                 .SetTimerAsync("feed/7", "poll", new Mail("next"), NowOf(site).AddDays(1), Cancelled));
         };
         (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), Cancelled)).GetValueOrThrow();
-        await site.AdvanceUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
+        await site.WakeUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
 
         (moves
             ? await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)
@@ -208,7 +208,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             canceled.SetResult(await call.Services.GetRequiredService<IJobScheduler>().CancelTimerAsync("feed/7", "poll", Cancelled));
         };
         (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), Cancelled)).GetValueOrThrow();
-        await site.AdvanceUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
+        await site.WakeUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
 
         (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)).GetValueOrThrow();
         site.Gate.SetResult();
@@ -227,7 +227,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         site.Act = _ => site.Gate.Task;
         ICommand command = hasTransaction ? new Book("expired") : new Mail("expired");
         (await site.Jobs.SetTimerAsync("order/7", "payment", command, NowOf(site), Cancelled)).GetValueOrThrow();
-        await site.AdvanceUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
+        await site.WakeUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
 
         Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "payment", Cancelled)).GetValueOrThrow());
 
