@@ -39,8 +39,8 @@ public sealed class StoreOptions
     /// How long conflicting transactions wait for a handler that runs again after a conflict. A slower handler gets no
     /// turn, and can conflict again.
     /// </summary>
-    /// <value>Zero, which disables turns, to 1 hour. Default: 100 ms.</value>
-    public TimeSpan MaxTurnDuration { get; set; } = TimeSpan.FromMilliseconds(100);
+    /// <value>At most 1 hour; 100 ms suits most handlers. Default: zero, which disables turns.</value>
+    public TimeSpan MaxTurnDuration { get; set; }
 
     /// <summary>The maximum number of pending messages in the outbox.</summary>
     /// <value>At least 1. Default: 100,000.</value>

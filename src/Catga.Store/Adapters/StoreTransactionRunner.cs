@@ -104,9 +104,9 @@ internal sealed class StoreTransactionRunner(
 
         runtimeWarnings?.Warn(
             WarningCode.TooManyConflicts,
-            $"The handler of {request.Name} conflicted with other transactions in all its attempts. If it takes longer "
-            + "than Catga:Store:MaxTurnDuration, increase that setting, or add [OneAtATime]. Otherwise, spread the "
-            + "writes over more keys, and do not let a nested command change what the handler has read.");
+            $"The handler of {request.Name} conflicted with other transactions in all its attempts. Set "
+            + "Catga:Store:MaxTurnDuration to more than the handler takes, such as 00:00:00.1, or add [OneAtATime]. "
+            + "Otherwise, use more keys, and do not let a nested command change what the handler has read.");
     }
 
     // A handler that may have returned early because of its token is rolled back. A cancellation after this check comes

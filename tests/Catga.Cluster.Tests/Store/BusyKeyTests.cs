@@ -38,8 +38,9 @@ public sealed class BusyKeyTests : IDisposable
 
     // The faster counterpart is No_caller_gets_a_conflict_and_the_sum_is_exact.
     [Fact(Explicit = true, Timeout = 240_000)]
-    public Task The_default_limits_are_enough_for_nodes_with_disks() => RunAsync(
-        rounds: 50, services => services.Configure<RaftClusterConfiguration>(options => options.PersistentStatePath = _root));
+    public Task The_limits_of_the_template_are_enough_for_nodes_with_disks() => RunAsync(rounds: 50, services => services
+        .Configure<StoreOptions>(options => options.MaxTurnDuration = TimeSpan.FromMilliseconds(100))
+        .Configure<RaftClusterConfiguration>(options => options.PersistentStatePath = _root));
 
     private async Task RunAsync(int rounds, Action<IServiceCollection> configure)
     {

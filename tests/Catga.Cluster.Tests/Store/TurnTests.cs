@@ -15,7 +15,7 @@ public sealed class TurnTests : IDisposable
     private readonly TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TestStore _store;
 
-    public TurnTests() => _store = new(new TurnClock(_clock));
+    public TurnTests() => _store = new(new TurnClock(_clock), EnableTurns);
 
     public void Dispose() => _store.Dispose();
 
@@ -62,7 +62,7 @@ public sealed class TurnTests : IDisposable
     [Fact]
     public async Task A_handler_can_wait_for_a_conflicting_one_while_a_fake_clock_stands_still()
     {
-        using TestStore store = new();
+        using TestStore store = new(null, EnableTurns);
         Task<int> attempts = HoldTurnAsync(store);
 
         await IncrementAsync(store, "busy").InTimeAsync();
@@ -121,7 +121,7 @@ public sealed class TurnTests : IDisposable
     {
         using LogLines log = new();
         using TestStore store = new(
-            new TurnClock(_clock), more: services => services.AddShop().AddLogging(logging => logging.AddProvider(log)));
+            new TurnClock(_clock), EnableTurns, more: services => services.AddShop().AddLogging(logging => logging.AddProvider(log)));
         Buy outer = new(Guid.NewGuid(), "tea") { Then = _ => Shop.Buy(store, new(Guid.NewGuid(), "tea"), TestStore.Cancelled) };
 
         CatgaResult<string> result = await Shop.Buy(store, outer, TestStore.Cancelled).InTimeAsync();
@@ -147,6 +147,8 @@ public sealed class TurnTests : IDisposable
         transaction.Put(key, value);
         return value;
     }
+
+    private static void EnableTurns(StoreOptions options) => options.MaxTurnDuration = TimeSpan.FromMilliseconds(100);
 
     private static Task<CatgaResult<Unit>> IncrementAsync(TestStore store, string key) =>
         store.Transact(transaction => Increment(transaction, key));
