@@ -218,7 +218,10 @@ public sealed class RaftClusterConfiguration
             section.Leave("Tasks");
         if (configuration.GetSection($"{SectionName}:{nameof(AllowedPort)}").Exists())
             AllowedPort = (int?)section.Value(nameof(AllowedPort), typeof(int)) ?? AllowedPort;
-        if (configuration.GetSection($"{SectionName}:{nameof(SecondarySecret)}").Exists())
+
+        // Exists is false for a null value, with which an operator can end a rotation.
+        IEnumerable<string> keys = configuration.GetSection(SectionName).GetChildren().Select(setting => setting.Key);
+        if (keys.Contains(nameof(SecondarySecret), StringComparer.OrdinalIgnoreCase))
             SecondarySecret = section.Text(nameof(SecondarySecret)) ?? SecondarySecret;
         if (!isStrict)
             TolerateSimilarNames(configuration, section, parts);

@@ -70,6 +70,9 @@ internal sealed class NodeConnector(FailFastTcpConnector hosts, INodeAddressVeri
                     limit.CancelAfter(LimitAfterFailure);
             }
 
+            // SocketsHttpHandler reports a cancellation as a timeout only if the exception has its own token.
+            if (byName.IsCanceled)
+                cancellationToken.ThrowIfCancellationRequested();
             return await byName.ConfigureAwait(false);
         }
         finally

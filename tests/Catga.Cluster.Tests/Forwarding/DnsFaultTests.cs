@@ -47,16 +47,19 @@ public sealed class DnsFaultTests
         await Assert.ThrowsAsync<SocketException>(() => _dns.LookUpAsync(Name, Token));
     }
 
-    [Fact]
-    public async Task A_connect_timeout_names_DNS()
+    [Theory]
+    [InlineData(true, $"The DNS lookup of {Name} got no answer")]
+    [InlineData(false, "did not respond in time")]
+    public async Task A_connect_timeout_names_DNS_only_if_DNS_is_silent(bool isSilent, string reason)
     {
-        _dns.Answer = Silence;
-        using SocketsHttpHandler handler = new() { UseProxy = false, ConnectCallback = _dns.OpenStreamAsync, ConnectTimeout = TimeSpan.FromMilliseconds(1) };
+        _dns.Answer = isSilent ? Silence : Task.FromResult<IPAddress[]>([IPAddress.None]);
+        NodeConnector connector = new(_dns, verifier: null!, _clock);
+        using SocketsHttpHandler handler = new() { UseProxy = false, ConnectCallback = connector.OpenStreamAsync, ConnectTimeout = TimeSpan.FromMilliseconds(1) };
         using HttpClient http = new(handler);
 
         NodeFailure? failure = await new NodeConnection($"http://{Name}", http, new RequestSigner(HttpNode.Secret), null).PingAsync(Token);
 
-        Assert.Contains($"The DNS lookup of {Name} got no answer", failure?.Reason);
+        Assert.Contains(reason, failure?.Reason);
     }
 
     [Theory]
@@ -128,10 +131,10 @@ public sealed class DnsFaultTests
 
         protected override Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken) => Answer;
 
-        // Another process could have the port at the stale address, so nothing is sent there.
+        // The other addresses only select silence or a failure. No packet is sent to them.
         protected override Task<Socket> AttemptAsync(IPEndPoint address, bool retransmits, CancellationToken cancellationToken) =>
-            address.Address.Equals(IPAddress.Loopback)
-                ? base.AttemptAsync(address, retransmits, cancellationToken)
-                : Task.FromException<Socket>(new SocketException((int)SocketError.HostUnreachable));
+            address.Address.Equals(IPAddress.Loopback) ? base.AttemptAsync(address, retransmits, cancellationToken)
+            : address.Address.Equals(IPAddress.None) ? new TaskCompletionSource<Socket>().Task.WaitAsync(cancellationToken)
+            : Task.FromException<Socket>(new SocketException((int)SocketError.HostUnreachable));
     }
 }

@@ -2,6 +2,7 @@ using Catga.Cluster.Forwarding;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Store;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using NSubstitute;
 
@@ -60,6 +61,14 @@ public sealed class SecondarySecretTests
             Assert.Equal(isAccepted, response.IsSuccessStatusCode);
             Assert.Equal(isAccepted, caller.ReadRefusal(response, header[^RequestSigner.Length..]) is not null);
         }
+    }
+
+    [Fact]
+    public void A_null_value_is_not_an_unknown_setting()
+    {
+        IConfiguration settings = new ConfigurationBuilder().AddInMemoryCollection([new("Cluster:SecondarySecret", null)]).Build();
+
+        Assert.Empty(RaftClusterConfiguration.FromConfiguration(settings).UnknownSettings);
     }
 
     private static Task<HttpNode> StartAsync(string? secondary) => HttpNode.StartAsync(

@@ -18,6 +18,7 @@ internal sealed class Deployment : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-deployment-").FullName;
     private readonly List<ShopNode> _nodes = [];
+    private Func<int, ShopNode>? _build;
 
     public IReadOnlyList<ShopNode> Nodes => _nodes;
 
@@ -35,8 +36,9 @@ internal sealed class Deployment : IAsyncDisposable
         Action<IServiceCollection> register = await servers.PrepareAsync(engine);
         string[] endpoints = [.. FreePorts.Choose(count).Select(port => $"{host.Address}:{port}")];
         Deployment deployment = new();
-        foreach ((int number, string endpoint) in endpoints.Index())
+        deployment._build = number =>
         {
+            string endpoint = endpoints[number];
             LogLines log = new();
             WebApplicationBuilder builder = deployment.CreateBuilder(endpoint, log);
             foreach ((int index, string member) in endpoints.Index().Where(_ => engine is Engine.Raft or Engine.DotNext))
@@ -48,9 +50,9 @@ internal sealed class Deployment : IAsyncDisposable
             WebApplication application = builder.Build();
             host.Use(application);
             ShopRoutes.Map(application);
-            deployment._nodes.Add(new ShopNode(application, endpoint, log));
-        }
-
+            return new ShopNode(application, endpoint, log);
+        };
+        deployment._nodes.AddRange(Enumerable.Range(0, count).Select(deployment._build));
         return deployment;
     }
 
@@ -61,6 +63,15 @@ internal sealed class Deployment : IAsyncDisposable
         Deployment deployment = await BuildAsync(servers, engine, count, host, configure);
         await Task.WhenAll(deployment.Nodes.Select(node => node.StartAsync()));
         return deployment;
+    }
+
+    /// <summary>Stops a node, and then configures and starts it again.</summary>
+    public async Task RestartAsync(int number)
+    {
+        await _nodes[number].Application.StopAsync();
+        await _nodes[number].Application.DisposeAsync();
+        _nodes[number] = _build!(number);
+        await _nodes[number].StartAsync();
     }
 
     /// <summary>Waits until all nodes agree on a leader.</summary>

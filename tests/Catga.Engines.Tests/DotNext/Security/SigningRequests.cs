@@ -51,6 +51,10 @@ public sealed class SigningRequests
         Assert.False(_signature.Accepts(Resign, Create("another secret of many letters").Sign(Resign)));
 
     [Fact]
+    public void A_signature_of_the_secondary_secret_is_accepted() =>
+        Assert.True(Create("another secret of many letters", "a secret of many letters").Accepts(Resign, _signature.Sign(Resign)));
+
+    [Fact]
     public void An_expired_signature_is_rejected()
     {
         string signature = _signature.Sign(Resign);
@@ -60,9 +64,9 @@ public sealed class SigningRequests
         Assert.False(_signature.Accepts(Resign, signature));
     }
 
-    private PeerSignatureService Create(string secret)
+    private PeerSignatureService Create(string secret, string? secondary = null)
     {
-        RaftClusterConfiguration cluster = new() { Secret = secret };
+        RaftClusterConfiguration cluster = new() { Secret = secret, SecondarySecret = secondary };
         return new PeerSignatureService(
             new ClusterSecret(Options.Create(cluster), Options.Create(new RaftHostOptions())), _clock);
     }
