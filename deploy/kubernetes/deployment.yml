@@ -60,16 +60,23 @@ spec:
       # Five seconds for the load balancers, up to 30 for the node, and a reserve.
       terminationGracePeriodSeconds: 45
       # The user "app" of the .NET images.
-      securityContext: { runAsNonRoot: true, runAsUser: 1654 }
+      securityContext: { runAsNonRoot: true, runAsUser: 1654, seccompProfile: { type: RuntimeDefault } }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: { app: shop }
+      volumes:
+        - { name: home, emptyDir: {} }
+        - { name: tmp, emptyDir: {} }
       containers:
         - name: shop
           image: registry.example.com/shop
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ ALL ] }
           ports:
             - { name: http, containerPort: 8080 }
           env:
@@ -84,6 +91,11 @@ spec:
               value: http://$(POD_IP):8080
             - name: Cluster__Secret
               valueFrom: { secretKeyRef: { name: shop, key: secret } }
+            - name: Cluster__SecondarySecret
+              valueFrom: { secretKeyRef: { name: shop, key: secondary, optional: true } }
+          volumeMounts:
+            - { name: home, mountPath: /home/app }
+            - { name: tmp, mountPath: /tmp }
           resources:
             requests: { cpu: 250m, memory: 512Mi }
             limits: { memory: 512Mi }

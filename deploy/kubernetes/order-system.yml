@@ -41,6 +41,8 @@ spec:
   replicas: 3
   # A node is ready when the cluster has a leader, so the first node must not wait alone.
   podManagementPolicy: Parallel
+  # DNS can keep the old address of a pod for 30 seconds. Two new pods could not find each other during that time.
+  minReadySeconds: 30
   selector:
     matchLabels: { app: order-system }
   template:
@@ -50,16 +52,22 @@ spec:
       # Five seconds for the load balancers, up to 30 for the node, and a reserve.
       terminationGracePeriodSeconds: 45
       # The user "app" of the .NET images.
-      securityContext: { runAsNonRoot: true, runAsUser: 1654, fsGroup: 1654 }
+      securityContext: { runAsNonRoot: true, runAsUser: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: { app: order-system }
+      volumes:
+        - { name: tmp, emptyDir: {} }
       containers:
         - name: order-system
           image: registry.example.com/order-system
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ ALL ] }
           ports:
             - { name: http, containerPort: 5000 }
           env:
@@ -86,10 +94,13 @@ spec:
               value: _http._tcp.$(NODES)
             - name: Cluster__Secret
               valueFrom: { secretKeyRef: { name: order-system, key: secret } }
+            - name: Cluster__SecondarySecret
+              valueFrom: { secretKeyRef: { name: order-system, key: secondary, optional: true } }
             - name: Cluster__PersistentStatePath
               value: /home/app/data
           volumeMounts:
             - { name: data, mountPath: /home/app }
+            - { name: tmp, mountPath: /tmp }
           resources:
             # 1 GiB, and twice the memory of Store__MaxStoreBytes, which is 512 MiB.
             requests: { cpu: 250m, memory: 2Gi }

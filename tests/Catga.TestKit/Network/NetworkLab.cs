@@ -32,6 +32,12 @@ public sealed partial class NetworkLab : IAsyncDisposable
     /// <summary>Where each node listens.</summary>
     public string[] Endpoints => [.. Each().Select(node => $"http://{AddressOf(node)}:{Port}")];
 
+    /// <summary>The file of the bridge's network namespace.</summary>
+    public string BridgeNamespace => $"/run/netns/{_name}";
+
+    /// <summary>The DNS server, if it has been started.</summary>
+    public LabDnsServer? Dns { get; private set; }
+
     /// <summary>Returns the address that a node has now.</summary>
     public IPAddress AddressOf(int node) => new([10, 217, 0, (byte)_places[node]]);
 
@@ -63,14 +69,17 @@ public sealed partial class NetworkLab : IAsyncDisposable
     }
 
     /// <summary>Connects this process to a node.</summary>
-    public async ValueTask<Stream> ConnectAsync(IPAddress address, CancellationToken cancellationToken)
+    public ValueTask<Stream> ConnectAsync(IPAddress address, CancellationToken cancellationToken) =>
+        ConnectAsync(new IPEndPoint(address, Port), cancellationToken);
+
+    /// <summary>Connects this process to an address, from the namespace of the bridge.</summary>
+    public async ValueTask<Stream> ConnectAsync(IPEndPoint address, CancellationToken cancellationToken)
     {
-        // A socket stays in the network of the thread that has created it. That thread serves nothing else.
-        Socket socket = await Task.Factory.StartNew(
-            CreateSocket, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Socket socket = await CreateSocketAsync(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(address, Port, cancellationToken);
+            socket.NoDelay = true;
+            await socket.ConnectAsync(address, cancellationToken);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -79,6 +88,10 @@ public sealed partial class NetworkLab : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Starts a DNS server on the bridge.</summary>
+    public async Task StartDnsAsync() =>
+        Dns = new LabDnsServer(await CreateSocketAsync(SocketType.Dgram, ProtocolType.Udp), [.. Each().Select(AddressOf)]);
 
     /// <summary>Cuts every link between a node and the other nodes. The test process can still reach it.</summary>
     public async Task IsolateAsync(int node)
@@ -105,6 +118,7 @@ public sealed partial class NetworkLab : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Dns?.Dispose();
         foreach (int node in Each())
             await Command.TryAsync("ip", "netns", "delete", NamespaceOf(node));
         await Command.TryAsync("ip", "netns", "delete", _name);
@@ -116,6 +130,7 @@ public sealed partial class NetworkLab : IAsyncDisposable
         await AtTheBridgeAsync("link", "add", Bridge, "type", "bridge");
         await AtTheBridgeAsync("address", "add", "10.217.0.254/24", "dev", Bridge);
         await AtTheBridgeAsync("link", "set", Bridge, "up");
+        await AtTheBridgeAsync("link", "set", "lo", "up");
         foreach (int node in Each())
         {
             string outer = $"node{node.ToString(CultureInfo.InvariantCulture)}";
@@ -129,11 +144,15 @@ public sealed partial class NetworkLab : IAsyncDisposable
         }
     }
 
-    private Socket CreateSocket()
+    // A socket stays in the network of the thread that has created it. That thread serves nothing else.
+    private Task<Socket> CreateSocketAsync(SocketType type, ProtocolType protocol) => Task.Factory.StartNew(
+        () => CreateSocket(type, protocol), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private Socket CreateSocket(SocketType type, ProtocolType protocol)
     {
-        using SafeFileHandle network = File.OpenHandle($"/run/netns/{_name}");
+        using SafeFileHandle network = File.OpenHandle(BridgeNamespace);
         return EnterNamespace(network, kind: 0) == 0
-            ? new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }
+            ? new(AddressFamily.InterNetwork, type, protocol)
             : throw new InvalidOperationException($"Entering {_name}: error {Marshal.GetLastPInvokeError()}.");
     }
 

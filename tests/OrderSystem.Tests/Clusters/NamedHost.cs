@@ -25,7 +25,7 @@ internal sealed class HostNames
 
     public NamedHost Find(int node) => new(
         NameOf(node),
-        [.. _lab.Around[node], "/bin/sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", _file],
+        [.. _lab.Around[node], "/bin/sh", "-c", $"mount --bind \"$0\" /etc/{(_lab.Dns is null ? "hosts" : "resolv.conf")} && exec \"$@\"", _file],
         (_, token) => _lab.ConnectAsync(_lab.AddressOf(node), token));
 
     public async Task MoveAsync(int node)
@@ -37,7 +37,9 @@ internal sealed class HostNames
     // The nodes have opened this file, so it is changed and not replaced.
     private void Write() => File.WriteAllLines(
         _file,
-        ["127.0.0.1 localhost", .. _lab.Around.Select((_, node) => $"{_lab.AddressOf(node)} {NameOf(node)}")]);
+        _lab.Dns is not null
+            ? [$"nameserver {LabDnsServer.Address}"]
+            : ["127.0.0.1 localhost", .. _lab.Around.Select((_, node) => $"{_lab.AddressOf(node)} {NameOf(node)}")]);
 
     private static string NameOf(int node) => $"node{node}.orders.test";
 }

@@ -21,7 +21,7 @@ public sealed class DeployedNodes
     // It is not a URL, not a folder, and too short for a secret.
     private const string Wrong = "/dev/null/wrong";
 
-    private static readonly string[] ReadFirst = ["Cluster__PersistentStatePath", "Cluster__Secret"];
+    private static readonly string[] ReadFirst = ["Cluster__PersistentStatePath", "Cluster__Secret", "Cluster__SecondarySecret"];
 
     private static readonly V1StatefulSet Kubernetes = DeploymentFiles
         .Parse(File.ReadAllText(DeploymentFiles.Kubernetes)).OfType<V1StatefulSet>().Single();

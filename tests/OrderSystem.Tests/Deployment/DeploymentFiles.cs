@@ -23,7 +23,7 @@ internal static class DeploymentFiles
     public static async Task<IReadOnlyList<IReadOnlyDictionary<string, string>>> ReadComposeAsync()
     {
         CommandRun run = await CommandRun.ToEndAsync(
-            "env", $"CLUSTER_SECRET={OrderCluster.Secret}", "docker-compose", "--file", Compose, "config");
+            "env", $"CLUSTER_SECRET={OrderCluster.Secret}", "Cluster__SecondarySecret=", "docker-compose", "--file", Compose, "config");
         Assert.Equal((0, ""), (run.ExitCode, run.Errors));
 
         IDeserializer yaml = new DeserializerBuilder()
