@@ -9,7 +9,7 @@ namespace OrderSystem.Hosting;
 internal static class TelemetrySetup
 {
     /// <summary>Sends traces, metrics and logs to a collector, by default at http://localhost:4317.</summary>
-    public static void AddTelemetry(this IServiceCollection services, string node) => services.AddOpenTelemetry()
+    public static void AddShopTelemetry(this IServiceCollection services, string node) => services.AddOpenTelemetry()
         .ConfigureResource(resource => resource
             .AddService("order-system", serviceInstanceId: node)
             // Variables such as OTEL_SERVICE_NAME can change the names.

@@ -12,7 +12,7 @@ internal static class HttpSetup
     // More than enough for a hundred items.
     private const int LargestBodyBytes = 64 * 1024;
 
-    public static void AddHttp(this IServiceCollection services)
+    public static void AddShopHttp(this IServiceCollection services)
     {
         services.ConfigureHttpJsonOptions(options =>
         {
@@ -24,10 +24,7 @@ internal static class HttpSetup
         services.AddProblemDetails(options => options.CustomizeProblemDetails = Explain);
     }
 
-    public static void UseProblemDetails(this IApplicationBuilder app)
-    {
-        app.UseExceptionHandler();
-        app.UseStatusCodePages();
+    public static void UseCharsetCheck(this IApplicationBuilder app) =>
         app.Use((context, next) =>
         {
             if (HasKnownEncoding(context.Request))
@@ -35,7 +32,6 @@ internal static class HttpSetup
             context.Response.StatusCode = StatusCodes.Status415UnsupportedMediaType;
             return Task.CompletedTask;
         });
-    }
 
     /// <summary>
     /// Without this check, ASP.NET Core returns 500 for a body in an unknown encoding, although the client made the

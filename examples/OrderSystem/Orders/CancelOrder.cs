@@ -19,7 +19,7 @@ internal sealed class CancelOrderHandler(IStoreTransaction store, IOutbox outbox
         });
 
         if (cancelled.TryGetValue(out Order? order, out _))
-            outbox.Tell(new OrderCancelled(order.Id, order.Total, before), order.Id);
+            outbox.Enqueue(new OrderCancelled(order.Id, order.Total, before), key: OrderEvents.LaneOf(order.Id));
         return ValueTask.FromResult(cancelled);
     }
 }

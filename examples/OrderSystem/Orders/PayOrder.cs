@@ -13,7 +13,7 @@ internal sealed class PayOrderHandler(IStoreTransaction store, IOutbox outbox) :
     {
         CatgaResult<Order> paid = store.Change(request.OrderId, order => order.Pay());
         if (paid.IsSuccess)
-            outbox.Tell(new OrderPaid(request.OrderId), request.OrderId);
+            outbox.Enqueue(new OrderPaid(request.OrderId), key: OrderEvents.LaneOf(request.OrderId));
         return ValueTask.FromResult(paid);
     }
 }

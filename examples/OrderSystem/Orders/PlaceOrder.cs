@@ -44,7 +44,7 @@ internal sealed class PlaceOrderHandler(IStoreTransaction store, IOutbox outbox,
             Items = request.Items,
         };
         store.Add(order);
-        outbox.Tell(new OrderPlaced(order.Id, order.Total), order.Id);
+        outbox.Enqueue(new OrderPlaced(order.Id, order.Total), key: OrderEvents.LaneOf(order.Id));
         return ValueTask.FromResult(CatgaResult.Success(order));
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ShipOrderHandler(IStoreTransaction store, IOutbox outbox) 
     {
         CatgaResult<Order> shipped = store.Change(request.OrderId, order => order.Ship());
         if (shipped.IsSuccess)
-            outbox.Tell(new OrderShipped(request.OrderId), request.OrderId);
+            outbox.Enqueue(new OrderShipped(request.OrderId), key: OrderEvents.LaneOf(request.OrderId));
         return ValueTask.FromResult(shipped);
     }
 }

@@ -13,7 +13,7 @@ internal sealed record LaneFigures(decimal Revenue, IReadOnlyDictionary<OrderSta
     public static LaneFigures None { get; } =
         new(0, Enum.GetValues<OrderStatus>().ToDictionary(status => status, _ => 0));
 
-    public static string KeyOf(string orderId) => Prefix + OrderFacts.LaneOf(orderId);
+    public static string KeyOf(string orderId) => Prefix + OrderEvents.LaneOf(orderId);
 
     /// <summary>Returns the statistics after a change of an order.</summary>
     public LaneFigures After(CountStep step)

@@ -1,7 +1,7 @@
 using Catga;
 using Catga.Cluster;
 
-namespace OrderSystem.Cluster;
+namespace OrderSystem.Hosting;
 
 /// <summary>
 /// Finds the address of this node in the settings. <c>--port</c> is a short form for a node on this machine.

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace OrderSystem.Page;
+namespace OrderSystem.Demo;
 
 /// <summary>Runs one button action at a time on a node, and rejects outdated requests.</summary>
 /// <remarks>

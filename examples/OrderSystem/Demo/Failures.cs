@@ -1,7 +1,7 @@
 using System.Globalization;
 using Catga.Cluster;
 
-namespace OrderSystem.Page;
+namespace OrderSystem.Demo;
 
 /// <summary>Stops, pauses and starts nodes on this machine, so that you can watch how the cluster reacts.</summary>
 internal static class Failures

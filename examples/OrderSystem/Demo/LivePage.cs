@@ -3,7 +3,7 @@ using Catga.AspNetCore;
 using Catga.Dashboard;
 using OrderSystem.Orders;
 
-namespace OrderSystem.Page;
+namespace OrderSystem.Demo;
 
 /// <summary>Shows the shop and the dashboard at the address of the order system.</summary>
 internal static class LivePage

@@ -1,10 +1,8 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Store;
-using OrderSystem.Hosting;
-using OrderSystem.Page;
 
-namespace OrderSystem.Cluster;
+namespace OrderSystem.Hosting;
 
 /// <summary>Runs the order system as a node of a cluster. A single node is a cluster with one member.</summary>
 internal static class ClusterSetup
@@ -16,20 +14,16 @@ internal static class ClusterSetup
     // The folder is relative to the working directory, so the same start command finds the same orders.
     private const string DefaultData = "order-data";
 
-    public static void AddOrderCluster(this WebApplicationBuilder builder, CommandLine commandLine, string address)
+    public static void AddShopCluster(this WebApplicationBuilder builder, NodeSettings node)
     {
-        builder.Configuration[NodeAddress.Setting] = address;
-        if (commandLine.NodeId is { } node)
-            builder.Configuration["Cluster:NodeId"] = node;
-
-        // The live page resumes a paused node through another node.
-        if (builder.Environment.IsDevelopment())
-            builder.Configuration[$"Cluster:Metadata:{Failures.ProcessIdKey}"] = $"{Environment.ProcessId}";
+        builder.Configuration[NodeAddress.Setting] = node.Address;
+        if (node.NodeId is { } nodeId)
+            builder.Configuration["Cluster:NodeId"] = nodeId;
 
         // An empty setting keeps the data in memory.
-        builder.Configuration[StatePath] = commandLine.Data ?? builder.Configuration[StatePath] ?? DefaultData;
+        builder.Configuration[StatePath] = node.DataFolder ?? builder.Configuration[StatePath] ?? DefaultData;
         if (builder.Configuration[StatePath] is "")
-            builder.Services.PostConfigure<RaftClusterConfiguration>(node => node.PersistentStatePath = null);
+            builder.Services.PostConfigure<RaftClusterConfiguration>(cluster => cluster.PersistentStatePath = null);
 
         // Catga owns the Store section here. Under its full name, a misspelled setting also fails startup.
         builder.Configuration.AddInMemoryCollection(
@@ -43,13 +37,13 @@ internal static class ClusterSetup
 
         RaftClusterConfiguration clusterConfig = RaftClusterConfiguration.FromConfiguration(builder.Configuration);
         builder.Services.UseInMemoryConfigurationStorage()
-            .JoinCluster(clusterConfig.LocalNodeEndpoint, commandLine.IsClustered ? MembersOf(clusterConfig) : []);
-        if (!commandLine.IsClustered)
-            builder.BeAlone();
+            .JoinCluster(clusterConfig.LocalNodeEndpoint, node.IsClustered ? MembersOf(clusterConfig) : []);
+        if (!node.IsClustered)
+            builder.ConfigureSingleNode();
     }
 
     // The log of a single node should not mention elections.
-    private static void BeAlone(this WebApplicationBuilder builder)
+    private static void ConfigureSingleNode(this WebApplicationBuilder builder)
     {
         builder.Logging.AddFilter(nameof(Catga), LogLevel.Warning);
         builder.Services.AddHostedService<LeadsWhenStarted>();

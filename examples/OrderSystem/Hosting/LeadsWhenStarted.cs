@@ -1,6 +1,6 @@
 using Catga.Cluster;
 
-namespace OrderSystem.Cluster;
+namespace OrderSystem.Hosting;
 
 /// <summary>Waits at startup until a single node is the leader, so that it can serve the first request.</summary>
 internal sealed class LeadsWhenStarted(IClusterCoordinator coordinator) : IHostedLifecycleService

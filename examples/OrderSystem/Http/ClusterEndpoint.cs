@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Catga.Cluster;
 
-namespace OrderSystem.Cluster;
+namespace OrderSystem.Http;
 
 /// <summary>Shows what this node knows about the cluster, even if there is no leader.</summary>
 internal static class ClusterEndpoint

@@ -3,7 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace OrderSystem.Page;
+namespace OrderSystem.Demo;
 
 /// <summary>Pauses, wakes and replaces the process of a node, on Linux and macOS.</summary>
 internal static partial class NodeProcess

@@ -1,15 +1,10 @@
 using Catga;
-using Catga.Outbox;
 
 namespace OrderSystem.Orders;
 
-/// <summary>Adds messages about orders to the outbox. They are saved together with the change of the order.</summary>
-internal static class OrderFacts
+/// <summary>Chooses the outbox key of an event, so that the events of one order are delivered in sequence.</summary>
+internal static class OrderEvents
 {
-    /// <summary>Adds a message about an order. Messages about the same order are delivered in their order.</summary>
-    public static void Tell(this IOutbox outbox, INotification fact, string orderId) =>
-        outbox.Enqueue(fact, key: LaneOf(orderId));
-
     /// <summary>
     /// Distributes the orders over sixteen lanes, by the last digit of their ids. Messages of one lane are handled one
     /// after the other, so two of them never change the same figures at the same time.

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Catga.Cluster;
 
-namespace OrderSystem.Page;
+namespace OrderSystem.Demo;
 
 /// <summary>
 /// Replaces a node after "Stop". It listens at the node's address and can only start the node again, so a node can
