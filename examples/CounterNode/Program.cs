@@ -22,13 +22,7 @@ builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 builder.Services.AddSingleton<CounterMap>();
 builder.Services.AddSingleton<IReplicatedState>(services => services.GetRequiredService<CounterMap>());
 builder.Services.AddSingleton<SyncCounter>();
-builder.Services.AddRaft(options =>
-{
-    settings.Bind(options);
-    // Tests simulate older and newer versions, and nodes that have run for a long time.
-    options.SupportedFeatureLevel = settings.GetValue("TestFeatureLevel", options.SupportedFeatureLevel);
-    options.IsSlowAfterStart = !settings.GetValue("TestRunsLong", defaultValue: false);
-});
+builder.Services.AddRaft(settings.Bind);
 
 WebApplication app = builder.Build();
 app.Services.GetRequiredService<SyncCounter>(); // Creates the listener before the node starts.

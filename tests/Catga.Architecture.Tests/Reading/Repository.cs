@@ -39,10 +39,12 @@ internal static class Repository
         File.Exists(Path.Combine(Root, path)) || Directory.Exists(Path.Combine(Root, path));
 
     /// <summary>
-    /// The sample projects of the package tests and the templates are excluded, because they are the code of a user.
+    /// The sample projects of the package tests, the templates and the settings for a copied example are excluded,
+    /// because they are the code of a user.
     /// </summary>
     internal static bool IsGuest(SourceFile file) =>
         file.Path.Contains("/Samples/", StringComparison.Ordinal)
+        || file.Path.StartsWith("examples/Support/Standalone/", StringComparison.Ordinal)
         || file.Path.StartsWith("templates/Catga.Templates/content/", StringComparison.Ordinal);
 
     // The command dotnet ef writes the migrations of an example.

@@ -22,7 +22,12 @@ internal sealed class NodeProcess : IAsyncDisposable
     /// <param name="around">A wrapper command that executes the node, such as one that enters a namespace.</param>
     public static NodeProcess Start(IEnumerable<string> arguments, string log, params string[] around)
     {
-        string[] command = [.. around, "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "CounterNode.dll"), .. arguments];
+        string[] settings = [.. arguments];
+        string node = Path.Combine(AppContext.BaseDirectory, "CounterNode");
+        string[] program = Array.Exists(settings, TestSettingsLauncher.IsTestSetting)
+            ? ["--runtimeconfig", $"{node}.runtimeconfig.json", typeof(NodeProcess).Assembly.Location, TestSettingsLauncher.Verb]
+            : [$"{node}.dll"];
+        string[] command = [.. around, "dotnet", "exec", .. program, .. settings];
         ProcessStartInfo start = new(command[0], command[1..]) { Environment = { ["DOTNET_TieredPGO"] = "0" } };
         return new NodeProcess(ChildProcess.Start(start, log));
     }
