@@ -1,13 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
-using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 
 namespace OrderSystem.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class LosingTheFolder
+public sealed class FailingToWrite
 {
     // The log begins a new file after 64 KiB: a few hundred orders.
     private static readonly Dictionary<string, string> SmallFiles = new() { ["Probe__Raft__SegmentBytes"] = "65536" };
@@ -19,14 +18,15 @@ public sealed class LosingTheFolder
         OrderNode node = await cluster.LeaderAsync();
         Assert.Equal(HttpStatusCode.Created, (await node.OrderAsync("before")).Status);
 
-        TemporaryFolder.Delete(cluster.StateOf(node));
+        // A folder takes the name of the next file of the log.
+        Directory.CreateDirectory(Path.Combine(cluster.StateOf(node), "log-0000000000000002"));
         await Poll.UntilAsync("the node has ended", async () =>
         {
             await TryToOrderAsync(node);
             return !node.IsRunning;
         });
 
-        Assert.NotEqual(0, await node.WaitForExitAsync());
+        Assert.Equal(4, await node.WaitForExitAsync());
         Assert.Contains("fatal error", node.ReadLog(), StringComparison.Ordinal);
     }
 
