@@ -42,16 +42,16 @@ internal static class EndpointResponder
     private static EndpointResponder<TRequest> OfRequest<TRequest, TResponse>(IServiceProvider services)
         where TRequest : IRequest<TResponse>
     {
-        HttpResponseMapper<TResponse> rules =
+        HttpResponseMapper<TResponse> mapper =
             new(typeof(TRequest)) { RuntimeWarnings = services.GetService<RuntimeWarnings>() };
-        rules.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
+        mapper.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
         RuntimeWarnings warnings = ActivatorUtilities.GetServiceOrCreateInstance<RuntimeWarnings>(services);
-        return new(SendAsync, EndpointDescription.OfResponse(rules.BodyType));
+        return new(SendAsync, EndpointDescription.OfResponse(mapper.BodyType));
 
         async ValueTask<IResult> SendAsync(TRequest request, HttpContext context)
         {
             int initial = context.Response.StatusCode;
-            IResult result = rules.Convert(await SenderOf(context)
+            IResult result = mapper.Convert(await SenderOf(context)
                 .SendAsync<TRequest, TResponse>(request, context.RequestAborted).ConfigureAwait(false));
             int chosen = context.Response.StatusCode;
             if (chosen != initial && result is IStatusCodeHttpResult { StatusCode: var sent }

@@ -5,7 +5,7 @@ using Catga.Startup;
 namespace Catga.AspNetCore;
 
 /// <summary>Gives a mapped command the ID from the <c>Idempotency-Key</c> header, unless it already has one.</summary>
-internal sealed class IdempotencyKeyBinder(Type command, RequestActivator shape, IServiceProvider services)
+internal sealed class IdempotencyKeyBinder(Type command, RequestActivator activator, IServiceProvider services)
 {
     private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
 
@@ -69,7 +69,7 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator shape,
 
     // A constructor parameter has no initial value. A property that has kept its initial value was not sent.
     private bool IsFromClient(Guid id, Guid? initial) =>
-        shape.Members.FirstOrDefault(each => IsId(each.Name)) is { } member
+        activator.Members.FirstOrDefault(each => IsId(each.Name)) is { } member
         && (member.Parameter is not null || id != initial);
 
     private static bool IsId(string name) =>
@@ -84,7 +84,7 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator shape,
         string header = IdempotencyKey.HeaderFor(context);
         if (_refusesTwoIds)
         {
-            string field = shape.Members.First(member => IsId(member.Name)).JsonName;
+            string field = activator.Members.First(member => IsId(member.Name)).JsonName;
             throw BindingErrorFactory.Of(
                 BindingErrorFactory.Of([(field, $"{field} differs from the {header} header. Send only one of them.")]));
         }
@@ -102,14 +102,14 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator shape,
     {
         MemberValue[] values =
         [
-            .. shape.Members.Select(member =>
+            .. activator.Members.Select(member =>
                 member.Parameter is null && RequestMember.IsOfIdentity(command, member.Name)
                     ? MemberValue.Missing
                     : MemberValue.Of(member.ReadFrom(request))),
         ];
-        initial = shape.Members.All(member => member.CanBeRead) ? CreateId() : null;
+        initial = activator.Members.All(member => member.CanBeRead) ? CreateId() : null;
         return initial is not null && initial != CreateId();
 
-        Guid CreateId() => ((IIdentified)shape.Create(values)).MessageId;
+        Guid CreateId() => ((IIdentified)activator.Create(values)).MessageId;
     }
 }

@@ -22,7 +22,7 @@ internal sealed class RequestEndpoint<TRequest>
     // ASP.NET Core and its filters read the parameters of the endpoint from this function. It must belong to a
     // compiler-generated class, because the OpenAPI document groups endpoints by the class of their functions.
     private readonly Func<TRequest, HttpContext, Task<IResult>> _send;
-    private IdempotencyKeyBinder? _identity;
+    private IdempotencyKeyBinder? _keyBinder;
     private IgnoredValueCheck? _ignoredValues;
 
     internal RequestEndpoint(
@@ -41,7 +41,7 @@ internal sealed class RequestEndpoint<TRequest>
         _send = (request, context) => endpoint.SendAsync(request, context);
     }
 
-    internal required EndpointResponder<TRequest> Answer { get; init; }
+    internal required EndpointResponder<TRequest> Responder { get; init; }
 
     /// <summary>The attributes of the request and of its handler.</summary>
     internal required EndpointAttributeSelector Attributes { get; init; }
@@ -70,12 +70,12 @@ internal sealed class RequestEndpoint<TRequest>
         WarnOfLostMembers(binder);
         _routeParameters?.Run(_pattern, binder);
         plan.RefuseUnreadClaims(binder);
-        if (Answer.Result is not null)
+        if (Responder.Result is not null)
             new RequestScopedMemberCheck(typeof(TRequest), services)
                 .Check(binder, isCompletedLater: _prepare is not null);
-        Answer.Result?.Protect(Attributes, binder, services);
+        Responder.Result?.Protect(Attributes, binder, services);
         if (TakesKey)
-            _identity = new(typeof(TRequest), plan.Shape, services);
+            _keyBinder = new(typeof(TRequest), plan.Shape, services);
 
         IEndpointConventionBuilder builder = _endpoints.MapMethods(
             _pattern.RawText ?? "", [_method], static context =>
@@ -93,7 +93,7 @@ internal sealed class RequestEndpoint<TRequest>
         plan.WarnOfOpenMembers(binder);
         _routeParameters?.Run(endpoint.RoutePattern, binder);
         WarnOfLostMembers(binder);
-        if (Answer.Result is not null || IsForwarded)
+        if (Responder.Result is not null || IsForwarded)
         {
             _ignoredValues ??= IgnoredValueCheck.Create(
                 typeof(TRequest), binder, isCompletedLater: _prepare is not null, _endpoints.ServiceProvider);
@@ -110,7 +110,7 @@ internal sealed class RequestEndpoint<TRequest>
             send = filter(context, send);
 
         object[] protection = [.. ProtectionOf(endpoint, binder)];
-        EndpointRequirements demands = new([.. endpoint.Metadata, .. protection], _endpoints.ServiceProvider)
+        EndpointRequirements requirements = new([.. endpoint.Metadata, .. protection], _endpoints.ServiceProvider)
         {
             HasOwnAuthorization = Array.Exists(own, EndpointRequirements.IsAuthorization),
         };
@@ -126,17 +126,17 @@ internal sealed class RequestEndpoint<TRequest>
             .. EndpointDescription.OfInput(
                 typeof(TRequest), binder, endpoint.RoutePattern, OptionsOf<JsonOptions>().SerializerOptions),
             .. EndpointDescription.OfHeader(
-                typeof(TRequest), binder, http.IdempotencyHeader, _identity is { TakesKey: true }),
-            Answer.Description,
+                typeof(TRequest), binder, http.IdempotencyHeader, _keyBinder is { TakesKey: true }),
+            Responder.Description,
             .. EndpointDescription.OfErrors(http.CommonStatuses),
-            .. Attributes.For(demands, received => ReadAsync(binder, received)),
+            .. Attributes.For(requirements, received => ReadAsync(binder, received)),
         ];
     }
 
     /// <summary>Warns about the members that this endpoint can set, but that the JSON of the request omits.</summary>
     private void WarnOfLostMembers(RequestBinder binder)
     {
-        bool isEnqueued = Answer.Result is not null;
+        bool isEnqueued = Responder.Result is not null;
         if (!isEnqueued && !IsForwarded)
             return;
 
@@ -146,7 +146,7 @@ internal sealed class RequestEndpoint<TRequest>
         // The identity of a forwarded command travels beside its JSON.
         bool IsSet(string member) => (isEnqueued || !RequestMember.IsOfIdentity(typeof(TRequest), member))
             && (_prepare is not null || (binder is MemberBinder members && members.Sources
-                .Where(source => source is TextSource or { Place: ValueLocation.Form or ValueLocation.WholeBody })
+                .Where(source => source is TextSource or { Location: ValueLocation.Form or ValueLocation.WholeBody })
                 .Any(source => source.Member.Name.Equals(member, StringComparison.OrdinalIgnoreCase))));
     }
 
@@ -164,7 +164,7 @@ internal sealed class RequestEndpoint<TRequest>
 
     private async Task<IResult> SendAsync(TRequest request, HttpContext context)
     {
-        Guid? bound = _identity is null ? null : (request as IIdentified)?.MessageId;
+        Guid? bound = _keyBinder is null ? null : (request as IIdentified)?.MessageId;
         TRequest prepared;
         try
         {
@@ -180,11 +180,11 @@ internal sealed class RequestEndpoint<TRequest>
         if (!await RequestAsResource.StillAcceptsAsync(context, prepared).ConfigureAwait(false))
             return TypedResults.StatusCode(StatusCodes.Status403Forbidden);
 
-        if (_identity is not null)
-            prepared = (TRequest)_identity.Complete(prepared, bound, context);
+        if (_keyBinder is not null)
+            prepared = (TRequest)_keyBinder.Complete(prepared, bound, context);
 
         _ignoredValues?.Watch(prepared);
-        return await Answer.SendAsync(prepared, context).ConfigureAwait(false);
+        return await Responder.SendAsync(prepared, context).ConfigureAwait(false);
     }
 
     private TOptions OptionsOf<TOptions>()

@@ -97,7 +97,7 @@ public static class RequestEndpointExtensions
 
         RequestEndpoint<TRequest> endpoint = new(endpoints, method, RoutePatternFactory.Parse(pattern), prepare)
         {
-            Answer = customResponder?.Invoke(route)
+            Responder = customResponder?.Invoke(route)
                 ?? EndpointResponder.For<TRequest>(route.HandlerService, endpoints.ServiceProvider),
             TakesKey = route.IsCommand && method != HttpMethods.Get
                 && (customResponder is null || typeof(TRequest).IsAssignableTo(typeof(IIdentified)))

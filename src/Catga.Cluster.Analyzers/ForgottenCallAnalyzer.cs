@@ -55,11 +55,11 @@ internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
             }
 
             foreach (RegisteringCall call in Calls.Where(call => !IsUsedByOthers(call.Package, start.Compilation)))
-                Watch(start, call, symbols);
+                Analyze(start, call, symbols);
         });
     }
 
-    private static void Watch(CompilationStartAnalysisContext start, RegisteringCall call, ClusterSymbols symbols)
+    private static void Analyze(CompilationStartAnalysisContext start, RegisteringCall call, ClusterSymbols symbols)
     {
         ISymbol[] services = [.. call.Services.Select(start.Compilation.GetTypeByMetadataName).OfType<ISymbol>()];
         ConcurrentDictionary<string, bool> calls = new(StringComparer.Ordinal);

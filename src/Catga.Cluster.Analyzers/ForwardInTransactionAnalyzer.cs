@@ -38,12 +38,12 @@ internal sealed class ForwardInTransactionAnalyzer : DiagnosticAnalyzer
                 return;
             }
 
-            HandlerRegistrationCollector setup = new(start.Compilation, symbols);
+            HandlerRegistrationCollector registrations = new(start.Compilation, symbols);
             ConcurrentQueue<CommandSendCall> sends = new();
             start.RegisterOperationAction(
                 each =>
                 {
-                    setup.Record(each.Operation);
+                    registrations.Record(each.Operation);
                     if (each.Operation is IInvocationOperation call
                         && CommandSendCall.From(call, each.ContainingSymbol) is { } send)
                     {
@@ -56,7 +56,7 @@ internal sealed class ForwardInTransactionAnalyzer : DiagnosticAnalyzer
             {
                 foreach (CommandSendCall send in sends)
                 {
-                    if (FindRemedy(send, setup) is { } remedy)
+                    if (FindRemedy(send, registrations) is { } remedy)
                         end.ReportDiagnostic(Diagnostic.Create(Rule, send.Location, send.Command.Name, remedy));
                 }
             });
@@ -64,12 +64,12 @@ internal sealed class ForwardInTransactionAnalyzer : DiagnosticAnalyzer
     }
 
     /// <summary>Returns the first remedy to suggest; null if the send is correct, or may be correct.</summary>
-    private static string? FindRemedy(CommandSendCall send, HandlerRegistrationCollector setup)
+    private static string? FindRemedy(CommandSendCall send, HandlerRegistrationCollector registrations)
     {
-        bool isInTransaction = (send.Message is { } message && setup.IsTransactional(send.Sender, message))
-            || (send.Context is { } context && setup.IsContextOfCommands(context));
-        if (!isInTransaction || setup.MayRunOnlyOnLeader(send.Sender, send.Message)
-            || !setup.IsForwardedAndTransactional(send.Command))
+        bool isInTransaction = (send.Message is { } message && registrations.IsTransactional(send.Sender, message))
+            || (send.Context is { } context && registrations.IsContextOfCommands(context));
+        if (!isInTransaction || registrations.MayRunOnlyOnLeader(send.Sender, send.Message)
+            || !registrations.IsForwardedAndTransactional(send.Command))
         {
             return null;
         }

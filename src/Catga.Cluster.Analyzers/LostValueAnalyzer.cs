@@ -31,11 +31,11 @@ internal sealed class LostValueAnalyzer : DiagnosticAnalyzer
         context.RegisterCompilationStartAction(start =>
         {
             if (ClusterSymbols.From(start.Compilation) is { } symbols)
-                start.RegisterSymbolStartAction(type => Watch(type, symbols), SymbolKind.NamedType);
+                start.RegisterSymbolStartAction(type => Analyze(type, symbols), SymbolKind.NamedType);
         });
     }
 
-    private static void Watch(SymbolStartAnalysisContext context, ClusterSymbols symbols)
+    private static void Analyze(SymbolStartAnalysisContext context, ClusterSymbols symbols)
     {
         var handler = (INamedTypeSymbol)context.Symbol;
         if (handler.TypeKind != TypeKind.Class || !symbols.IsForwarded(handler))

@@ -9,7 +9,7 @@ namespace Catga.Cluster.DotNext;
 internal sealed class PeerGuard(
     PeerSignatureService signature, IRaftHttpCluster raft, IOptions<HttpClusterMemberConfiguration> node,
     IHttpMessageHandlerFactory handlers, NetworkGuard networks, AuthenticationFailureTracker failedCallers,
-    CampaignGate port, ILogger<PeerGuard> logger)
+    CampaignGate gate, ILogger<PeerGuard> logger)
     : IStartupFilter
 {
     // DotNext listens here when the address of a node has no path.
@@ -48,7 +48,7 @@ internal sealed class PeerGuard(
 
     private async Task CheckAsync(HttpContext context, RequestDelegate following)
     {
-        port.RecordRequest();
+        gate.RecordRequest();
         if (networks.Refuses(context))
             return;
 

@@ -4,13 +4,13 @@ using DotNext.Net.Cluster.Consensus.Raft.Http;
 namespace Catga.Cluster.DotNext;
 
 /// <summary>Fails pre-vote requests for as long as <see cref="CampaignGate"/> keeps this node from leading.</summary>
-internal sealed class PreVoteDelayHandler(CampaignGate port, HttpClusterMemberConfiguration node) : DelegatingHandler
+internal sealed class PreVoteDelayHandler(CampaignGate gate, HttpClusterMemberConfiguration node) : DelegatingHandler
 {
     protected override Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken) =>
         request.Headers.TryGetValues("X-Raft-Message-Type", out IEnumerable<string>? types)
         && types.First() is "PreVote"
-        && !port.MayCampaign(TimeSpan.FromMilliseconds(node.LowerElectionTimeout))
+        && !gate.MayCampaign(TimeSpan.FromMilliseconds(node.LowerElectionTimeout))
             ? Task.FromException<HttpResponseMessage>(
                 new HttpRequestException("This node does not request votes until its server is listening."))
             : base.SendAsync(request, cancellationToken);

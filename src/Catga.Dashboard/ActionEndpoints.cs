@@ -8,7 +8,7 @@ using Catga.Messaging;
 namespace Catga.Dashboard;
 
 /// <summary>Maps the actions for nodes, keys, jobs, queues and runs, and the released dead-letter routes.</summary>
-internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStatistics figures)
+internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStatistics statistics)
 {
     public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
 
@@ -84,7 +84,7 @@ internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStati
         page.MapPost($"dashboard/{path}", async context =>
         {
             CatgaResult<Unit> result = await press(context, context.RequestAborted).ConfigureAwait(false);
-            figures.Forget();
+            statistics.Forget();
             context.Response.StatusCode = result.Error?.Code switch
             {
                 null => StatusCodes.Status204NoContent,

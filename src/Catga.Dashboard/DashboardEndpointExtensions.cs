@@ -41,9 +41,10 @@ public static class DashboardEndpointExtensions
         DashboardGuard guard = ActivatorUtilities.CreateInstance<DashboardGuard>(services);
         DashboardPage page = new(services.GetService<IClusterCoordinator>(), panels);
         NodeQueryRunner queries = ActivatorUtilities.CreateInstance<NodeQueryRunner>(services);
-        RunAndMessageStatistics figures = ActivatorUtilities.CreateInstance<RunAndMessageStatistics>(services, queries);
+        RunAndMessageStatistics statistics =
+            ActivatorUtilities.CreateInstance<RunAndMessageStatistics>(services, queries);
         EventStream events = ActivatorUtilities.CreateInstance<EventStream>(
-            services, ActivatorUtilities.CreateInstance<LeaderHistory>(services), figures);
+            services, ActivatorUtilities.CreateInstance<LeaderHistory>(services), statistics);
         StartCounting(services);
 
         RouteGroupBuilder group = endpoints.MapGroup(pattern);
@@ -52,7 +53,7 @@ public static class DashboardEndpointExtensions
         group.MapGet("", page.WritePageAsync);
         group.MapGet("dashboard/{file}", DashboardPage.WriteFileAsync);
         group.MapGet("dashboard/events", events.WriteAsync);
-        MapWork(group, services, queries, figures);
+        MapWork(group, services, queries, statistics);
         return group;
     }
 
@@ -73,27 +74,27 @@ public static class DashboardEndpointExtensions
     }
 
     private static void MapWork(
-        RouteGroupBuilder page, IServiceProvider services, NodeQueryRunner queries, RunAndMessageStatistics figures)
+        RouteGroupBuilder page, IServiceProvider services, NodeQueryRunner queries, RunAndMessageStatistics statistics)
     {
         TimeProvider clock = services.GetRequiredService<TimeProvider>();
         ViewerLinks links = new(services.GetService<IConfiguration>());
-        ActionEndpoints buttons = new(page, figures);
+        ActionEndpoints actions = new(page, statistics);
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted
-            .Register(() => _ = WriteAuthorizationPolicy.CheckAsync(services, buttons));
+            .Register(() => _ = WriteAuthorizationPolicy.CheckAsync(services, actions));
         if (services.GetService<Cluster.IClusterControl>() is { } control)
-            buttons.MapCluster(control);
+            actions.MapCluster(control);
         if (services.GetService<IJobScheduler>() is { } scheduler)
         {
-            buttons.MapJobs(scheduler);
+            actions.MapJobs(scheduler);
             MapList("runs", new RunList(scheduler, services.GetService<BackgroundHandlerRegistry>(), clock));
         }
 
-        OutboxActionExecutor changes = ActivatorUtilities.CreateInstance<OutboxActionExecutor>(services);
-        buttons.MapDeadLetters(changes);
+        OutboxActionExecutor executor = ActivatorUtilities.CreateInstance<OutboxActionExecutor>(services);
+        actions.MapDeadLetters(executor);
         if (DeadLetterList.Choose(services.GetService<IOutboxOperations>(), services.GetService<IOutboxDeadLetters>())
             is { } outbox)
         {
-            MapList("outbox", new OutboxList(outbox, changes, clock));
+            MapList("outbox", new OutboxList(outbox, executor, clock));
             page.MapGet("dashboard/dead-letters/{id:guid}", context => MessageContentResponder.WriteAsync(
                 context,
                 async (id, token) => await outbox.FindAsync(id, token).ConfigureAwait(false)
@@ -103,7 +104,7 @@ public static class DashboardEndpointExtensions
         if (services.GetService<IFailedDeliveries>() is { } deliveries)
         {
             FailedDeliveryList received = new(deliveries, queries);
-            buttons.MapReceived(deliveries, received, queries);
+            actions.MapReceived(deliveries, received, queries);
             MapList("received", received);
             page.MapGet(
                 "dashboard/received/{id:guid}",
@@ -111,7 +112,7 @@ public static class DashboardEndpointExtensions
         }
 
         void MapList(string name, IRunOrMessageList list) =>
-            new ListEndpoints(list, queries, links, figures.Forget).Map(page, name);
+            new ListEndpoints(list, queries, links, statistics.Forget).Map(page, name);
     }
 
     // The page shows the last hour, so the requests are also counted while nobody has it open.

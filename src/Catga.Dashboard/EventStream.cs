@@ -8,7 +8,7 @@ namespace Catga.Dashboard;
 internal sealed class EventStream(
     IServiceProvider services,
     LeaderHistory history,
-    RunAndMessageStatistics work,
+    RunAndMessageStatistics statistics,
     IHostApplicationLifetime lifetime,
     TimeProvider clock)
 {
@@ -25,7 +25,7 @@ internal sealed class EventStream(
 
         NodeQueryRunner queries = ActivatorUtilities.CreateInstance<NodeQueryRunner>(services);
         SnapshotReader reader = ActivatorUtilities.CreateInstance<SnapshotReader>(
-            services, history, queries, work,
+            services, history, queries, statistics,
             ActivatorUtilities.CreateInstance<RequestStatisticsReader>(services, queries));
         using PeriodicTimer timer = new(Interval, clock);
         try

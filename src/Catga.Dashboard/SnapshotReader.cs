@@ -15,7 +15,7 @@ internal sealed class SnapshotReader(
     LeaderHistory history,
     NodeQueryRunner queries,
     RequestStatisticsReader requests,
-    RunAndMessageStatistics work,
+    RunAndMessageStatistics statistics,
     TimeProvider clock,
     IClusterCoordinator? coordinator = null,
     IClusterOperations? operations = null,
@@ -38,10 +38,10 @@ internal sealed class SnapshotReader(
             requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<RequestStatisticsByName>?> byName = requests.ReadNamesAsync(members, cancellationToken);
         var readings = (
-            Jobs: GetAsync(work.Jobs, cancellationToken),
-            Runs: GetAsync(work.Queues, cancellationToken),
-            Outbox: GetAsync(work.Outbox, cancellationToken),
-            Received: GetAsync(work.Received, cancellationToken));
+            Jobs: GetAsync(statistics.Jobs, cancellationToken),
+            Runs: GetAsync(statistics.Queues, cancellationToken),
+            Outbox: GetAsync(statistics.Outbox, cancellationToken),
+            Received: GetAsync(statistics.Received, cancellationToken));
         NodeStatus?[] answers = await Task
             .WhenAll(members.Select(member => AskAsync(member, cancellationToken))).ConfigureAwait(false);
         CachedStatisticResult<JobsState> jobs = await readings.Jobs.ConfigureAwait(false);
@@ -76,7 +76,7 @@ internal sealed class SnapshotReader(
             HasLostMajority = HasLostMajority(status, members, answers),
             MissingMembers = status?.MissingMembers,
             Outbox = outbox.Value?.State,
-            DeadLetters = work.Outbox is null ? null : outbox.Value?.DeadLetters ?? [],
+            DeadLetters = statistics.Outbox is null ? null : outbox.Value?.DeadLetters ?? [],
             Received = received.Value,
             Locks = await locks.ConfigureAwait(false),
             KeyedTasks = await keyedTasks.ConfigureAwait(false),
@@ -105,9 +105,9 @@ internal sealed class SnapshotReader(
     }
 
     private static Task<CachedStatisticResult<T>> GetAsync<T>(
-        CachedStatistic<T>? figure, CancellationToken cancellationToken)
+        CachedStatistic<T>? statistic, CancellationToken cancellationToken)
         where T : class =>
-        figure?.GetAsync(cancellationToken)
+        statistic?.GetAsync(cancellationToken)
         ?? Task.FromResult(new CachedStatisticResult<T>(Value: null, Failure: null, IsKnown: true, TimeSpan.Zero));
 
     // An engine without a log, such as a database, elects a leader without a majority of the nodes.

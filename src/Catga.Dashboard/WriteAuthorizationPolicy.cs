@@ -28,13 +28,13 @@ internal sealed class WriteAuthorizationPolicy(string name)
     }
 
     /// <summary>Warns if the actions require only a login, including through an enclosing route group.</summary>
-    public static async Task CheckAsync(IServiceProvider services, ActionEndpoints buttons)
+    public static async Task CheckAsync(IServiceProvider services, ActionEndpoints actions)
     {
         ILogger logger = services.GetRequiredService<ILogger<ChangePolicy>>();
         WarningFilter warnings = new(services);
         try
         {
-            if (await AsksOnlyForLoginAsync(services, buttons).ConfigureAwait(false)
+            if (await AsksOnlyForLoginAsync(services, actions).ConfigureAwait(false)
                 && warnings.Allows(WarningCode.DashboardOpenToUsers))
             {
                 DashboardLog.AnyUserMayChange(logger);
@@ -47,7 +47,7 @@ internal sealed class WriteAuthorizationPolicy(string name)
         }
     }
 
-    private static async Task<bool> AsksOnlyForLoginAsync(IServiceProvider services, ActionEndpoints buttons)
+    private static async Task<bool> AsksOnlyForLoginAsync(IServiceProvider services, ActionEndpoints actions)
     {
         // The provider of the application can be scoped.
         AsyncServiceScope scope = services.CreateAsyncScope();
@@ -55,7 +55,7 @@ internal sealed class WriteAuthorizationPolicy(string name)
         {
             if (scope.ServiceProvider.GetService<IAuthorizationPolicyProvider>() is not { } provider
                 || services.GetService<EndpointDataSource>()?.Endpoints.Select(endpoint => endpoint.Metadata)
-                    .FirstOrDefault(each => each.Contains(buttons)) is not { } metadata
+                    .FirstOrDefault(each => each.Contains(actions)) is not { } metadata
                 || !DashboardGuard.HasPolicy(metadata)
                 || metadata.GetMetadata<IAuthorizationRequirementData>() is not null)
             {

@@ -50,10 +50,10 @@ internal sealed class MoveAnalyzer : DiagnosticAnalyzer
         if (context.IsGeneratedCode && RazorFileConverter.SourceOf(file) is null)
             return;
 
-        FileConversion move = ConversionPlanner.Plan(context.SemanticModel, project, context.CancellationToken);
-        if (move.Edits.ToChanges() is [var first, ..])
+        FileConversion conversion = ConversionPlanner.Plan(context.SemanticModel, project, context.CancellationToken);
+        if (conversion.Edits.ToChanges() is [var first, ..])
             context.ReportDiagnostic(Diagnostic.Create(CanMove, file.GetLocation(first.Span)));
-        foreach ((SyntaxNode place, string advice) in move.LeftOver)
+        foreach ((SyntaxNode place, string advice) in conversion.LeftOver)
             context.ReportDiagnostic(Diagnostic.Create(NeedsManualChange, place.GetLocation(), advice));
     }
 }

@@ -53,9 +53,10 @@ internal sealed class MoveFix : CodeFixProvider
             {
                 if (files[document.FilePath].FirstOrDefault() is { } file)
                 {
-                    FileConversion move =
+                    FileConversion conversion =
                         ConversionPlanner.Plan(compilation.GetSemanticModel(file), facts, cancellationToken);
-                    solution = await ApplyAsync(solution, document, move, cancellationToken).ConfigureAwait(false);
+                    solution =
+                        await ApplyAsync(solution, document, conversion, cancellationToken).ConfigureAwait(false);
                 }
             }
         }
@@ -64,12 +65,12 @@ internal sealed class MoveFix : CodeFixProvider
     }
 
     private static async Task<Solution> ApplyAsync(
-        Solution solution, TextDocument document, FileConversion move, CancellationToken cancellationToken)
+        Solution solution, TextDocument document, FileConversion file, CancellationToken cancellationToken)
     {
         SourceText before = await document.GetTextAsync(cancellationToken).ConfigureAwait(false);
         SourceText after = document is Document
-            ? before.WithChanges(move.Edits.ToChanges())
-            : RazorFileConverter.Convert(move, before);
+            ? before.WithChanges(file.Edits.ToChanges())
+            : RazorFileConverter.Convert(file, before);
         return after.ContentEquals(before) ? solution
             : document is Document ? solution.WithDocumentText(document.Id, after)
             : solution.WithAdditionalDocumentText(document.Id, after);

@@ -214,12 +214,12 @@ public static class JobRegistrationExtensions
         string place = provider.GetService<IClusterCoordinator>() is not null ? "on the leader"
             : provider.GetRequiredService<IJobStore>() is ISharedJobStore ? "in the process that holds their lease"
             : "in this process";
-        BackgroundHandlerRegistry rules = provider.GetRequiredService<BackgroundHandlerRegistry>();
+        BackgroundHandlerRegistry handlers = provider.GetRequiredService<BackgroundHandlerRegistry>();
         JobOptions options = provider.GetRequiredService<IOptions<JobOptions>>().Value;
-        IEnumerable<string> queues = rules.Queues.Select(queue =>
+        IEnumerable<string> queues = handlers.Queues.Select(queue =>
             options.QueueLimits.TryGetValue(queue, out int limit) && limit == 0 ? $"{queue} (only enqueues)" : queue);
         return $"planned {place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartupReport.List(jobs)}")
-            + (rules.All.Any(rule => rule.IsQueued) ? $"; queues for work: {StartupReport.List(queues)}" : "");
+            + (handlers.All.Any(each => each.IsQueued) ? $"; queues for work: {StartupReport.List(queues)}" : "");
     }
 
     private static IHostedService CreateHost(IServiceProvider provider)

@@ -46,8 +46,8 @@ internal static partial class BindingErrorFactory
         text.Length <= MaxTextLength ? text : string.Concat(text.AsSpan(0, MaxTextLength), "...");
 
     /// <summary>Explains a missing value. <paramref name="expected"/> is null if its format is not known.</summary>
-    internal static string Missing(string field, ValueLocation place, string? expected) => $"{field} is missing."
-        + place switch
+    internal static string Missing(string field, ValueLocation location, string? expected) => $"{field} is missing."
+        + location switch
         {
             ValueLocation.Route => " Send it in the path.",
             ValueLocation.Query => " Send it in the query string.",

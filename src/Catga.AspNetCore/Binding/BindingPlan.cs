@@ -12,7 +12,7 @@ internal sealed class BindingPlan
     private readonly ParameterInfo _request;
     private readonly IServiceProvider _services;
     private readonly JsonContract _json;
-    private readonly RequestActivator _shape;
+    private readonly RequestActivator _activator;
 
     /// <summary>Creates a plan.</summary>
     /// <param name="request">The request, as a parameter of the endpoint.</param>
@@ -30,7 +30,7 @@ internal sealed class BindingPlan
             services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions, !isCompletedLater);
         if (takesKey)
             _json.MakeIdentityOptional(request.ParameterType);
-        _shape = new RequestActivator(request.ParameterType, _json.Options);
+        _activator = new RequestActivator(request.ParameterType, _json.Options);
     }
 
     internal required string Method { get; init; }
@@ -41,7 +41,7 @@ internal sealed class BindingPlan
     /// </summary>
     internal required bool HasOwnParameters { get; init; }
 
-    internal RequestActivator Shape => _shape;
+    internal RequestActivator Shape => _activator;
 
     private bool IsCompletedLater { get; }
 
@@ -59,32 +59,32 @@ internal sealed class BindingPlan
             return new BindAsyncBinder(bind, _request);
 
         SourceFinder finder = new(pattern, _json, _services, takesWholeBody);
-        MemberSource?[] sources = [.. _shape.Members.Select(finder.Find)];
+        MemberSource?[] sources = [.. _activator.Members.Select(finder.Find)];
         if (takesWholeBody && Array.TrueForAll(sources, source => source is null))
         {
-            RefuseIfNeverCreated(_shape.Members);
-            return new BodyBinder(_request.ParameterType, _shape, _json);
+            RefuseIfNeverCreated(_activator.Members);
+            return new BodyBinder(_request.ParameterType, _activator, _json);
         }
 
         if (takesWholeBody)
             RefuseIfWhole(_request.ParameterType);
-        bool readsForm = Array.Exists(sources, source => source?.Place == ValueLocation.Form);
+        bool readsForm = Array.Exists(sources, source => source?.Location == ValueLocation.Form);
         bool readsJson = HasBody && !readsForm
-            && !Array.Exists(sources, source => source?.Place == ValueLocation.WholeBody);
+            && !Array.Exists(sources, source => source?.Location == ValueLocation.WholeBody);
         for (int index = 0; index < sources.Length; index++)
-            sources[index] ??= RestOf(_shape.Members[index], readsForm, readsJson);
+            sources[index] ??= RestOf(_activator.Members[index], readsForm, readsJson);
         RefuseIfNeverCreated(
             sources.Where(source => source is BodySource or WholeBodySource).Select(source => source!.Member));
         RefuseSecondBody(sources!);
 
-        return new MemberBinder(_shape, sources!)
+        return new MemberBinder(_activator, sources!)
         {
             Json = _json,
             Ambiguous = new(_services),
             ReadsForm = readsForm,
             IsCompletedLater = IsCompletedLater,
             RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType)
-                && !_shape.Members.Any(member => member.IsExtensionData),
+                && !_activator.Members.Any(member => member.IsExtensionData),
             Unnamed = UnnamedOf(sources!),
         };
     }
@@ -99,7 +99,7 @@ internal sealed class BindingPlan
                 StringComparer.OrdinalIgnoreCase)
             .FirstOrDefault() ?? UserClaimSource.FindInside(binder is BodyBinder
                 ? [request]
-                : sources.Where(source => source.Place != ValueLocation.Server).Select(source => source.Member.Type));
+                : sources.Where(each => each.Location != ValueLocation.Server).Select(each => each.Member.Type));
         if (unread is not null)
         {
             throw new InvalidOperationException(
@@ -121,7 +121,7 @@ internal sealed class BindingPlan
 
         // A body that is read as a whole can fill a list without a setter.
         bool isWhole = HasBody && !HasOwnParameters;
-        foreach (MemberInfo member in _shape.Ignored.Where(member => !isWhole || !IsPopulated(member)))
+        foreach (MemberInfo member in _activator.Ignored.Where(member => !isWhole || !IsPopulated(member)))
             Problems.CannotBeSet(member.Name, request.Name);
         foreach (UnsupportedTypeSource source
             in (binder as MemberBinder)?.Sources.OfType<UnsupportedTypeSource>() ?? [])
@@ -136,7 +136,7 @@ internal sealed class BindingPlan
             RequestMember member = source.Member;
             if (member.IsJsonIgnored && !IsCompletedLater
                 && source is BodySource { IsAlsoInQuery: true }
-                    or TextSource { Place: ValueLocation.Query or ValueLocation.Form }
+                    or TextSource { Location: ValueLocation.Query or ValueLocation.Form }
                 && !member.Attributes.Any(attribute => attribute is IFromQueryMetadata or IFromFormMetadata))
             {
                 Problems.CanBeSet(member.Name, member.Owner.Name);
@@ -165,8 +165,8 @@ internal sealed class BindingPlan
     private void RefuseSecondBody(MemberSource[] sources)
     {
         if (sources.OfType<WholeBodySource>().FirstOrDefault() is { } first
-            && Array.Find(sources, other => other != first && other is WholeBodySource or { Place: ValueLocation.Form })
-                is { } second)
+            && Array.Find(sources,
+                other => other != first && other is WholeBodySource or { Location: ValueLocation.Form }) is { } second)
         {
             Problems.AlwaysFails(
                 $"{SourceFinder.Describe(second.Member)} has no source: {first.Member.Name} is the whole body. Remove "
@@ -178,7 +178,7 @@ internal sealed class BindingPlan
     private void RefuseIfWhole(Type request)
     {
         if (request.IsDefined(typeof(JsonConverterAttribute))
-            || _shape.Members.Any(member => member.IsExtensionData))
+            || _activator.Members.Any(member => member.IsExtensionData))
         {
             throw new InvalidOperationException(
                 $"{request.Name} has a JSON converter or [JsonExtensionData], so all its values must come from the "
@@ -189,13 +189,13 @@ internal sealed class BindingPlan
     /// <summary>Finds the source of a member that no attribute, type or route decides.</summary>
     private MemberSource RestOf(RequestMember member, bool readsForm, bool readsJson)
     {
-        TextValueParser? format = TextValueParser.Of(member.Type);
-        TextSource? query = HasOwnParameters && format is { IsList: false } && !IsHidden(member)
-            ? new TextSource(member, ValueLocation.Query, member.JsonName, format)
+        TextValueParser? parser = TextValueParser.Of(member.Type);
+        TextSource? query = HasOwnParameters && parser is { IsList: false } && !IsHidden(member)
+            ? new TextSource(member, ValueLocation.Query, member.JsonName, parser)
             : null;
-        if (readsForm && format is not null && !IsHidden(member))
-            return new TextSource(member, ValueLocation.Form, member.JsonName, format) { Query = query };
-        if (format is null && (HasOwnParameters || !HasBody) && IsService(member.Type))
+        if (readsForm && parser is not null && !IsHidden(member))
+            return new TextSource(member, ValueLocation.Form, member.JsonName, parser) { Query = query };
+        if (parser is null && (HasOwnParameters || !HasBody) && IsService(member.Type))
         {
             return new DelegateSource(member, ValueLocation.Server, member.JsonName, input =>
                 input.Context.RequestServices.GetRequiredService(member.Type));
@@ -203,8 +203,8 @@ internal sealed class BindingPlan
 
         if (readsJson)
             return new BodySource(member, _json, query, needsValueTypes: HasOwnParameters);
-        if (format is not null && !IsHidden(member))
-            return new TextSource(member, ValueLocation.Query, member.JsonName, format);
+        if (parser is not null && !IsHidden(member))
+            return new TextSource(member, ValueLocation.Query, member.JsonName, parser);
 
         if (member is { IsNeverBound: true, IsRequired: false } || (member.IsNeverBound && IsCompletedLater))
             return DelegateSource.ForUnbound(member);
@@ -229,7 +229,7 @@ internal sealed class BindingPlan
 
     // A property with [JsonIgnore] that is not a constructor parameter is hidden from clients.
     private bool IsHidden(RequestMember member) =>
-        member.IsNeverBound || (member is { IsJsonIgnored: true, Parameter: null } && !_shape.HasNoParameters);
+        member.IsNeverBound || (member is { IsJsonIgnored: true, Parameter: null } && !_activator.HasNoParameters);
 
     // Every IEnumerable<T> is a service: the list of all services of the type.
     private bool IsService(Type type) =>

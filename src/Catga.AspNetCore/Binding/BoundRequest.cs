@@ -12,11 +12,11 @@ internal readonly record struct BoundRequest(object Request, IReadOnlyList<Missi
 /// <summary>A required member that the client has not sent.</summary>
 /// <param name="Member">The member.</param>
 /// <param name="Name">The name that the client uses for it.</param>
-/// <param name="Place">Where the client must send it.</param>
+/// <param name="Location">Where the client must send it.</param>
 /// <param name="Describe">Describes its format, or returns null if that is not known.</param>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct MissingMember(
-    RequestMember Member, string Name, ValueLocation Place, Func<string?> Describe)
+    RequestMember Member, string Name, ValueLocation Location, Func<string?> Describe)
 {
-    internal (string Field, string Sentence) Problem => (Name, BindingErrorFactory.Missing(Name, Place, Describe()));
+    internal (string Field, string Sentence) Problem => (Name, BindingErrorFactory.Missing(Name, Location, Describe()));
 }

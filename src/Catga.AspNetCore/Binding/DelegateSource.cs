@@ -2,8 +2,8 @@ namespace Catga.AspNetCore.Binding;
 
 /// <summary>Takes a value from the application, for example a service or the logged-in user, or a form.</summary>
 internal sealed class DelegateSource(
-    RequestMember member, ValueLocation place, string name, Func<RequestInput, object?> read)
-    : MemberSource(member, place, name)
+    RequestMember member, ValueLocation location, string name, Func<RequestInput, object?> read)
+    : MemberSource(member, location, name)
 {
     internal bool IsAlwaysMissing { get; private init; }
 

@@ -56,12 +56,12 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
             string path = _paths.PathOf(field);
             if (path.Length == 0 && !StringValues.IsNullOrEmpty(sent))
                 RefuseTextForObject(field, input);
-            else if (_paths.TypeAt(path) is not { } type || TextValueParser.Of(type) is not { } format)
+            else if (_paths.TypeAt(path) is not { } type || TextValueParser.Of(type) is not { } parser)
                 fields[path] = sent;
-            else if (format.IsBlank(sent) && (!type.IsValueType || Nullable.GetUnderlyingType(type) is not null))
+            else if (parser.IsBlank(sent) && (!type.IsValueType || Nullable.GetUnderlyingType(type) is not null))
                 fields[path] = sent;
-            else if (Check(field, format.NormalizeFormValues(sent), format, input) is { Count: > 0 } text)
-                fields[path] = format.IsList ? StringValues.Concat(fields.GetValueOrDefault(path), text) : text;
+            else if (Check(field, parser.NormalizeFormValues(sent), parser, input) is { Count: > 0 } text)
+                fields[path] = parser.IsList ? StringValues.Concat(fields.GetValueOrDefault(path), text) : text;
         }
 
         Dictionary<string, StringValues> numbered = new(StringComparer.OrdinalIgnoreCase);
@@ -78,11 +78,11 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
     }
 
     /// <summary>Returns the text in a form that ASP.NET Core can parse, or rejects the field.</summary>
-    private StringValues Check(string field, StringValues text, TextValueParser format, RequestInput input)
+    private StringValues Check(string field, StringValues text, TextValueParser parser, RequestInput input)
     {
-        if (format.TryRead(text, Member, input, out object? value))
-            return value is bool or Enum or string ? value.ToString() : format.ItemsOf(text);
-        input.Refuse(field, format.Explain(field, text, Place));
+        if (parser.TryRead(text, Member, input, out object? value))
+            return value is bool or Enum or string ? value.ToString() : parser.ItemsOf(text);
+        input.Refuse(field, parser.Explain(field, text, Location));
         return default;
     }
 

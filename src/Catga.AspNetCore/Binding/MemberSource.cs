@@ -1,11 +1,11 @@
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>Reads the value of one member from HTTP requests.</summary>
-internal abstract class MemberSource(RequestMember member, ValueLocation place, string name)
+internal abstract class MemberSource(RequestMember member, ValueLocation location, string name)
 {
     internal RequestMember Member { get; } = member;
 
-    internal ValueLocation Place { get; } = place;
+    internal ValueLocation Location { get; } = location;
 
     /// <summary>The name by which the client sends the value.</summary>
     internal string Name { get; } = name;

@@ -13,17 +13,17 @@ internal abstract class RequestBinder
 }
 
 /// <summary>Takes the whole request from the body.</summary>
-internal sealed class BodyBinder(Type request, RequestActivator shape, JsonContract json) : RequestBinder
+internal sealed class BodyBinder(Type request, RequestActivator activator, JsonContract json) : RequestBinder
 {
     private readonly Lazy<JsonTypeInfo> _type = new(() => json.Of(request));
 
     /// <summary>The members in the body, as the OpenAPI document lists them.</summary>
-    internal IEnumerable<MemberSource> Sources => shape.Members.Select(member =>
+    internal IEnumerable<MemberSource> Sources => activator.Members.Select(member =>
         new BodySource(member, json, query: null, needsValueTypes: false));
 
     /// <summary>Whether the request has no member that a client would send.</summary>
-    internal bool IsEmpty => shape.Ignored.Count == 0
-        && shape.Members.All(member => member.IsJsonIgnored || RequestMember.IsOfIdentity(request, member.Name))
+    internal bool IsEmpty => activator.Ignored.Count == 0
+        && activator.Members.All(member => member.IsJsonIgnored || RequestMember.IsOfIdentity(request, member.Name))
         && json.Options.TryGetTypeInfo(request, out JsonTypeInfo? type)
         && type is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
 
@@ -32,7 +32,7 @@ internal sealed class BodyBinder(Type request, RequestActivator shape, JsonContr
         object bound = await RequestBody.ReadAsync(context, _type.Value).ConfigureAwait(false) ?? CreateEmpty(context);
 
         // System.Text.Json sets a missing parameter of the constructor to null, whatever its type says.
-        return new(bound, [.. shape.Members
+        return new(bound, [.. activator.Members
             .Where(member => member is { IsRequiredReference: true, Parameter: not null, CanBeRead: true }
                 && member.ReadFrom(bound) is null)
             .Select(member => new MissingMember(
@@ -50,7 +50,7 @@ internal sealed class BodyBinder(Type request, RequestActivator shape, JsonContr
         return sent.Headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] && !sent.HasJsonContentType()
             ? throw BindingErrorFactory.Of(
                 CatgaError.Invalid("A cross-origin request must have a JSON body, such as {}."))
-            : shape.Create(new MemberValue[shape.Members.Count]);
+            : activator.Create(new MemberValue[activator.Members.Count]);
     }
 }
 
@@ -64,7 +64,7 @@ internal sealed class BindAsyncBinder(MethodInfo bind, ParameterInfo parameter) 
 }
 
 /// <summary>Binds each member from its own source.</summary>
-internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberSource> sources) : RequestBinder
+internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<MemberSource> sources) : RequestBinder
 {
     internal required JsonContract Json { get; init; }
 
@@ -104,7 +104,7 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
             MemberSource source = sources[index];
             values[index] = await source.ReadAsync(input).ConfigureAwait(false);
             if (!values[index].IsGiven && source.IsRequired)
-                missing.Add(new(source.Member, source.Name, source.Place, source.Describe));
+                missing.Add(new(source.Member, source.Name, source.Location, source.Describe));
         }
 
         if (!IsCompletedLater)
@@ -112,7 +112,7 @@ internal sealed class MemberBinder(RequestActivator shape, IReadOnlyList<MemberS
         input.ThrowIfRefused();
         try
         {
-            return new(shape.Create(values), missing);
+            return new(activator.Create(values), missing);
         }
         catch (ArgumentException) when (missing.Count > 0)
         {

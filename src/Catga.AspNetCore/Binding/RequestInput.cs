@@ -29,7 +29,7 @@ internal sealed class RequestInput(
     internal IEnumerable<string> NamesOf(MemberSource source)
     {
         yield return source.Name;
-        if (!sources.Any(other => other.Place == source.Place
+        if (!sources.Any(other => other.Location == source.Location
             && other.Name.Equals(source.Member.Name, StringComparison.OrdinalIgnoreCase)))
         {
             yield return source.Member.Name;

@@ -62,7 +62,7 @@ internal sealed class RequestScopedMemberCheck(Type command, IServiceProvider se
 
     // A form can be missing, but the body and the objects of the request cannot.
     private static bool HasValueInEveryRequest(MemberSource? source) =>
-        source is { IsRequired: true } or DelegateSource { Place: not ValueLocation.Form };
+        source is { IsRequired: true } or DelegateSource { Location: not ValueLocation.Form };
 
     private static IEnumerable<JsonPropertyInfo> WrittenMembersOf(JsonTypeInfo? contract) =>
         contract?.Properties.Where(property => property is { Get: not null, CustomConverter: null }) ?? [];

@@ -19,7 +19,7 @@ internal sealed class RouteParameterCheck(IServiceProvider services)
             from parameter in pattern.Parameters
             where !Array.Exists(sources, source => Binds(parameter, source))
             from source in sources
-            where source is BodySource or TextSource { Place: ValueLocation.Query or ValueLocation.Form }
+            where source is BodySource or TextSource { Location: ValueLocation.Query or ValueLocation.Form }
             let member = source.Member
             where (pattern.GetParameter(member.Name) ?? pattern.GetParameter(member.JsonName)) is null
             where IsAlike(parameter.Name, member.Name) || IsAlike(parameter.Name, member.JsonName)
@@ -31,7 +31,8 @@ internal sealed class RouteParameterCheck(IServiceProvider services)
     }
 
     private static bool Binds(RoutePatternParameterPart parameter, MemberSource source) =>
-        source.Place == ValueLocation.Route && source.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase);
+        source.Location == ValueLocation.Route
+        && source.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase);
 
     private static bool IsAlike(string one, string other) => string.Concat(one.Where(char.IsLetterOrDigit))
         .Equals(string.Concat(other.Where(char.IsLetterOrDigit)), StringComparison.OrdinalIgnoreCase);

@@ -21,10 +21,10 @@ internal sealed class SourceFinder(
 
     /// <summary>Reads a value from text.</summary>
     /// <exception cref="InvalidOperationException">The type cannot be read from text.</exception>
-    internal static TextSource FromText(RequestMember member, ValueLocation place, string name) =>
-        new(member, place, name, TextValueParser.Of(member.Type) ?? throw new InvalidOperationException(
-            $"{Describe(member)} comes from the {place.ToString().ToLowerInvariant()}, but {member.Type.Name} cannot "
-            + "be parsed from a string. Implement IParsable<T>, or use another type."));
+    internal static TextSource FromText(RequestMember member, ValueLocation location, string name) =>
+        new(member, location, name, TextValueParser.Of(member.Type) ?? throw new InvalidOperationException(
+            $"{Describe(member)} comes from the {location.ToString().ToLowerInvariant()}, but {member.Type.Name} "
+            + "cannot be parsed from a string. Implement IParsable<T>, or use another type."));
 
     internal static string Describe(RequestMember member) => $"The member {member.Name} of {member.Owner.Name}";
 
@@ -101,16 +101,16 @@ internal sealed class SourceFinder(
 
     private TextSource? ByRoute(RequestMember member) =>
         (pattern?.GetParameter(member.Name) ?? pattern?.GetParameter(member.JsonName)) is { } parameter
-        && TextValueParser.Of(member.Type) is { } format
-            ? new TextSource(member, ValueLocation.Route, parameter.Name, format)
+        && TextValueParser.Of(member.Type) is { } parser
+            ? new TextSource(member, ValueLocation.Route, parameter.Name, parser)
             : null;
 
     private MemberSource FromForm(RequestMember member, string? name)
     {
         if (FileOf(member, name ?? member.JsonName) is { } file)
             return file;
-        return TextValueParser.Of(member.Type) is { } format
-            ? new TextSource(member, ValueLocation.Form, name ?? member.JsonName, format)
+        return TextValueParser.Of(member.Type) is { } parser
+            ? new TextSource(member, ValueLocation.Form, name ?? member.JsonName, parser)
             : new FormObjectSource(member, name ?? member.JsonName, services);
     }
 

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Primitives;
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>Reads a value from the text of the route, the query, a header or a form.</summary>
-internal sealed class TextSource(RequestMember member, ValueLocation place, string name, TextValueParser format)
-    : MemberSource(member, place, name)
+internal sealed class TextSource(RequestMember member, ValueLocation location, string name, TextValueParser parser)
+    : MemberSource(member, location, name)
 {
     /// <summary>Reads the value from the query if the form lacks it. Null if there is no fallback.</summary>
     internal TextSource? Query { get; init; }
@@ -14,44 +14,44 @@ internal sealed class TextSource(RequestMember member, ValueLocation place, stri
 
     // A browser sends nothing for an unchecked checkbox.
     private bool IsCheckbox =>
-        Place == ValueLocation.Form && Member.Type == typeof(bool) && Member.Parameter is not null;
+        Location == ValueLocation.Form && Member.Type == typeof(bool) && Member.Parameter is not null;
 
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
 
-    internal override string? Describe() => format.Describe();
+    internal override string? Describe() => parser.Describe();
 
     internal MemberValue Read(RequestInput input)
     {
         StringValues text = TextOf(input);
-        if (Place is ValueLocation.Form or ValueLocation.Query && Member.AcceptsNull && format.IsBlank(text))
+        if (Location is ValueLocation.Form or ValueLocation.Query && Member.AcceptsNull && parser.IsBlank(text))
             return MemberValue.Of(null);
-        if (Place == ValueLocation.Form)
-            text = format.NormalizeFormValues(text);
+        if (Location == ValueLocation.Form)
+            text = parser.NormalizeFormValues(text);
         if (text.Count == 0)
         {
             // As in minimal APIs, a parameter that is a list is empty if the client sends no item.
-            return format.IsList && Member.Parameter is { HasDefaultValue: false }
-                && format.TryRead(text, Member, input, out object? none)
+            return parser.IsList && Member.Parameter is { HasDefaultValue: false }
+                && parser.TryRead(text, Member, input, out object? none)
                 ? MemberValue.Of(none)
                 : Query?.Read(input) ?? MemberValue.Missing;
         }
 
-        return format.TryRead(text, Member, input, out object? value)
+        return parser.TryRead(text, Member, input, out object? value)
             ? MemberValue.Of(value)
-            : input.Refuse(Name, format.Explain(Name, text, Place));
+            : input.Refuse(Name, parser.Explain(Name, text, Location));
     }
 
     private StringValues TextOf(RequestInput input)
     {
         HttpRequest request = input.Context.Request;
-        switch (Place)
+        switch (Location)
         {
             case ValueLocation.Route:
                 return request.RouteValues[Name] is { } value
                     ? Convert.ToString(value, CultureInfo.InvariantCulture)
                     : default(StringValues);
             case ValueLocation.Header:
-                return format.IsList ? request.Headers.GetCommaSeparatedValues(Name) : request.Headers[Name];
+                return parser.IsList ? request.Headers.GetCommaSeparatedValues(Name) : request.Headers[Name];
             case ValueLocation.Form:
                 return input.Form is { } form ? TextOf(input, form.TryGetValue, form.Keys) : default;
             default:
@@ -65,7 +65,7 @@ internal sealed class TextSource(RequestMember member, ValueLocation place, stri
     {
         foreach (string each in input.NamesOf(this))
         {
-            StringValues text = format.IsList ? ItemsOf(each, find, fields) : TextOf(each, find);
+            StringValues text = parser.IsList ? ItemsOf(each, find, fields) : TextOf(each, find);
             if (text.Count > 0)
                 return text;
         }

@@ -81,13 +81,13 @@ internal sealed class TextValueParser
     internal string? Describe() => IsText ? null : ValueFormat.DescribeText(Single);
 
     /// <summary>Explains to a client why <see cref="TryRead"/> has rejected its text.</summary>
-    internal string Explain(string field, StringValues text, ValueLocation place)
+    internal string Explain(string field, StringValues text, ValueLocation location)
     {
         if (!IsList && text.Count > 1 && !IsFlags(Single))
             return BindingErrorFactory.Repeated(field);
 
         string sentence = BindingErrorFactory.WrongValue(IsList ? $"Each item of {field}" : field, Describe());
-        if (place is not (ValueLocation.Query or ValueLocation.Form))
+        if (location is not (ValueLocation.Query or ValueLocation.Form))
             return sentence;
         if (IsList)
             sentence += " To send several items, repeat the name for each one.";

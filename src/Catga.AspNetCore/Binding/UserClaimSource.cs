@@ -10,7 +10,7 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
 {
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    private readonly TextValueParser _format = TextValueParser.Of(member.Type) ?? throw new InvalidOperationException(
+    private readonly TextValueParser _parser = TextValueParser.Of(member.Type) ?? throw new InvalidOperationException(
         $"{SourceFinder.Describe(member)} has [FromUserClaim], but {member.Type.Name} cannot be parsed from a string. "
         + "Use a string, or implement IParsable<T>.");
 
@@ -62,7 +62,7 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
             return new(MemberValue.Of(null));
         if (!user.Identities.Any(identity => identity.IsAuthenticated))
             throw BindingErrorFactory.Of(CatgaError.Unauthorized("The request requires an authenticated user."));
-        return (_format.IsList || texts.Length == 1) && _format.TryRead(texts, Member, input, out object? value)
+        return (_parser.IsList || texts.Length == 1) && _parser.TryRead(texts, Member, input, out object? value)
             ? new(MemberValue.Of(value))
             : throw BindingErrorFactory.Of(CatgaError.Forbidden($"The user must have one valid claim for {Name}."));
     }

@@ -31,7 +31,7 @@ internal static class EndpointDescription
         [
             .. pattern.Parameters
                 .Where(parameter => !members.Any(member =>
-                    member.Place == ValueLocation.Route && member.Name == parameter.Name))
+                    member.Location == ValueLocation.Route && member.Name == parameter.Name))
                 .Select(parameter => DescribeUnread(parameter.Name, request)),
             .. members.Select(Describe).OfType<object>(),
             .. body,
@@ -43,7 +43,7 @@ internal static class EndpointDescription
     {
         IReadOnlyList<MemberSource> sources = (binder as MemberBinder)?.Sources ?? [];
         bool isRead = takesKey || sources.Any(source => source.Member.Type.IsAssignableTo(typeof(IBindAsyncOnlyValue)));
-        if (isRead && !sources.Any(source => source.Place == ValueLocation.Header && Describe(source) is not null
+        if (isRead && !sources.Any(source => source.Location == ValueLocation.Header && Describe(source) is not null
             && source.Name.Equals(header, StringComparison.OrdinalIgnoreCase)))
         {
             yield return new DescribedValue("$key", isOptional: true, isFormField: false, () => new DescribedParameter(
@@ -68,7 +68,7 @@ internal static class EndpointDescription
 
     private static DescribedValue? Describe(MemberSource source)
     {
-        Attribute? place = source.Place switch
+        Attribute? place = source.Location switch
         {
             ValueLocation.Route => new FromRouteAttribute { Name = source.Name },
             ValueLocation.Query => new FromQueryAttribute { Name = source.Name },
@@ -84,8 +84,8 @@ internal static class EndpointDescription
         bool isText = source is TextSource;
 
         // The names must be unique, and a header can have the name of a query parameter. Fields are found by name.
-        string key = source.Place == ValueLocation.Form ? source.Name : member.Name;
-        return new(key, !source.IsRequired, isFormField: isText && source.Place == ValueLocation.Form, () =>
+        string key = source.Location == ValueLocation.Form ? source.Name : member.Name;
+        return new(key, !source.IsRequired, isFormField: isText && source.Location == ValueLocation.Form, () =>
             new DescribedParameter(
                 source.Name, ShownTypeOf(source), member.Declaration, member.Parameter,
                 [place, .. member.Attributes.Where(attribute => !IsPlace(attribute))]));

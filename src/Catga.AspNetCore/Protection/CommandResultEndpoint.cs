@@ -25,9 +25,9 @@ internal sealed class CommandResultEndpoint(
         group.WithMetadata(this);
         builder.Finally(endpoint =>
         {
-            EndpointRequirements demands = new([.. endpoint.Metadata], services) { HasOwnAuthorization = false };
+            EndpointRequirements requirements = new([.. endpoint.Metadata], services) { HasOwnAuthorization = false };
             attributes.ReportOverridden(pattern, () => RequirementsOfGroup(endpoint.Metadata, services));
-            foreach (object item in attributes.For(demands, read).Where(item => IsCopied(item, copies != false)))
+            foreach (object item in attributes.For(requirements, read).Where(item => IsCopied(item, copies != false)))
                 endpoint.Metadata.Add(item);
         });
         if (binder is MemberBinder members && members.Sources.OfType<UserClaimSource>().Any())

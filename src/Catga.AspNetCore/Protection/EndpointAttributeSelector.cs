@@ -19,24 +19,24 @@ internal sealed class EndpointAttributeSelector(
     private EndpointAttributeMode Mode => services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.Attributes;
 
     /// <summary>Returns the metadata to add.</summary>
-    /// <param name="demands">The endpoint's own requirements.</param>
+    /// <param name="requirements">The endpoint's own requirements.</param>
     /// <param name="read">Builds the request, for policies that need it as their resource.</param>
-    internal IReadOnlyList<object> For(EndpointRequirements demands, Func<HttpContext, Task<object>> read)
+    internal IReadOnlyList<object> For(EndpointRequirements requirements, Func<HttpContext, Task<object>> read)
     {
         if (Mode is EndpointAttributeMode.Ignore or EndpointAttributeMode.Override)
-            return Mode == EndpointAttributeMode.Ignore ? [] : Override(demands);
+            return Mode == EndpointAttributeMode.Ignore ? [] : Override(requirements);
 
         bool overrides = Mode == EndpointAttributeMode.Default
             && services.GetService<CoreDefaults>() is { KeepsEndpointProtection: false };
-        ReportConflicts(demands, overrides);
+        ReportConflicts(requirements, overrides);
         if (overrides)
-            return Override(demands);
+            return Override(requirements);
 
-        List<object> selected = [.. attributes.Where(attribute => !demands.AreLiftedBy(attribute))];
+        List<object> selected = [.. attributes.Where(attribute => !requirements.AreLiftedBy(attribute))];
         if (attributes.OfType<IAllowAnonymous>().Any())
-            LimitAllowAnonymous(selected, demands);
+            LimitAllowAnonymous(selected, requirements);
         else if (selected.Exists(EndpointRequirements.IsAuthorization))
-            CompleteAuthorize(selected, demands, read);
+            CompleteAuthorize(selected, requirements, read);
         return selected;
     }
 
@@ -80,24 +80,24 @@ internal sealed class EndpointAttributeSelector(
     private static string NameOf(object attribute) =>
         $"[{attribute.GetType().Name.Replace("Attribute", "", StringComparison.Ordinal)}]";
 
-    private object[] Override(EndpointRequirements demands) =>
-        demands.HasOwnAuthorization && attributes.OfType<IAllowAnonymous>().Any()
+    private object[] Override(EndpointRequirements requirements) =>
+        requirements.HasOwnAuthorization && attributes.OfType<IAllowAnonymous>().Any()
             ? Array.FindAll(
                 attributes, each => each is not IAllowAnonymous && !EndpointRequirements.IsAuthorization(each))
             : attributes;
 
-    private void ReportConflicts(EndpointRequirements demands, bool overrides)
+    private void ReportConflicts(EndpointRequirements requirements, bool overrides)
     {
         foreach (object attribute in attributes)
         {
             string name = NameOf(attribute);
-            if (attribute is IAllowAnonymous && demands is { HasOwnAuthorization: true, NeedsAuthorization: true })
+            if (attribute is IAllowAnonymous && requirements is { HasOwnAuthorization: true, NeedsAuthorization: true })
             {
                 Report(LogLevel.Warning,
                     $"{name} of {request} does not apply, because its endpoint has RequireAuthorization(). To allow "
                     + $"anonymous access, remove that call. Otherwise, set {Setting} to Restrict");
             }
-            else if (demands.AreLiftedBy(attribute))
+            else if (requirements.AreLiftedBy(attribute))
             {
                 Report(LogLevel.Warning, overrides
                     ? $"{name} of {request} removes a protection from its endpoint. If this is intended, set {Setting} "
@@ -105,7 +105,7 @@ internal sealed class EndpointAttributeSelector(
                     : $"{name} of {request} does not apply, because it would remove a protection from its endpoint. If "
                         + $"this is intended, configure it where you map the request, or set {Setting} to Override");
             }
-            else if (demands.AreChangedBy(attribute))
+            else if (requirements.AreChangedBy(attribute))
             {
                 Report(LogLevel.Warning,
                     $"{name} of {request} can change a protection that its endpoint already has. Set {Setting} to "
@@ -115,9 +115,9 @@ internal sealed class EndpointAttributeSelector(
     }
 
     // The attribute only cancels [Authorize] among the other attributes, such as that of a base class.
-    private void LimitAllowAnonymous(List<object> selected, EndpointRequirements demands)
+    private void LimitAllowAnonymous(List<object> selected, EndpointRequirements requirements)
     {
-        if (demands.NeedsAuthorization)
+        if (requirements.NeedsAuthorization)
         {
             selected.RemoveAll(EndpointRequirements.IsAuthorization);
         }
@@ -132,14 +132,14 @@ internal sealed class EndpointAttributeSelector(
     }
 
     private void CompleteAuthorize(
-        List<object> selected, EndpointRequirements demands, Func<HttpContext, Task<object>> read)
+        List<object> selected, EndpointRequirements requirements, Func<HttpContext, Task<object>> read)
     {
         IAuthorizeData[] named = [.. selected.OfType<IAuthorizeData>()];
         Task<AuthorizationPolicy?>? combined = services.GetService<IAuthorizationPolicyProvider>() is { } policies
             ? AuthorizationPolicy.CombineAsync(policies, named)
             : null;
-        if (demands.Fallback is { } fallback)
-            selected.Add(Keep(fallback, EndpointRequirements.IfKnown(combined)));
+        if (requirements.Fallback is { } fallback)
+            selected.Add(KeepFallback(fallback, EndpointRequirements.IfKnown(combined)));
 
         const string Remedy = $"If your own code checks the attributes of all requests, set {Setting} to Ignore";
         if (combined is not { Exception: null })
@@ -154,11 +154,11 @@ internal sealed class EndpointAttributeSelector(
         }
 
         if (hasOwnBehavior && Array.Exists(named, each => !string.IsNullOrEmpty(each.Policy)))
-            selected.Add(new RequestAsResource(demands, read));
+            selected.Add(new RequestAsResource(requirements, read));
     }
 
     // ASP.NET Core drops the fallback policy for an endpoint with any [Authorize], even a weaker one.
-    private AuthorizationPolicy Keep(AuthorizationPolicy fallback, AuthorizationPolicy? own)
+    private AuthorizationPolicy KeepFallback(AuthorizationPolicy fallback, AuthorizationPolicy? own)
     {
         bool isImplied =
             fallback is { Requirements: [DenyAnonymousAuthorizationRequirement], AuthenticationSchemes: [] }

@@ -10,9 +10,9 @@ namespace Catga.AspNetCore.Protection;
 /// ASP.NET Core gives policies the HTTP context. This extra requirement fulfills the others if they accept the request.
 /// It runs in the authorization middleware, so a rejected caller reaches no cache, filter or behavior.
 /// </remarks>
-/// <param name="demands">The endpoint's own requirements, which the request never fulfills.</param>
+/// <param name="required">The endpoint's own requirements, which the request never fulfills.</param>
 /// <param name="read">Builds the request.</param>
-internal sealed class RequestAsResource(EndpointRequirements demands, Func<HttpContext, Task<object>> read)
+internal sealed class RequestAsResource(EndpointRequirements required, Func<HttpContext, Task<object>> read)
     : IAuthorizationRequirementData, IAuthorizationRequirement, IAuthorizationHandler
 {
     private static readonly object Key = new();
@@ -56,7 +56,7 @@ internal sealed class RequestAsResource(EndpointRequirements demands, Func<HttpC
             if (await PassesAsync(http, new object(), failed).ConfigureAwait(false))
                 return false;
 
-            IAuthorizationRequirement[] own = await demands
+            IAuthorizationRequirement[] own = await required
                 .FindRequirementsAsync(services.GetRequiredService<IAuthorizationPolicyProvider>())
                 .ConfigureAwait(false);
             if (!await PassesAsync(http, http, own).ConfigureAwait(false))

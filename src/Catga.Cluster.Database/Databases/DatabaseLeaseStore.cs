@@ -40,7 +40,7 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
         TableCreation.RequireLeases(context);
         _dialect = context.Dialect();
         _lock = _dialect.HasOneWriter ? FileLock : RowLock;
-        Own = SessionTag.IsPossible(context) ? database.Process : null;
+        Own = SessionTag.IsSupported(context) ? database.Process : null;
         DbConnection connection = context.Database.GetDbConnection();
         string? schema = context.Model.FindEntityType(typeof(LeaseRow))!.GetSchema();
         Address = TextHashId.Of($"{connection.DataSource}/{connection.Database}/{schema}");

@@ -12,18 +12,18 @@ namespace Catga.Cluster.Database.Databases;
 /// row, so the main database is checked instead, and a process pause right after that check goes undetected.
 /// </remarks>
 /// <param name="engine">The engine. A test can replace it, and then the database does not know the leader.</param>
-/// <param name="rules">Limits how long a frozen leader can block the next one.</param>
+/// <param name="policy">Limits how long a frozen leader can block the next one.</param>
 /// <param name="database">The main database.</param>
-internal sealed class LeaderFence(IClusterEngine engine, LeaseAcquisitionPolicy rules, ApplicationDatabase database)
+internal sealed class LeaderFence(IClusterEngine engine, LeaseAcquisitionPolicy policy, ApplicationDatabase database)
     : ITransactionFence
 {
     public bool KnowsLeader => engine is LeaseEngine;
 
     private LeaseEngine Leases => (LeaseEngine)engine;
 
-    public async ValueTask<bool> IsOpenAsync(DbContext context, long term, IdleTransactionTimeout limit)
+    public async ValueTask<bool> IsOpenAsync(DbContext context, long term, IdleTransactionTimeout timeout)
     {
-        if (await HoldsAsync(context, term, limit).ConfigureAwait(false)
+        if (await HoldsAsync(context, term, timeout).ConfigureAwait(false)
             || (engine.Leadership?.Term == term && await FindNewestAsync().ConfigureAwait(false) == term))
         {
             return true;
@@ -34,9 +34,9 @@ internal sealed class LeaderFence(IClusterEngine engine, LeaseAcquisitionPolicy 
     }
 
     public async ValueTask<LeadershipChange> FindLeadershipChangeAsync(
-        DbContext context, long term, IdleTransactionTimeout limit)
+        DbContext context, long term, IdleTransactionTimeout timeout)
     {
-        if (await TryHoldAsync(context, term, limit).ConfigureAwait(false))
+        if (await TryHoldAsync(context, term, timeout).ConfigureAwait(false))
             return LeadershipChange.None;
 
         // A tenant's changes must not depend on the main database, so the engine's term is used if that is down.
@@ -54,25 +54,25 @@ internal sealed class LeaderFence(IClusterEngine engine, LeaseAcquisitionPolicy 
         return reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
     }
 
-    private async Task<bool> HoldsAsync(DbContext context, long term, IdleTransactionTimeout limit)
+    private async Task<bool> HoldsAsync(DbContext context, long term, IdleTransactionTimeout timeout)
     {
-        string idleLimit = await limit.PrepareAsync(rules.MaxIdleTime, CancellationToken.None).ConfigureAwait(false);
+        string idleLimit = await timeout.PrepareAsync(policy.MaxIdleTime, CancellationToken.None).ConfigureAwait(false);
         return await FenceTable.HoldsAsync(context, LeaseRecord.Leader, new(term), idleLimit, CancellationToken.None)
             .ConfigureAwait(false);
     }
 
     // The statement fails if the transaction is read-only, or its database lacks the table. The transaction must
     // survive that, and the rollback throws if it has not.
-    private async Task<bool> TryHoldAsync(DbContext context, long term, IdleTransactionTimeout limit)
+    private async Task<bool> TryHoldAsync(DbContext context, long term, IdleTransactionTimeout timeout)
     {
-        if (!Savepoint.IsPossible(context))
+        if (!Savepoint.IsSupported(context))
             return false;
 
         Savepoint savepoint = await Savepoint.CreateAsync(context, "catga_fence", mayWait: true, CancellationToken.None)
             .ConfigureAwait(false);
         try
         {
-            return await HoldsAsync(context, term, limit).ConfigureAwait(false);
+            return await HoldsAsync(context, term, timeout).ConfigureAwait(false);
         }
         catch (DbException)
         {

@@ -46,13 +46,13 @@ internal sealed class LeaseConnection : IDisposable
     }
 
     public Task<bool> TryHoldAsync(long process, CancellationToken cancellationToken) =>
-        AskAsync(locks => locks.TryHold(Connection, process), cancellationToken);
+        QueryLockAsync(locks => locks.TryHold(Connection, process), cancellationToken);
 
     public Task<bool> IsFreeAsync(long process, CancellationToken cancellationToken) =>
-        AskAsync(locks => locks.IsFree(process), cancellationToken);
+        QueryLockAsync(locks => locks.IsFree(process), cancellationToken);
 
     public Task<bool> IsHeldHereAsync(long process, CancellationToken cancellationToken) =>
-        AskAsync(locks => locks.IsHeldHere(process), cancellationToken);
+        QueryLockAsync(locks => locks.IsHeldHere(process), cancellationToken);
 
     public async Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken)
     {
@@ -88,14 +88,14 @@ internal sealed class LeaseConnection : IDisposable
     }
 
     /// <summary>Queries a session's named lock. The lock is only a hint, and protects no data.</summary>
-    private async Task<bool> AskAsync(Func<INamedLockDialect, string> question, CancellationToken cancellationToken)
+    private async Task<bool> QueryLockAsync(Func<INamedLockDialect, string> query, CancellationToken cancellationToken)
     {
         await OpenAsync(cancellationToken).ConfigureAwait(false);
         if (_context.Dialect() is not INamedLockDialect locks)
             return false;
 
         DbCommand command = Connection.CreateCommand();
-        command.CommandText = question(locks);
+        command.CommandText = query(locks);
         try
         {
             return await _statements
@@ -111,14 +111,14 @@ internal sealed class LeaseConnection : IDisposable
 
     private async Task<bool> TryTakeOverAsync(LeaseRecord? seen, LeaseRecord next, CancellationToken cancellationToken)
     {
-        IdleTransactionTimeout limit = new(_context);
+        IdleTransactionTimeout timeout = new(_context);
         DbTransaction transaction = await Connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
-        await using (limit.ConfigureAwait(false))
+        await using (timeout.ConfigureAwait(false))
         await using (transaction.ConfigureAwait(false))
         {
             // This process can freeze too, before the commit.
             TimeSpan lease = TimeSpan.FromMilliseconds(next.Milliseconds);
-            if (await limit.PrepareAsync(lease / 2, cancellationToken).ConfigureAwait(false) is { Length: > 0 } guard)
+            if (await timeout.PrepareAsync(lease / 2, cancellationToken).ConfigureAwait(false) is { Length: > 0 } guard)
                 await Connection.AskAsync(guard.TrimEnd(), transaction, cancellationToken).ConfigureAwait(false);
 
             if (!await WriteAsync(seen, next, transaction, cancellationToken).ConfigureAwait(false))

@@ -17,14 +17,14 @@ internal sealed class GrpcProtocol : IEtcdProtocol
     {
         ProtoMessage login =
             new ProtoMessage().With(1, Encoding.UTF8.GetBytes(user)).With(2, Encoding.UTF8.GetBytes(password));
-        ProtoMessage reply = await AskAsync(call, "Auth/Authenticate", login).ConfigureAwait(false);
+        ProtoMessage reply = await PostAsync(call, "Auth/Authenticate", login).ConfigureAwait(false);
         return Encoding.UTF8.GetString(reply.Bytes(2));
     }
 
     public async Task<RangeReply> ReadAsync(EtcdCall call, RangeRequest range)
     {
         ProtoMessage request = new ProtoMessage().With(1, range.Key).With(2, range.RangeEnd).With(4, range.Revision);
-        ProtoMessage reply = await AskAsync(call, "KV/Range", request).ConfigureAwait(false);
+        ProtoMessage reply = await PostAsync(call, "KV/Range", request).ConfigureAwait(false);
         return new(HeaderOf(reply))
         {
             Kvs = [.. reply.Parts(2).Select(pair => new KeyValue(pair.Bytes(1), pair.Bytes(5), pair.Number(3)))],
@@ -37,14 +37,14 @@ internal sealed class GrpcProtocol : IEtcdProtocol
         ProtoMessage change = value is null
             ? new ProtoMessage().With(3, new ProtoMessage().With(1, key))
             : new ProtoMessage().With(2, new ProtoMessage().With(1, key).With(2, value));
-        ProtoMessage reply = await AskAsync(call, "KV/Txn", new ProtoMessage().With(1, comparison).With(2, change))
+        ProtoMessage reply = await PostAsync(call, "KV/Txn", new ProtoMessage().With(1, comparison).With(2, change))
             .ConfigureAwait(false);
         return new(HeaderOf(reply)) { Succeeded = reply.Number(2) != 0 };
     }
 
     private static ReplyHeader HeaderOf(ProtoMessage reply) => new(ProtoMessage.Parse(reply.Bytes(1)).Number(3));
 
-    private static async Task<ProtoMessage> AskAsync(EtcdCall call, string method, ProtoMessage message)
+    private static async Task<ProtoMessage> PostAsync(EtcdCall call, string method, ProtoMessage message)
     {
         byte[] frame = [.. new byte[FrameBytes], .. message.ToArray()];
         BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), frame.Length - FrameBytes);

@@ -6,7 +6,7 @@ namespace Catga.Cluster.Database.Leases;
 /// <summary>The lease of the leader, while this node has it.</summary>
 /// <remarks>The caller makes one call at a time, except for <see cref="Leadership"/>.</remarks>
 internal sealed class LeaderLease(
-    ILeaseStore store, LeaseAcquisitionPolicy rules, LeaseTracker tracker, TimeProvider clock)
+    ILeaseStore store, LeaseAcquisitionPolicy policy, LeaseTracker tracker, TimeProvider clock)
 {
     private Lease? _lease;
     private long _highest;
@@ -23,7 +23,7 @@ internal sealed class LeaderLease(
     /// <summary>When the last successful renewal was sent.</summary>
     public TimeSpan RenewedAt { get; private set; }
 
-    public LeaseRenewalGaps Silence { get; } = new(rules.Duration, clock);
+    public LeaseRenewalGaps RenewalGaps { get; } = new(policy.Duration, clock);
 
     public TermHistory TermHistory { get; } = new();
 
@@ -38,7 +38,7 @@ internal sealed class LeaderLease(
         // uses the same unit, so an application can change its engine.
         long time = (clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         _highest = long.Max(time, NextVersion(seen));
-        LeaseRecord taken = rules.Take(LeaseRecord.Leader, $"{Guid.NewGuid():N}", _highest);
+        LeaseRecord taken = policy.Take(LeaseRecord.Leader, $"{Guid.NewGuid():N}", _highest);
         TimeSpan asked = Now;
         TermHistory.Add(taken.Epoch, seen?.Epoch);
         if (!await store.TryChangeAsync(seen, taken, cancellationToken).ConfigureAwait(false))
@@ -48,8 +48,8 @@ internal sealed class LeaderLease(
         }
 
         (Record, RenewedAt) = (taken, asked);
-        Silence.RecordWrite(asked);
-        Lease lease = new(taken.Epoch, () => Now, asked + rules.Leadership, CancellationToken.None);
+        RenewalGaps.RecordWrite(asked);
+        Lease lease = new(taken.Epoch, () => Now, asked + policy.Leadership, CancellationToken.None);
 
         // The lease gets its own timers, because an unresponsive store can block those of the engine.
         if (clock is DedicatedTimers)
@@ -70,8 +70,8 @@ internal sealed class LeaderLease(
             if (await store.TryChangeAsync(held, next, cancellationToken).ConfigureAwait(false))
             {
                 (Record, RenewedAt) = (next, asked);
-                Silence.RecordWrite(asked);
-                if (_lease!.TryRenew(asked + rules.Leadership))
+                RenewalGaps.RecordWrite(asked);
+                if (_lease!.TryRenew(asked + policy.Leadership))
                     return true;
                 break;
             }

@@ -16,8 +16,8 @@ internal sealed class LeaseEngine
       IDisposable
 {
     private readonly ILeaseStore _store;
-    private readonly LeaseLeaderElector _node;
-    private readonly LeaseAcquisitionPolicy _rules;
+    private readonly LeaseLeaderElector _elector;
+    private readonly LeaseAcquisitionPolicy _policy;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger _logger;
     private readonly TimeProvider _clock;
@@ -30,25 +30,25 @@ internal sealed class LeaseEngine
     private long _refusedTerm;
 
     public LeaseEngine(
-        ILeaseStore store, LeaseAcquisitionPolicy rules, IHostApplicationLifetime lifetime, ILogger<LeaseEngine> logger,
-        LeaseClock? clock = null, ThreadPoolStarvationMonitor? pool = null)
+        ILeaseStore store, LeaseAcquisitionPolicy policy, IHostApplicationLifetime lifetime,
+        ILogger<LeaseEngine> logger, LeaseClock? clock = null, ThreadPoolStarvationMonitor? pool = null)
     {
-        (_store, _rules, _lifetime, _logger, _pool) = (store, rules, lifetime, logger, pool);
+        (_store, _policy, _lifetime, _logger, _pool) = (store, policy, lifetime, logger, pool);
         _clock = clock?.Value ?? new DedicatedTimers(BootClock.Best);
         _running = new Lazy<Task>(BeginAsync);
         _subscribers = new SubscriberNotifier<LeaseEngine>(keepsAll: false, logger);
-        _node = new LeaseLeaderElector(store, rules, _clock, () => _subscribers.Publish(this));
+        _elector = new LeaseLeaderElector(store, policy, _clock, () => _subscribers.Publish(this));
     }
 
     public string? FencingRefusal => null;
 
-    public EngineStatus Status => _node.Status is { LeaderNodeId: null } status && Problem is { } problem
+    public EngineStatus Status => _elector.Status is { LeaderNodeId: null } status && Problem is { } problem
         ? status with { Problem = problem }
-        : _node.Status;
+        : _elector.Status;
 
-    public EngineLeadership? Leadership => _node.Leadership;
+    public EngineLeadership? Leadership => _elector.Leadership;
 
-    public TermHistory TermHistory => _node.TermHistory;
+    public TermHistory TermHistory => _elector.TermHistory;
 
     private string? Problem => _store.AwaitedLock
         ?? (_isFailing ? "This node cannot reach the cluster leases. See its log for details." : null)
@@ -59,13 +59,13 @@ internal sealed class LeaseEngine
     /// <summary>Records that the database rejected a commit in a term. The next iteration finds out why.</summary>
     public void OnCommitRejected(long term) => Volatile.Write(ref _refusedTerm, term);
 
-    public void AvoidLeadership(bool avoids) => _node.IsDrained = avoids;
+    public void AvoidLeadership(bool avoids) => _elector.IsDrained = avoids;
 
-    public void OnLocksInUse(TimeSpan timeToLive) => _node.Silence.OnLocksInUse(timeToLive);
+    public void OnLocksInUse(TimeSpan timeToLive) => _elector.RenewalGaps.OnLocksInUse(timeToLive);
 
-    public TimeSpan CountAgainstLock(TimeSpan sinceRenewal) => _node.Silence.CountAgainstLock(sinceRenewal);
+    public TimeSpan CountAgainstLock(TimeSpan sinceRenewal) => _elector.RenewalGaps.CountAgainstLock(sinceRenewal);
 
-    public Task<TimeSpan?> ConfirmSilenceAsync() => _node.ConfirmSilenceAsync(_stopped.Token);
+    public Task<TimeSpan?> ConfirmSilenceAsync() => _elector.ConfirmSilenceAsync(_stopped.Token);
 
     public async ValueTask<EngineLeadership?> ConfirmLeadershipAsync(CancellationToken cancellationToken) =>
         (await ProveAsync(needsVersion: false, cancellationToken).ConfigureAwait(false))?.Leadership;
@@ -80,12 +80,12 @@ internal sealed class LeaseEngine
     {
         try
         {
-            return await OnPoolAsync(_node.StepDownAsync(successor, cancellationToken)).ConfigureAwait(false);
+            return await OnPoolAsync(_elector.StepDownAsync(successor, cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             // The leadership has ended here, but the others have to wait for the end of the lease.
-            LeaseLog.NotReleased(_logger, failure.Message, _rules.Duration);
+            LeaseLog.NotReleased(_logger, failure.Message, _policy.Duration);
             return null;
         }
     }
@@ -106,7 +106,7 @@ internal sealed class LeaseEngine
 
         try
         {
-            return await OnPoolAsync(_node.RemoveAsync(member, cancellationToken)).ConfigureAwait(false) switch
+            return await OnPoolAsync(_elector.RemoveAsync(member, cancellationToken)).ConfigureAwait(false) switch
             {
                 true => null,
                 false => CatgaError.Unavailable("The member was changed concurrently. Try again."),
@@ -144,11 +144,11 @@ internal sealed class LeaseEngine
             await _running.Value.ConfigureAwait(false);
         try
         {
-            await _node.LeaveAsync(cancellationToken).ConfigureAwait(false);
+            await _elector.LeaveAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            LeaseLog.NotReleased(_logger, failure.Message, _rules.Duration);
+            LeaseLog.NotReleased(_logger, failure.Message, _policy.Duration);
         }
 
         await ReturnToPool();
@@ -174,8 +174,8 @@ internal sealed class LeaseEngine
 
     private Task BeginAsync()
     {
-        _lifetime.ApplicationStarted.Register(() => _node.IsListening = true);
-        _lifetime.ApplicationStopping.Register(() => _node.IsStopping = true);
+        _lifetime.ApplicationStarted.Register(() => _elector.IsListening = true);
+        _lifetime.ApplicationStopping.Register(() => _elector.IsStopping = true);
 
         // A caller that starts the engine must not pass on its context, such as its transaction.
         using (ExecutionContext.SuppressFlow())
@@ -189,7 +189,7 @@ internal sealed class LeaseEngine
             return null;
         try
         {
-            return await OnPoolAsync(_node.ProveAsync(needsVersion, cancellationToken)).ConfigureAwait(false);
+            return await OnPoolAsync(_elector.ProveAsync(needsVersion, cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
@@ -201,7 +201,7 @@ internal sealed class LeaseEngine
     {
         string? latest = null;
         string? logged = null;
-        TimeSpan delay = _rules.PollInterval;
+        TimeSpan delay = _policy.PollInterval;
         while (!_stopped.IsCancellationRequested)
         {
             // If the thread pool is stuck, the process can do no work. Waiting for the pool lets its lease expire.
@@ -210,12 +210,12 @@ internal sealed class LeaseEngine
             try
             {
                 await EndRefusedTermAsync().ConfigureAwait(false);
-                bool hasWatched = await _node.PollAsync(_stopped.Token).ConfigureAwait(false);
+                bool hasWatched = await _elector.PollAsync(_stopped.Token).ConfigureAwait(false);
                 if (hasWatched && logged is not null)
                     LeaseLog.Recovered(_logger);
                 if (hasWatched)
                     (latest, logged, _isFailing) = (null, null, false);
-                delay = _rules.PollInterval;
+                delay = _policy.PollInterval;
             }
             catch (Exception failure) when (!_stopped.IsCancellationRequested)
             {
@@ -226,7 +226,7 @@ internal sealed class LeaseEngine
                 if (reason == latest && latest != logged)
                     LeaseLog.Failed(_logger, logged = reason);
                 latest = reason;
-                delay = TimeSpan.FromTicks(long.Min((delay * 2).Ticks, _rules.MaxBackoff.Ticks));
+                delay = TimeSpan.FromTicks(long.Min((delay * 2).Ticks, _policy.MaxBackoff.Ticks));
             }
             catch (Exception)
             {
@@ -243,7 +243,7 @@ internal sealed class LeaseEngine
     private async Task EndRefusedTermAsync()
     {
         if (Interlocked.Exchange(ref _refusedTerm, 0) is not 0 and long term
-            && await _node.EndIfHeldAsync(term, _stopped.Token).ConfigureAwait(false))
+            && await _elector.EndIfHeldAsync(term, _stopped.Token).ConfigureAwait(false))
         {
             LeaseLog.FenceChanged(_logger);
         }
@@ -252,19 +252,19 @@ internal sealed class LeaseEngine
     // A leader tries again quickly after a failure, and notices the end of its lease in time.
     private TimeSpan NextDelay(TimeSpan delay)
     {
-        TimeSpan left = _node.Remaining;
+        TimeSpan left = _elector.Remaining;
         if (left < TimeSpan.Zero)
             return delay;
-        return left < _rules.PollInterval ? left + TimeSpan.FromMilliseconds(1) : _rules.PollInterval;
+        return left < _policy.PollInterval ? left + TimeSpan.FromMilliseconds(1) : _policy.PollInterval;
     }
 
     // Until this process listens, its predecessor may still be using the node name.
     private void LogDuplicateNode()
     {
-        NodeDescription? duplicate = _node.IsListening ? _node.DuplicateNode : null;
+        NodeDescription? duplicate = _elector.IsListening ? _elector.DuplicateNode : null;
         (NodeDescription? before, _duplicateNode) = (_duplicateNode, duplicate);
         if (duplicate is not null && duplicate.Machine != before?.Machine)
-            LeaseLog.NameIsTaken(_logger, _rules.Self.NodeId, duplicate.Machine, duplicate.Endpoint);
+            LeaseLog.NameIsTaken(_logger, _policy.Self.NodeId, duplicate.Machine, duplicate.Endpoint);
     }
 }
 

@@ -16,7 +16,7 @@ internal sealed class LeaseLeaderElector
     private const int LeasesUntilForgotten = 6;
 
     private readonly ILeaseStore _store;
-    private readonly LeaseAcquisitionPolicy _rules;
+    private readonly LeaseAcquisitionPolicy _policy;
     private readonly TimeProvider _clock;
     private readonly LeaseTracker _tracker;
     private readonly LeaderLease _leader;
@@ -34,15 +34,15 @@ internal sealed class LeaseLeaderElector
     /// Creates the node, which does nothing until it is called. It calls <paramref name="changed"/> when the status or
     /// the leadership has changed.
     /// </summary>
-    public LeaseLeaderElector(ILeaseStore store, LeaseAcquisitionPolicy rules, TimeProvider clock, Action changed)
+    public LeaseLeaderElector(ILeaseStore store, LeaseAcquisitionPolicy policy, TimeProvider clock, Action changed)
     {
-        (_store, _rules, _clock, _changed) = (store, rules, clock, changed);
+        (_store, _policy, _clock, _changed) = (store, policy, clock, changed);
         _tracker = new LeaseTracker(clock);
-        _leader = new LeaderLease(store, rules, _tracker, clock);
-        _own = new NodeLease(store, rules, _tracker, clock);
-        _quick = rules.Self.SessionLock is not null && store is ISessionLocks locks ? new(locks, clock) : null;
-        _copy = new DatabaseCopyGuard(rules.Self, store as ISessionLocks, _tracker);
-        _status = EngineStatusFactory.Create(rules.Self, _tracker, _own, _copy, held: null, former: null);
+        _leader = new LeaderLease(store, policy, _tracker, clock);
+        _own = new NodeLease(store, policy, _tracker, clock);
+        _quick = policy.Self.SessionLock is not null && store is ISessionLocks locks ? new(locks, clock) : null;
+        _copy = new DatabaseCopyGuard(policy.Self, store as ISessionLocks, _tracker);
+        _status = EngineStatusFactory.Create(policy.Self, _tracker, _own, _copy, held: null, former: null);
     }
 
     /// <summary>Whether this process listens on the address of the node.</summary>
@@ -54,7 +54,7 @@ internal sealed class LeaseLeaderElector
     /// <summary>Whether an operator has drained the node, so that it must not become the leader.</summary>
     public bool IsDrained { get; set; }
 
-    public LeaseRenewalGaps Silence => _leader.Silence;
+    public LeaseRenewalGaps RenewalGaps => _leader.RenewalGaps;
 
     public TermHistory TermHistory => _leader.TermHistory;
 
@@ -68,14 +68,14 @@ internal sealed class LeaseLeaderElector
     /// <summary>Another process that has the name of this node; null when there is none.</summary>
     public NodeDescription? DuplicateNode => _own.DuplicateNode;
 
-    private bool CanLead => _own.IsHeld && !IsStopping && _rules.Self.Role == MemberRole.Voter
+    private bool CanLead => _own.IsHeld && !IsStopping && _policy.Self.Role == MemberRole.Voter
         && Now >= _ineligibleUntil && !IsDrained && !_tracker.HasDeletedLeader;
 
     private IEnumerable<NodeDescription> Successors => _tracker.Records
         .Where(record => record.IsHeld && record.Name != LeaseRecord.Leader && !_tracker.HasExpired(record))
         .Select(record => record.Node)
         .OfType<NodeDescription>()
-        .Where(node => node.Role == MemberRole.Voter && node.NodeId != _rules.Self.NodeId);
+        .Where(node => node.Role == MemberRole.Voter && node.NodeId != _policy.Self.NodeId);
 
     private TimeSpan Now => _clock.GetElapsedTime(0);
 
@@ -124,7 +124,7 @@ internal sealed class LeaseLeaderElector
 
             // The same instance is returned for as long as a lease is unchanged.
             return before is not null && ReferenceEquals(before, _tracker.Find(LeaseRecord.Leader))
-                && before.Node?.NodeId != _rules.Self.NodeId
+                && before.Node?.NodeId != _policy.Self.NodeId
                     ? LeaseRenewalGaps.Confirm(before, unchangedFor, _tracker.LeaderKnownFor)
                     : null;
         },
@@ -151,7 +151,7 @@ internal sealed class LeaseLeaderElector
             }
 
             // The others need a moment to see that the lease is free.
-            _ineligibleUntil = Now + (_rules.SlowPollInterval * 3);
+            _ineligibleUntil = Now + (_policy.SlowPollInterval * 3);
             await _leader.ReleaseAsync(successor is null ? null : next, limited).ConfigureAwait(false);
             return (CatgaError?)null;
         },
@@ -198,9 +198,9 @@ internal sealed class LeaseLeaderElector
         bool leads = _leader.Record is not null;
         bool holdsSessionLock =
             !leads || _quick is null || await _quick.TryHoldSessionLockAsync(cancellationToken).ConfigureAwait(false);
-        bool renewsOften = Silence.HasLocks && LeaseRenewalGaps.Renewal < _rules.Renewal;
+        bool renewsOften = RenewalGaps.HasLocks && LeaseRenewalGaps.Renewal < _policy.Renewal;
         if (leads && (!holdsSessionLock
-            || IsDue(Now - _leader.RenewedAt, renewsOften ? LeaseRenewalGaps.Renewal : _rules.Renewal)))
+            || IsDue(Now - _leader.RenewedAt, renewsOften ? LeaseRenewalGaps.Renewal : _policy.Renewal)))
         {
             await _leader.TryRenewAsync(cancellationToken).ConfigureAwait(false);
 
@@ -210,11 +210,11 @@ internal sealed class LeaseLeaderElector
         }
 
         // Never renew twice in a row: with the long backoff after failures, this node would never read again.
-        _hasAnnounced = !_hasAnnounced && _own.IsHeld && IsDue(_own.Age, _rules.HeartbeatInterval);
+        _hasAnnounced = !_hasAnnounced && _own.IsHeld && IsDue(_own.Age, _policy.HeartbeatInterval);
         if (_hasAnnounced)
             await _own.RenewAsync(cancellationToken).ConfigureAwait(false);
         else
-            await WatchAsync(cancellationToken).ConfigureAwait(false);
+            await PollLeasesAsync(cancellationToken).ConfigureAwait(false);
         return leads || !_hasAnnounced;
     }
 
@@ -231,7 +231,7 @@ internal sealed class LeaseLeaderElector
         return true;
     }
 
-    private async Task WatchAsync(CancellationToken cancellationToken)
+    private async Task PollLeasesAsync(CancellationToken cancellationToken)
     {
         _tracker.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
         await _copy.VerifyAsync(cancellationToken).ConfigureAwait(false);
@@ -246,11 +246,11 @@ internal sealed class LeaseLeaderElector
             else
                 await ForgetNodesAsync(cancellationToken).ConfigureAwait(false);
         }
-        else if (CanLead && (_rules.MayTake(_tracker, leader, IsListening)
+        else if (CanLead && (_policy.MayTake(_tracker, leader, IsListening)
             || (_quick is not null && await _quick.HasEndedAsync(leader, cancellationToken).ConfigureAwait(false))))
         {
             if (!IsListening
-                && await ClosedPortElectionGate.IsDueAsync(_rules.Self, leader, Successors, _clock, cancellationToken)
+                && await ClosedPortElectionGate.IsDueAsync(_policy.Self, leader, Successors, _clock, cancellationToken)
                     .ConfigureAwait(false))
             {
                 return;
@@ -280,7 +280,7 @@ internal sealed class LeaseLeaderElector
         {
             if (_leader.Record is not null && Leadership is null)
                 await _leader.EndAsync().ConfigureAwait(false);
-            TimeSpan longest = _leader.Record is not null && Remaining < _rules.Renewal ? Remaining : _rules.Renewal;
+            TimeSpan longest = _leader.Record is not null && Remaining < _policy.Renewal ? Remaining : _policy.Renewal;
             using CancellationTokenSource limit = new(longest, _clock);
             using CancellationTokenSource either =
                 CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
@@ -308,7 +308,7 @@ internal sealed class LeaseLeaderElector
     /// <returns>Whether the status or the leadership has changed.</returns>
     private bool Report()
     {
-        EngineStatus next = EngineStatusFactory.Create(_rules.Self, _tracker, _own, _copy, _leader.Record, _status);
+        EngineStatus next = EngineStatusFactory.Create(_policy.Self, _tracker, _own, _copy, _leader.Record, _status);
         EngineLeadership? leadership = Leadership;
         if (ReferenceEquals(next, _status) && leadership == _reportedLeadership)
             return false;
@@ -318,5 +318,5 @@ internal sealed class LeaseLeaderElector
     }
 
     // Iterations do not start at exact times, so anything due within half an iteration counts as due.
-    private bool IsDue(TimeSpan age, TimeSpan interval) => age >= interval - (_rules.PollInterval / 2);
+    private bool IsDue(TimeSpan age, TimeSpan interval) => age >= interval - (_policy.PollInterval / 2);
 }

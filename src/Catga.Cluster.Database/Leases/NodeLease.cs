@@ -2,9 +2,9 @@ namespace Catga.Cluster.Database.Leases;
 
 /// <summary>The lease that publishes this node's address and shows that the node is running.</summary>
 internal sealed class NodeLease(
-    ILeaseStore store, LeaseAcquisitionPolicy rules, LeaseTracker tracker, TimeProvider clock)
+    ILeaseStore store, LeaseAcquisitionPolicy policy, LeaseTracker tracker, TimeProvider clock)
 {
-    private readonly string _name = LeaseRecord.NodePrefix + rules.Self.NodeId;
+    private readonly string _name = LeaseRecord.NodePrefix + policy.Self.NodeId;
     private readonly string _process = $"{Guid.NewGuid():N}";
     private LeaseRecord? _record;
     private TimeSpan _sentAt;
@@ -32,10 +32,10 @@ internal sealed class NodeLease(
 
         IsRemoved |= _record is not null && found is { IsHeld: false };
         _record = null;
-        bool mayTake = rules.MayTake(tracker, found, isListening);
+        bool mayTake = policy.MayTake(tracker, found, isListening);
         DuplicateNode = mayTake ? null : found?.Node;
         if (mayTake && !IsRemoved)
-            await WriteAsync(found, rules.Take(_name, _process, 1), cancellationToken).ConfigureAwait(false);
+            await WriteAsync(found, policy.Take(_name, _process, 1), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Renews the lease to show that this node is running.</summary>

@@ -5,7 +5,7 @@ using k8s.Models;
 namespace Catga.Cluster.Kubernetes.Leases;
 
 /// <summary>Stores the leases as Kubernetes objects, which are updated with optimistic concurrency.</summary>
-internal sealed class KubernetesLeaseStore(KubernetesConnection server, KubernetesLeaseMapper objects)
+internal sealed class KubernetesLeaseStore(KubernetesConnection server, KubernetesLeaseMapper mapper)
     : ILeaseStore, IDisposable
 {
     private Dictionary<string, (LeaseRecord Record, V1Lease Object)> _known = new(StringComparer.Ordinal);
@@ -15,13 +15,13 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
     {
         V1LeaseList list = await server.AskAsync(
             leases => leases.ListNamespacedLeaseAsync(
-                server.Namespace, labelSelector: objects.Selector, cancellationToken: cancellationToken),
+                server.Namespace, labelSelector: mapper.Selector, cancellationToken: cancellationToken),
             cancellationToken).ConfigureAwait(false)
             ?? throw new IOException("The server does not support leases, so it is not a Kubernetes API server.");
 
         // Ignore objects that were copied under another name.
         _known = list.Items.Select(lease => (Record: KubernetesLeaseMapper.Read(lease), Object: lease))
-            .Where(known => known.Object.Name() == objects.NameOf(known.Record.Name))
+            .Where(known => known.Object.Name() == mapper.NameOf(known.Record.Name))
             .ToDictionary(known => known.Record.Name, StringComparer.Ordinal);
         return [.. _known.Values.Select(known => known.Record)];
     }
@@ -43,7 +43,7 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
         {
             return Keep(next, await server.AskAsync(
                 leases => leases.ReplaceNamespacedLeaseAsync(
-                    objects.Write(next, known.Object), stored.Name, server.Namespace,
+                    mapper.Write(next, known.Object), stored.Name, server.Namespace,
                     cancellationToken: cancellationToken),
                 cancellationToken).ConfigureAwait(false));
         }
@@ -62,7 +62,7 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
     {
         V1Lease? created = await server.AskAsync(
             leases => leases.CreateNamespacedLeaseAsync(
-                objects.Write(next, stored: null), server.Namespace, cancellationToken: cancellationToken),
+                mapper.Write(next, stored: null), server.Namespace, cancellationToken: cancellationToken),
             cancellationToken).ConfigureAwait(false);
         if (Keep(next, created))
             return true;
@@ -70,8 +70,8 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
         // Usually another node created it first. If not, throw, or no leader would be elected and no error shown.
         await ReadAsync(cancellationToken).ConfigureAwait(false);
         return _known.ContainsKey(next.Name) ? false : throw new InvalidOperationException(
-            $"The lease {objects.NameOf(next.Name)} cannot be created in the namespace {server.Namespace}. Another "
-            + $"program has a lease with this name and without the label {objects.Selector}, or the namespace does not "
+            $"The lease {mapper.NameOf(next.Name)} cannot be created in the namespace {server.Namespace}. Another "
+            + $"program has a lease with this name and without the label {mapper.Selector}, or the namespace does not "
             + "exist. Pass a different name to AddKubernetesEngine.");
     }
 

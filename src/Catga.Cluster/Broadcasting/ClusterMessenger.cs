@@ -8,7 +8,7 @@ namespace Catga.Cluster.Broadcasting;
 internal sealed class ClusterMessenger(
     IClusterCoordinator coordinator,
     NodeSender nodes,
-    CommandSender leader,
+    CommandSender sender,
     CommandSerializer serializer,
     CommandCallerResolver caller,
     MessageWriter writer,
@@ -34,7 +34,7 @@ internal sealed class ClusterMessenger(
             return Refuse<TResponse>(nodeId: null, refusal);
 
         ForwardedCommandResponse answer =
-            await leader.SendAsync(command!, leader: null, cancellationToken).ConfigureAwait(false);
+            await sender.SendAsync(command!, leader: null, cancellationToken).ConfigureAwait(false);
         return Read<TResponse>(answer.Node, command!, answer);
     }
 

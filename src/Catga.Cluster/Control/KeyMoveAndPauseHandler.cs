@@ -30,12 +30,12 @@ internal sealed class KeyMoveAndPauseHandler(
     // The change must not stop halfway if its caller disconnects, or inherit the context of the caller.
     public async ValueTask<CatgaResult<Unit>> HandleAsync(PauseKey request, CancellationToken cancellationToken)
     {
-        if (Find(request.Task)?.Runs.FirstOrDefault(run => run.Key == request.Key) is not { Ending: null } run)
+        if (Find(request.Task)?.Runs.FirstOrDefault(runner => runner.Key == request.Key) is not { Ending: null } runner)
             return CatgaError.Unavailable("The key is moving to another node. Try again.");
 
         Task<CatgaError?> change;
         using (ExecutionContext.SuppressFlow())
-            change = Task.Run(() => ChangeAsync(request, run, host!.Parts), cancellationToken);
+            change = Task.Run(() => ChangeAsync(request, runner, host!.Shared), cancellationToken);
         return await change.WaitAsync(cancellationToken).ConfigureAwait(false) is { } error ? error : Unit.Value;
     }
 
@@ -44,27 +44,27 @@ internal sealed class KeyMoveAndPauseHandler(
     internal static string Describe(string task, string key) =>
         $"key '{LogSafeText.Escape(key)}' of the task '{LogSafeText.Escape(task)}'";
 
-    private static async Task<CatgaError?> PauseAsync(KeyedTaskRunner run, KeyFence paused, KeyedTaskServices parts)
+    private static async Task<CatgaError?> PauseAsync(KeyedTaskRunner runner, KeyFence paused, KeyedTaskServices shared)
     {
         // The task ends first, so that the store accepts what it saves when it is canceled.
-        await run.PauseAsync().WaitAsync(parts.TimeToLive / 2, parts.Clock)
+        await runner.PauseAsync().WaitAsync(shared.TimeToLive / 2, shared.Clock)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        using TimeLimit limit = new(parts.TimeToLive, parts.Clock, CancellationToken.None);
-        return parts.Fences is { } fences ? await fences.RaiseAsync(paused, limit.Token).ConfigureAwait(false) : null;
+        using TimeLimit limit = new(shared.TimeToLive, shared.Clock, CancellationToken.None);
+        return shared.Fences is { } fences ? await fences.RaiseAsync(paused, limit.Token).ConfigureAwait(false) : null;
     }
 
     private KeyedTaskCoordinator? Find(string name) => host?.Tasks.FirstOrDefault(task => task.Definition.Name == name);
 
-    private async Task<CatgaError?> ChangeAsync(PauseKey request, KeyedTaskRunner run, KeyedTaskServices parts)
+    private async Task<CatgaError?> ChangeAsync(PauseKey request, KeyedTaskRunner runner, KeyedTaskServices shared)
     {
         KeyFence paused = new(request.Task, request.Key, KeyFence.PausedToken);
         string key = LogSafeText.Escape(request.Key);
-        if (!request.IsPaused && run.WaitsForFence)
+        if (!request.IsPaused && runner.WaitsForFence)
         {
             // A node that has just taken the key learns of a pause only from the store's response.
-            await run.Started.WaitAsync(parts.TimeToLive / 2, parts.Clock)
+            await runner.Started.WaitAsync(shared.TimeToLive / 2, shared.Clock)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (run.WaitsForFence)
+            if (runner.WaitsForFence)
                 return CatgaError.Unavailable("The key's node is waiting for the store. Try again.");
         }
 
@@ -72,17 +72,17 @@ internal sealed class KeyMoveAndPauseHandler(
         await _pausing.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         try
         {
-            if (request.IsPaused && await PauseAsync(run, paused, parts).ConfigureAwait(false) is { } refusal)
+            if (request.IsPaused && await PauseAsync(runner, paused, shared).ConfigureAwait(false) is { } refusal)
                 return refusal;
-            if (!request.IsPaused && run.IsPaused && parts.Fences is { } fences)
+            if (!request.IsPaused && runner.IsPaused && shared.Fences is { } fences)
             {
-                using TimeLimit limit = new(parts.TimeToLive, parts.Clock, CancellationToken.None);
+                using TimeLimit limit = new(shared.TimeToLive, shared.Clock, CancellationToken.None);
                 await fences.RemoveAsync(paused, limit.Token).ConfigureAwait(false);
             }
 
             staysPaused = request.IsPaused;
             ControlLog.KeyChanged(logger, key, request.Task, request.IsPaused ? "paused" : "resumed");
-            if (request.IsPaused && parts.Fences is null)
+            if (request.IsPaused && shared.Fences is null)
                 ControlLog.PauseIsNotStored(logger, key, request.Task);
             return null;
         }
@@ -90,7 +90,7 @@ internal sealed class KeyMoveAndPauseHandler(
         {
             // After a failure, the store decides: the run pauses itself again if the store has the pause.
             if (!staysPaused)
-                run.Resume();
+                runner.Resume();
             _pausing.Release();
             host!.Wake();
         }

@@ -18,7 +18,7 @@ internal sealed class NodeDrain(
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
     ILogger<NodeDrain> logger,
-    KeyedTaskHost? keys = null)
+    KeyedTaskHost? taskHost = null)
     : IRequestHandler<ChangeNode>, IRequestHandler<ReportDrain>, IRequestHandler<ConfirmService>, IDisposable
 {
     private readonly SemaphoreSlim _changing = new(1);
@@ -53,7 +53,7 @@ internal sealed class NodeDrain(
         {
             if (!isDrained)
             {
-                keys?.Resume();
+                taskHost?.Resume();
                 await SetAsync(isDrained: false, cancellationToken).ConfigureAwait(false);
                 return null;
             }
@@ -117,10 +117,10 @@ internal sealed class NodeDrain(
             return CatgaError.Conflict($"{self} was not drained, because no other node can lead, or stays in service.");
         }
 
-        if (keys?.Tasks.Where(task => task.Runs.Count > 0 || task.Keys?.Count > 0).ToArray() is not [_, ..] tasks)
+        if (taskHost?.Tasks.Where(task => task.Runs.Count > 0 || task.Keys?.Count > 0).ToArray() is not [_, ..] tasks)
             return null;
         if (!(await locks.ReadAsync(cancellationToken).ConfigureAwait(false))
-            .TryGetValue(out KeyHoldersSnapshot? view, out CatgaError? error))
+            .TryGetValue(out KeyHoldersSnapshot? snapshot, out CatgaError? error))
         {
             return Array.Exists(tasks, task => task.Runs.Count > 0) ? error : null;
         }
@@ -129,12 +129,12 @@ internal sealed class NodeDrain(
         {
             // Even if this node has no keys yet, another node may be handing its keys over to it.
             string name = task.Definition.Name;
-            SortedSet<string> nodes = view.Tasks.GetValueOrDefault(name)?.Nodes ?? [];
+            SortedSet<string> nodes = snapshot.Tasks.GetValueOrDefault(name)?.Nodes ?? [];
             if ((task.Runs.Count > 0 || nodes.Contains(self))
                 && !await IsAnyStayingAsync(nodes.Where(node => node != self), cancellationToken).ConfigureAwait(false))
             {
                 // A new leader may not know the other nodes yet.
-                return view.IsInGracePeriod
+                return snapshot.IsInGracePeriod
                     ? CatgaError.Unavailable("The leader has just changed. Try again in a few seconds.")
                     : CatgaError.Conflict($"{self} was not drained, because no other node runs {name}.");
             }
@@ -149,16 +149,16 @@ internal sealed class NodeDrain(
         await SetAsync(isDrained: true, cancellationToken).ConfigureAwait(false);
         _watching ??= new RestartingTaskRunner(
             DrainedNodes.ReportInterval, (failure, _) => ControlLog.ReportFailed(logger, failure), clock)
-            .RunAsync(WatchAsync, cancellationToken);
-        if (keys is not null)
+            .RunAsync(ReportAndResignAsync, cancellationToken);
+        if (taskHost is not null)
         {
             using TimeLimit limit = new(cluster.Value.HandOverTimeout, clock, cancellationToken);
-            await keys.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await taskHost.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return await ResignAsync(cancellationToken).ConfigureAwait(false) is { } refusal
             ? CatgaError.Unavailable($"The node is drained, but still leads. It will retry. {refusal.Message}")
-            : keys?.Tasks.Any(task => task.Runs.Count > 0) == true
+            : taskHost?.Tasks.Any(task => task.Runs.Count > 0) == true
                 ? CatgaError.Unavailable("The node is drained, but still has keys. They move when their tasks end.")
                 : null;
     }
@@ -198,7 +198,7 @@ internal sealed class NodeDrain(
     }
 
     // Some engines can elect a drained node, and each new leader must learn which nodes are drained.
-    private async Task WatchAsync(CancellationToken cancellationToken)
+    private async Task ReportAndResignAsync(CancellationToken cancellationToken)
     {
         using PeriodicTimer timer = new(DrainedNodes.ReportInterval, clock);
         while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))

@@ -19,7 +19,7 @@ internal sealed class ClusterHealthCheck(
     IClusterCoordinator coordinator,
     IClusterEngine engine,
     TimeProvider clock,
-    LeaderProbeState? contact = null,
+    LeaderProbeState? probe = null,
     DrainedNodes? drained = null,
     OnlyLeaderWrites? replicatedStore = null)
     : IHealthCheck
@@ -55,7 +55,7 @@ internal sealed class ClusterHealthCheck(
         }
 
         // Without the replicated store, the files contain no application data, so the node can stay in service.
-        HealthCheckResult result = Judge(coordinator.Status);
+        HealthCheckResult result = Evaluate(coordinator.Status);
         if (engine.Status.AreFilesLost)
         {
             return replicatedStore is null && result.Status != HealthStatus.Unhealthy
@@ -69,7 +69,7 @@ internal sealed class ClusterHealthCheck(
             : result;
     }
 
-    private HealthCheckResult Judge(ClusterStatus view)
+    private HealthCheckResult Evaluate(ClusterStatus view)
     {
         Dictionary<string, object> facts = new(StringComparer.Ordinal)
         {
@@ -95,7 +95,7 @@ internal sealed class ClusterHealthCheck(
                 HealthCheckResult.Unhealthy("This node is still receiving the data", data: facts),
 
             // The node stays in service, because it can still do everything that needs no leader.
-            { LeaderEndpoint: { } leader } when contact?.FindProblem(leader) is { } problem =>
+            { LeaderEndpoint: { } leader } when probe?.FindProblem(leader) is { } problem =>
                 HealthCheckResult.Degraded($"This node cannot forward commands to the leader. {problem}", data: facts),
             { LeaderNodeId: not null } => HealthCheckResult.Healthy("Cluster has a leader", facts),
             { HasQuorum: true } => HealthCheckResult.Degraded("Leadership is being handed over", data: facts),

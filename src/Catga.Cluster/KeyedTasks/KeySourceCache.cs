@@ -6,13 +6,13 @@ using Catga.Raft.Hosting.Transport;
 namespace Catga.Cluster.KeyedTasks;
 
 /// <summary>The keys of one task, as this node last read them. Only the node's balancing loop calls it.</summary>
-internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices parts)
+internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices shared)
 {
     public const int MaxKeyLength = 200;
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly LogThrottle _logThrottle = new(parts.Clock);
+    private readonly LogThrottle _logThrottle = new(shared.Clock);
     private Task _reading = Task.CompletedTask;
     private long? _askedAt;
     private volatile KeySourceResult? _listed;
@@ -25,7 +25,7 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
     public IEnumerable<string> Problems => new[] { _listed?.Refusal, _failure }.OfType<string>();
 
     public bool IsDue => _askedAt is not { } askedAt
-        || parts.Clock.GetElapsedTime(askedAt) >= (_listed is null ? parts.Round : parts.Options.RefreshInterval);
+        || shared.Clock.GetElapsedTime(askedAt) >= (_listed is null ? shared.Round : shared.Options.RefreshInterval);
 
     /// <summary>
     /// Reads the keys again. A slow source must not delay this round, so a late result is used in a later one.
@@ -35,15 +35,15 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
         if (!_reading.IsCompleted || (task.FixedKeys is not null && _listed is not null))
             return;
 
-        _askedAt = parts.Clock.GetTimestamp();
+        _askedAt = shared.Clock.GetTimestamp();
         _reading = ReadAsync(cancellationToken);
-        await _reading.WaitAsync(parts.Round, parts.Clock, cancellationToken)
+        await _reading.WaitAsync(shared.Round, shared.Clock, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
-        using TimeLimit limit = new(ReadTimeout, parts.Clock, cancellationToken);
+        using TimeLimit limit = new(ReadTimeout, shared.Clock, cancellationToken);
         CancellationToken token = limit.Token;
         try
         {
@@ -51,9 +51,9 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
             KeySourceResult listed =
                 await Task.Run(() => ListAsync(token), token).WaitAsync(token).ConfigureAwait(false);
             if (listed.Refusal is { } refusal && refusal != _listed?.Refusal)
-                KeyedTaskLog.Refused(parts.Logger, refusal);
+                KeyedTaskLog.Refused(shared.Logger, refusal);
             if (listed.Keys.Count == 0 && _listed is { Keys.Count: > 0 and var before })
-                KeyedTaskLog.SourceIsEmpty(parts.Logger, task.Name, before);
+                KeyedTaskLog.SourceIsEmpty(shared.Logger, task.Name, before);
             (_listed, _failure) = (listed, null);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -64,13 +64,13 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
                 : $"failed with {failure.GetType().Name}";
             _failure = $"The key source of {task.Name} {reason}; see the log.";
             if (_logThrottle.ShouldLog(task.Name, reason))
-                KeyedTaskLog.SourceFailed(parts.Logger, failure, task.Name, reason);
+                KeyedTaskLog.SourceFailed(shared.Logger, failure, task.Name, reason);
         }
     }
 
     private async Task<KeySourceResult> ListAsync(CancellationToken cancellationToken)
     {
-        AsyncServiceScope scope = parts.Scopes.CreateAsyncScope();
+        AsyncServiceScope scope = shared.Scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
             IEnumerable<string> all =

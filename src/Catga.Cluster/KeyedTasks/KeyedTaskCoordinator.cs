@@ -3,15 +3,15 @@ namespace Catga.Cluster.KeyedTasks;
 /// <summary>Takes and releases the keys of one keyed task on this node. Its balancing rounds never overlap.</summary>
 /// <param name="task">The task.</param>
 /// <param name="self">The name of this node.</param>
-/// <param name="parts">The services.</param>
+/// <param name="shared">The services.</param>
 /// <param name="wake">Begins the next round early.</param>
-internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self, KeyedTaskServices parts, Action wake)
+internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self, KeyedTaskServices shared, Action wake)
 {
     // A leader of an earlier release creates a token for each lock, and the first locks must not expire meanwhile.
     public const int MaxLocksPerAcquire = 500;
 
-    private readonly KeySourceCache _list = new(task, parts);
-    private readonly UnservedKeyTracker _problems = new(task.Name, parts);
+    private readonly KeySourceCache _keyCache = new(task, shared);
+    private readonly UnservedKeyTracker _unserved = new(task.Name, shared);
     private readonly Dictionary<string, KeyedTaskRunner> _runs = new(StringComparer.Ordinal);
 
     // A key that returns because no other node lists it must not be given up repeatedly.
@@ -30,19 +30,19 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
     public KeyedTaskDefinition Definition => task;
 
-    public PlacementHintPublisher Hints { get; } = new(task.Name, self, parts);
+    public PlacementHintPublisher Hints { get; } = new(task.Name, self, shared);
 
     /// <summary>The keys as this node last read them; null before the first read. Thread-safe.</summary>
-    public IReadOnlySet<string>? Keys => _list.Keys;
+    public IReadOnlySet<string>? Keys => _keyCache.Keys;
 
     /// <summary>The keys that no node ran in the last round, although they should have.</summary>
-    public int UnservedKeys => _problems.Unserved;
+    public int UnservedKeys => _unserved.Unserved;
 
     /// <summary>The runners of this node's keys, including those that are stopping. Thread-safe.</summary>
     public IReadOnlyList<KeyedTaskRunner> Runs => _current;
 
     /// <summary>Sentences that describe the problems of the last round. Thread-safe.</summary>
-    public IReadOnlyList<string> Problems => _problems.Sentences;
+    public IReadOnlyList<string> Problems => _unserved.Sentences;
 
     /// <summary>Whether the last round has found nothing to do, now or later.</summary>
     public bool IsSettled { get; private set; }
@@ -50,16 +50,16 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     /// <summary>Stops all tasks, and takes no more keys. The other nodes then divide the keys among them.</summary>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        foreach (KeyedTaskRunner run in _current)
-            run.End();
+        foreach (KeyedTaskRunner runner in _current)
+            runner.End();
         Hints.Clear();
-        _problems.Clear();
+        _unserved.Clear();
         IsSettled = _current.Length == 0;
         await Hints.PublishAsync(_current, mayTake: false, cancellationToken).ConfigureAwait(false);
         if (_membership is { } membership)
         {
             _membership = null;
-            await parts.Locks.ReleaseAsync([membership], cancellationToken).ConfigureAwait(false);
+            await shared.Locks.ReleaseAsync([membership], cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -68,18 +68,18 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     /// </summary>
     public async Task ReleaseEndedAsync(CancellationToken cancellationToken)
     {
-        KeyedTaskRunner[] ended = [.. _current.Where(run => run.Completion.IsCompleted)];
+        KeyedTaskRunner[] ended = [.. _current.Where(runner => runner.Completion.IsCompleted)];
         if (ended.Length == 0)
             return;
 
-        string[] lost = [.. ended.Where(run => !run.Held.IsValid).Select(run => run.Key)];
+        string[] lost = [.. ended.Where(runner => !runner.Held.IsValid).Select(runner => runner.Key)];
         if (lost.Length > 0)
-            KeyedTaskLog.Lost(parts.Logger, task.Name, KeyListFormatter.Join(lost), parts.TimeToLive);
-        await parts.Locks.ReleaseAsync([.. ended.Select(run => run.Held)], cancellationToken).ConfigureAwait(false);
-        foreach (KeyedTaskRunner run in ended)
+            KeyedTaskLog.Lost(shared.Logger, task.Name, KeyListFormatter.Join(lost), shared.TimeToLive);
+        await shared.Locks.ReleaseAsync([.. ended.Select(each => each.Held)], cancellationToken).ConfigureAwait(false);
+        foreach (KeyedTaskRunner runner in ended)
         {
-            _runs.Remove(run.Key);
-            run.Dispose();
+            _runs.Remove(runner.Key);
+            runner.Dispose();
         }
 
         _current = [.. _runs.Values];
@@ -94,9 +94,9 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     public async Task PrepareAsync(
         CatgaResult<KeyHoldersSnapshot> view, bool skipsDelays, CancellationToken cancellationToken)
     {
-        _isFresh = skipsDelays || _list.IsDue;
+        _isFresh = skipsDelays || _keyCache.IsDue;
         if (_isFresh)
-            await _list.RefreshAsync(cancellationToken).ConfigureAwait(false);
+            await _keyCache.RefreshAsync(cancellationToken).ConfigureAwait(false);
 
         KeyHolders holders = HoldersIn(view);
         bool isMember = _membership is { IsValid: true } && holders.Nodes.Contains(self);
@@ -104,7 +104,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         TrackNodes(holders, isSteady: grants && isMember);
 
         // Wait for other nodes that are starting or have also lost their locks, because they need a round to join.
-        _takes = grants && isMember && (skipsDelays || parts.Clock.GetElapsedTime(_joinedAt) > parts.Round * 1.5);
+        _takes = grants && isMember && (skipsDelays || shared.Clock.GetElapsedTime(_joinedAt) > shared.Round * 1.5);
     }
 
     /// <summary>
@@ -117,7 +117,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     {
         if (!_takes || _isFresh || Choose(plan, HoldersIn(view)).Length == 0)
             return false;
-        await _list.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        await _keyCache.RefreshAsync(cancellationToken).ConfigureAwait(false);
         return _isFresh = true;
     }
 
@@ -127,32 +127,32 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         CancellationToken cancellationToken)
     {
         KeyHolders holders = HoldersIn(view);
-        IEnumerable<KeyedTaskRunner> removed = _current.Where(run => _list.Keys?.Contains(run.Key) == false);
+        IEnumerable<KeyedTaskRunner> removed = _current.Where(runner => _keyCache.Keys?.Contains(runner.Key) == false);
         End("they are no longer listed", removed, isRemoved: true);
-        if (_list.Keys is { } listed)
+        if (_keyCache.Keys is { } listed)
             Hints.Update(_runs, listed);
         if (_takes)
             PassOn(holders);
         if (_takes && (skipsDelays || IsStable()))
             GiveUp(FindSurplus(plan, holders));
         if (_takes && _isFresh)
-            await TakeAsync(Choose(plan, holders), holders, cancellationToken).ConfigureAwait(false);
-        else if (!_takes && view.IsSuccess && _list.Keys is not null)
+            await LockAndStartAsync(Choose(plan, holders), holders, cancellationToken).ConfigureAwait(false);
+        else if (!_takes && view.IsSuccess && _keyCache.Keys is not null)
             await JoinAsync(cancellationToken).ConfigureAwait(false);
         if (view is { IsSuccess: true, Value.IsInGracePeriod: false })
             await Hints.PublishAsync(_current, mayTake: true, cancellationToken).ConfigureAwait(false);
 
-        _problems.Update(_list, plan, holders, _runs, view.Error);
-        IsSettled = _list.Keys is null
-            ? _list.Problems.Any()
+        _unserved.Update(_keyCache, plan, holders, _runs, view.Error);
+        IsSettled = _keyCache.Keys is null
+            ? _keyCache.Problems.Any()
             : _takes && plan.Free.Length == 0 && FindSurplus(plan, holders).Length == 0 && Hints.ArePublished
-                && _current.All(run => run.Ending is null && !run.WaitsForFence);
+                && _current.All(runner => runner.Ending is null && !runner.WaitsForFence);
     }
 
     /// <summary>Remembers which keys are paused. A drained node does that too, because it can be resumed.</summary>
     public void RecordPausedKeys(CatgaResult<KeyHoldersSnapshot> view)
     {
-        if (parts.Fences is not null || view is not { IsSuccess: true, Value.IsInGracePeriod: false })
+        if (shared.Fences is not null || view is not { IsSuccess: true, Value.IsInGracePeriod: false })
             return;
 
         KeyHolders holders = HoldersIn(view);
@@ -166,37 +166,37 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
     // Rebalancing waits for a stable cluster, so that a crash loop, a new leader, or a failing key that moves from node
     // to node does not make other keys move.
-    private bool IsStable() => parts.Clock.GetElapsedTime(_steadySince) > parts.TimeToLive
+    private bool IsStable() => shared.Clock.GetElapsedTime(_steadySince) > shared.TimeToLive
         && (_failures.ChangedAt is not { } changedAt
-            || parts.Clock.GetElapsedTime(changedAt) > parts.DowntimeThreshold);
+            || shared.Clock.GetElapsedTime(changedAt) > shared.DowntimeThreshold);
 
     private void TrackNodes(KeyHolders holders, bool isSteady)
     {
         if (holders.FailureCount != _failures.Count)
-            _failures = (holders.FailureCount, parts.Clock.GetTimestamp());
+            _failures = (holders.FailureCount, shared.Clock.GetTimestamp());
         if (isSteady && holders.Nodes.SequenceEqual(_nodes, StringComparer.Ordinal))
             return;
 
         _nodes = [.. holders.Nodes];
-        _steadySince = parts.Clock.GetTimestamp();
+        _steadySince = shared.Clock.GetTimestamp();
         _givenUp.Clear();
     }
 
     private void PassOn(KeyHolders holders)
     {
         End("another node has asked for them",
-            _current.Where(run => (holders.FindMoveTarget(run.Key) ?? self) != self));
+            _current.Where(runner => (holders.FindMoveTarget(runner.Key) ?? self) != self));
 
         // The Failed hint must be published first. Otherwise, the key could be assigned to this node again.
         KeyedTaskRunner[] failing =
         [
-            .. _current.Where(run => run is { KeepsFailing: true, Ending: null }
-                && holders.Has(PlacementHint.Failed, run.Key, self) && !holders.FailsEverywhere(run.Key)),
+            .. _current.Where(runner => runner is { KeepsFailing: true, Ending: null }
+                && holders.Has(PlacementHint.Failed, runner.Key, self) && !holders.FailsEverywhere(runner.Key)),
         ];
-        if (KeyListFormatter.Join([.. failing.Select(run => run.Key)]) is { Length: > 0 } names)
-            KeyedTaskLog.PassesOnFailing(parts.Logger, task.Name, names);
-        foreach (KeyedTaskRunner run in failing)
-            run.End();
+        if (KeyListFormatter.Join([.. failing.Select(runner => runner.Key)]) is { Length: > 0 } names)
+            KeyedTaskLog.PassesOnFailing(shared.Logger, task.Name, names);
+        foreach (KeyedTaskRunner runner in failing)
+            runner.End();
     }
 
     private async Task JoinAsync(CancellationToken cancellationToken)
@@ -205,35 +205,35 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
             return;
 
         if (_membership is { } lost)
-            await parts.Locks.ReleaseAsync([lost], cancellationToken).ConfigureAwait(false);
-        _membership = (await parts.Locks.TryTakeAsync([KeyHolders.LockOfNode(task.Name, self)], cancellationToken)
+            await shared.Locks.ReleaseAsync([lost], cancellationToken).ConfigureAwait(false);
+        _membership = (await shared.Locks.TryTakeAsync([KeyHolders.LockOfNode(task.Name, self)], cancellationToken)
             .ConfigureAwait(false))[0];
-        _joinedAt = parts.Clock.GetTimestamp();
+        _joinedAt = shared.Clock.GetTimestamp();
     }
 
     // Also takes keys that stay free, because their assigned node does not list them or cannot start them.
     private string[] Choose(KeyAssignmentPlan plan, KeyHolders holders)
     {
-        TimeSpan longest = parts.TimeToLive * 1.5;
-        IEnumerable<string> left = parts.Clock.GetElapsedTime(_steadySince) > longest
+        TimeSpan longest = shared.TimeToLive * 1.5;
+        IEnumerable<string> left = shared.Clock.GetElapsedTime(_steadySince) > longest
             ? plan.Free.Where(key =>
-                _problems.FreeFor(key) > longest * (holders.Has(PlacementHint.Failed, key, self) ? 2 : 1))
+                _unserved.FreeFor(key) > longest * (holders.Has(PlacementHint.Failed, key, self) ? 2 : 1))
             : [];
         return [.. plan.Own.Union(left, StringComparer.Ordinal).Where(key => !_runs.ContainsKey(key))];
     }
 
-    private async Task TakeAsync(string[] keys, KeyHolders holders, CancellationToken cancellationToken)
+    private async Task LockAndStartAsync(string[] keys, KeyHolders holders, CancellationToken cancellationToken)
     {
         List<string> taken = [];
         foreach (string[] part in keys.Chunk(MaxLocksPerAcquire))
         {
-            DistributedLock?[] locks = await parts.Locks
+            DistributedLock?[] locks = await shared.Locks
                 .TryTakeAsync([.. part.Select(key => KeyHolders.LockOfKey(task.Name, key))], cancellationToken)
                 .ConfigureAwait(false);
             foreach ((string key, DistributedLock? held) in part.Zip(locks).Where(each => each.Second is not null))
             {
-                KeyedTaskRunner run = _runs[key] = new(task, key, held!, _paused.Contains(key), parts);
-                _ = run.Completion.ContinueWith(_ => wake(), TaskScheduler.Default);
+                KeyedTaskRunner runner = _runs[key] = new(task, key, held!, _paused.Contains(key), shared);
+                _ = runner.Completion.ContinueWith(_ => wake(), TaskScheduler.Default);
                 taken.Add(key);
             }
 
@@ -243,10 +243,10 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         }
 
         if (KeyListFormatter.Join(taken) is { Length: > 0 } names)
-            KeyedTaskLog.Took(parts.Logger, task.Name, names);
+            KeyedTaskLog.Took(shared.Logger, task.Name, names);
         _givenUp.ExceptWith(taken.Where(key => holders.HasFailed(key) || holders.FindMoveTarget(key) is not null));
         if (KeyListFormatter.Join([.. taken.Where(_givenUp.Contains)]) is { Length: > 0 } returned)
-            KeyedTaskLog.TookBack(parts.Logger, task.Name, returned);
+            KeyedTaskLog.TookBack(shared.Logger, task.Name, returned);
     }
 
     // The locks can still show keys that this node has released, so it counts its own tasks.
@@ -256,14 +256,14 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
             return [];
 
         KeyedTaskRunner[] running =
-            [.. _current.Where(run => run.Ending is null && !holders.Has(PlacementHint.Failed, run.Key, self))];
+            [.. _current.Where(each => each.Ending is null && !holders.Has(PlacementHint.Failed, each.Key, self))];
         string[] receivers =
             [.. plan.Receivers.Where(node => !holders.Has(PlacementHint.MoreMayFail, KeyHolders.NoKey, node))];
         return
         [
-            .. running.Where(run => !_givenUp.Contains(run.Key) && holders.FindMoveTarget(run.Key) is null
-                    && Array.Exists(receivers, node => !holders.Has(PlacementHint.Failed, run.Key, node)))
-                .OrderBy(run => KeyAssignmentPlan.Hash(run.Key))
+            .. running.Where(runner => !_givenUp.Contains(runner.Key) && holders.FindMoveTarget(runner.Key) is null
+                    && Array.Exists(receivers, node => !holders.Has(PlacementHint.Failed, runner.Key, node)))
+                .OrderBy(runner => KeyAssignmentPlan.Hash(runner.Key))
                 .Take(running.Length - most),
         ];
     }
@@ -273,20 +273,20 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         if (surplus.Length == 0)
             return;
 
-        _givenUp.IntersectWith(_list.Keys!);
-        _givenUp.UnionWith(surplus.Select(run => run.Key));
+        _givenUp.IntersectWith(_keyCache.Keys!);
+        _givenUp.UnionWith(surplus.Select(runner => runner.Key));
         End("other nodes have fewer keys", surplus);
     }
 
     private void End(string reason, IEnumerable<KeyedTaskRunner> runs, bool isRemoved = false)
     {
-        KeyedTaskRunner[] ending = [.. runs.Where(run => run.Ending is null)];
+        KeyedTaskRunner[] ending = [.. runs.Where(runner => runner.Ending is null)];
         if (ending.Length == 0)
             return;
 
-        string names = KeyListFormatter.Join([.. ending.Select(run => run.Key)]);
-        KeyedTaskLog.GivesUp(parts.Logger, task.Name, names, reason);
-        foreach (KeyedTaskRunner run in ending)
-            run.End(isRemoved);
+        string names = KeyListFormatter.Join([.. ending.Select(runner => runner.Key)]);
+        KeyedTaskLog.GivesUp(shared.Logger, task.Name, names, reason);
+        foreach (KeyedTaskRunner runner in ending)
+            runner.End(isRemoved);
     }
 }

@@ -14,7 +14,7 @@ namespace Catga.Cluster.KeyedTasks;
 /// <summary>Runs and periodically balances this node's keyed tasks, and hands their keys over at shutdown.</summary>
 internal sealed class KeyedTaskHost(
     IEnumerable<KeyedTaskDefinition> definitions,
-    KeyedTaskServices parts,
+    KeyedTaskServices shared,
     IClusterEngine engine,
     NodeReports reports,
     IOptions<RaftClusterConfiguration> cluster)
@@ -39,7 +39,7 @@ internal sealed class KeyedTaskHost(
 
     public IReadOnlyList<KeyedTaskCoordinator> Tasks => _tasks;
 
-    public KeyedTaskServices Parts => parts;
+    public KeyedTaskServices Shared => shared;
 
     /// <summary>Completes when this node has had its first round, in which it joins the others.</summary>
     public Task FirstRound => _firstRound.Task;
@@ -60,26 +60,27 @@ internal sealed class KeyedTaskHost(
     public Task StartedAsync(CancellationToken cancellationToken)
     {
         _tasks =
-            [.. definitions.Select(task => new KeyedTaskCoordinator(task, engine.Status.NodeId, parts, _changed.Fire))];
+            [.. definitions.Select(task =>
+                new KeyedTaskCoordinator(task, engine.Status.NodeId, shared, _changed.Fire))];
         reports.Add(Report, () => JsonSerializer.Serialize(Problems, KeyedTaskJson.Default.StringArray));
         _meter.CreateObservableGauge(
             ClusterTelemetry.UnservedKeys,
             () => _tasks.Select(task => new Measurement<long>(
                 task.UnservedKeys,
-                KeyValuePair.Create<string, object?>(ClusterTelemetry.Node, parts.Node),
+                KeyValuePair.Create<string, object?>(ClusterTelemetry.Node, shared.Node),
                 KeyValuePair.Create<string, object?>(ClusterTelemetry.TaskName, task.Definition.Name))),
             "{key}",
             "Keys that no node runs, or whose task keeps failing.");
 
         // The code that starts the host must not pass on its context, such as its transaction.
         RestartingTaskRunner runner =
-            new(parts.Round, (failure, _) => KeyedTaskLog.RoundFailed(parts.Logger, failure), parts.Clock);
+            new(shared.Round, (failure, _) => KeyedTaskLog.RoundFailed(shared.Logger, failure), shared.Clock);
         CancellationToken stopped = _stopped.Token;
         using (ExecutionContext.SuppressFlow())
         {
             // Renewals have their own loop, so that a slow key source cannot make a lock expire.
             _ = Task.Run(
-                () => runner.RunAsync(token => parts.RenewAsync(HolderList.Prefix, token), stopped),
+                () => runner.RunAsync(token => shared.RenewAsync(HolderList.Prefix, token), stopped),
                 CancellationToken.None);
             _rounds = Task.Run(() => runner.RunAsync(RunAsync, stopped), CancellationToken.None);
         }
@@ -90,7 +91,7 @@ internal sealed class KeyedTaskHost(
     public async Task HandOverAsync(CancellationToken cancellationToken)
     {
         Cancel(_leaving);
-        await _rounds.WaitAsync(cluster.Value.HandOverTimeout, parts.Clock, cancellationToken)
+        await _rounds.WaitAsync(cluster.Value.HandOverTimeout, shared.Clock, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -104,7 +105,7 @@ internal sealed class KeyedTaskHost(
         foreach (KeyedTaskCoordinator task in _tasks.Where(task => task.Runs.Count > 0))
         {
             KeyedTaskLog.NotEnded(
-                parts.Logger, task.Definition.Name, KeyListFormatter.Join([.. task.Runs.Select(run => run.Key)]));
+                shared.Logger, task.Definition.Name, KeyListFormatter.Join([.. task.Runs.Select(each => each.Key)]));
         }
 
         Dispose();
@@ -128,7 +129,7 @@ internal sealed class KeyedTaskHost(
         _isDrained = true;
         Wake();
         while (Array.Exists(_tasks, task => task.Runs.Count > 0))
-            await Task.Delay(LeavePollInterval, parts.Clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(LeavePollInterval, shared.Clock, cancellationToken).ConfigureAwait(false);
         await WaitUntilGrantedAsync(keys, cancellationToken).ConfigureAwait(false);
     }
 
@@ -164,8 +165,8 @@ internal sealed class KeyedTaskHost(
     private void Cancel(CancellationTokenSource source)
     {
         _ = source.CancelAsync();
-        foreach (KeyedTaskRunner run in _tasks.SelectMany(task => task.Runs))
-            run.End();
+        foreach (KeyedTaskRunner runner in _tasks.SelectMany(task => task.Runs))
+            runner.End();
     }
 
     private async Task RunAsync(CancellationToken cancellationToken)
@@ -173,12 +174,12 @@ internal sealed class KeyedTaskHost(
         CancellationToken leaving = _leaving.Token;
         while (!leaving.IsCancellationRequested)
         {
-            (Task changed, Task released) = (_changed.Next, parts.Locks.NextRelease);
+            (Task changed, Task released) = (_changed.Next, shared.Locks.NextRelease);
             TaskCompletionSource<bool>? hurried = Interlocked.Exchange(ref _hurried, null);
             await Task.WhenAll(_tasks.Select(task => task.ReleaseEndedAsync(cancellationToken))).ConfigureAwait(false);
-            CatgaResult<KeyHoldersSnapshot> view = await parts.Locks.ReadAsync(leaving).ConfigureAwait(false);
+            CatgaResult<KeyHoldersSnapshot> view = await shared.Locks.ReadAsync(leaving).ConfigureAwait(false);
             if (!leaving.IsCancellationRequested)
-                await FollowAsync(view, skipsDelays: hurried is not null, cancellationToken).ConfigureAwait(false);
+                await ReassignAsync(view, skipsDelays: hurried is not null, cancellationToken).ConfigureAwait(false);
 
             _firstRound.TrySetResult();
             hurried?.SetResult(Array.TrueForAll(_tasks, task => task.IsSettled));
@@ -188,7 +189,7 @@ internal sealed class KeyedTaskHost(
         await LeaveAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task FollowAsync(
+    private async Task ReassignAsync(
         CatgaResult<KeyHoldersSnapshot> view, bool skipsDelays, CancellationToken cancellationToken)
     {
         foreach (KeyedTaskCoordinator task in _tasks)
@@ -215,19 +216,19 @@ internal sealed class KeyedTaskHost(
 
     private Dictionary<string, KeyAssignmentPlan> Plan(CatgaResult<KeyHoldersSnapshot> view) =>
         KeyAssignmentPlan.Create(
-            parts.Node,
+            shared.Node,
             _tasks.ToDictionary(
                 task => task.Definition.Name, task => task.Keys ?? Enumerable.Empty<string>(), StringComparer.Ordinal),
             view.IsSuccess ? view.Value.Tasks : KeyHolders.Read([]),
-            parts.Options.MaxKeys);
+            shared.Options.MaxKeys);
 
     private (string Task, string Key)[] ListKeys() =>
-        [.. _tasks.SelectMany(task => task.Runs, (task, run) => (task.Definition.Name, run.Key))];
+        [.. _tasks.SelectMany(task => task.Runs, (task, runner) => (task.Definition.Name, runner.Key))];
 
     private async Task PauseAsync(Task changed, Task released, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        LatestPause = Task.WhenAny(changed, released, Task.Delay(parts.Round, parts.Clock, over.Token));
+        LatestPause = Task.WhenAny(changed, released, Task.Delay(shared.Round, shared.Clock, over.Token));
         await LatestPause.ConfigureAwait(false);
         await over.CancelAsync().ConfigureAwait(false);
     }
@@ -250,14 +251,14 @@ internal sealed class KeyedTaskHost(
     // The next leader grants no locks in its grace period, so this leader waits until other nodes hold its keys.
     private async Task WaitUntilGrantedAsync((string Task, string Key)[] keys, CancellationToken cancellationToken)
     {
-        using TimeLimit limit = new(parts.Round * 3, parts.Clock, cancellationToken);
+        using TimeLimit limit = new(shared.Round * 3, shared.Clock, cancellationToken);
         while (engine.Leadership is not null && !limit.Token.IsCancellationRequested
-            && await parts.Locks.ReadAsync(limit.Token).ConfigureAwait(false)
-                is { IsSuccess: true, Value: { IsInGracePeriod: false } view }
-            && Array.Exists(keys, each => view.Tasks.GetValueOrDefault(each.Task) is { Nodes.Count: > 0 } holders
+            && await shared.Locks.ReadAsync(limit.Token).ConfigureAwait(false)
+                is { IsSuccess: true, Value: { IsInGracePeriod: false } snapshot }
+            && Array.Exists(keys, each => snapshot.Tasks.GetValueOrDefault(each.Task) is { Nodes.Count: > 0 } holders
                 && !holders.NodeOfKey.ContainsKey(each.Key)))
         {
-            await Task.Delay(LeavePollInterval, parts.Clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(LeavePollInterval, shared.Clock, cancellationToken).ConfigureAwait(false);
         }
     }
 }

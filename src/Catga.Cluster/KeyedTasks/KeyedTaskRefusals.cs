@@ -6,12 +6,12 @@ namespace Catga.Cluster.KeyedTasks;
 /// <summary>Creates the responses of a node that holds a key, but accepts no commands for it.</summary>
 internal static class KeyedTaskRefusals
 {
-    public static ForwardedCommandResponse Paused(KeyFence key, KeyedTaskServices parts)
+    public static ForwardedCommandResponse Paused(KeyFence key, KeyedTaskServices shared)
     {
-        bool waits = !parts.Options.RejectsCommandsWhilePaused;
+        bool waits = !shared.Options.RejectsCommandsWhilePaused;
         if (waits)
         {
-            parts.RuntimeWarnings?.Warn(
+            shared.RuntimeWarnings?.Warn(
                 WarningCode.CommandWaitsForPausedKey,
                 $"A command for a paused key of {key.Task} waits until the key is resumed, or until "
                 + "Cluster:Forwarding:Timeout has passed. To make such commands fail immediately, set "

@@ -14,7 +14,7 @@ internal sealed class KeyedTaskRunner : IDisposable
     private const int FailuresUntilMove = 3;
 
     private readonly KeyedTaskDefinition _task;
-    private readonly KeyedTaskServices _parts;
+    private readonly KeyedTaskServices _shared;
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly KeyPauseGate _pause = new();
@@ -33,11 +33,11 @@ internal sealed class KeyedTaskRunner : IDisposable
     private volatile string? _failure;
 
     public KeyedTaskRunner(
-        KeyedTaskDefinition task, string key, DistributedLock held, bool isPaused, KeyedTaskServices parts)
+        KeyedTaskDefinition task, string key, DistributedLock held, bool isPaused, KeyedTaskServices shared)
     {
-        (_task, _parts, Held) = (task, parts, held);
+        (_task, _shared, Held) = (task, shared, held);
         _fence = new(task.Name, key, held.FencingToken.Value);
-        _downSince = parts.Clock.GetTimestamp();
+        _downSince = shared.Clock.GetTimestamp();
         if (isPaused)
             _ = PauseAsync();
 
@@ -53,13 +53,13 @@ internal sealed class KeyedTaskRunner : IDisposable
     public Task Completion { get; }
 
     /// <summary>Whether the store has never accepted the fencing token, so that the task could not start yet.</summary>
-    public bool WaitsForFence => !_isFenced && _parts.Fences is not null && !IsPaused;
+    public bool WaitsForFence => !_isFenced && _shared.Fences is not null && !IsPaused;
 
     public bool IsPaused => _pause.IsPaused;
 
     /// <summary>Whether the task has been running for so long that its earlier failures no longer count.</summary>
     public bool IsSteady =>
-        _isRunning && _parts.Clock.GetElapsedTime(Volatile.Read(ref _startedAt)) > _parts.DowntimeThreshold;
+        _isRunning && _shared.Clock.GetElapsedTime(Volatile.Read(ref _startedAt)) > _shared.DowntimeThreshold;
 
     /// <summary>Whether the task has failed so often, and for so long, that another node should try.</summary>
     public bool KeepsFailing => _keepsFailing && !IsSteady && !IsPaused;
@@ -76,14 +76,14 @@ internal sealed class KeyedTaskRunner : IDisposable
         get
         {
             lock (_lock)
-                return _endedAt is { } endedAt ? _parts.Clock.GetElapsedTime(endedAt) : null;
+                return _endedAt is { } endedAt ? _shared.Clock.GetElapsedTime(endedAt) : null;
         }
     }
 
     /// <summary>Why the task has not run steadily for a while, and does not run now; otherwise null.</summary>
     public string? Obstacle =>
         !_isRunning && !IsPaused && Ending is null
-        && _parts.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _parts.DowntimeThreshold
+        && _shared.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _shared.DowntimeThreshold
             ? _isLoading ? StillLoading : _failure ?? "is waiting for the store to accept its fencing token"
             : null;
 
@@ -95,7 +95,7 @@ internal sealed class KeyedTaskRunner : IDisposable
         {
             if (_endedAt is not null)
                 return;
-            (_endedAt, _isRemoved) = (_parts.Clock.GetTimestamp(), isRemoved);
+            (_endedAt, _isRemoved) = (_shared.Clock.GetTimestamp(), isRemoved);
             LogCallbacks(_end.CancelAsync());
         }
     }
@@ -120,41 +120,41 @@ internal sealed class KeyedTaskRunner : IDisposable
     public void Dispose() => _end.Dispose();
 
     private void LogCallbacks(Task cancelling) => _ = cancelling.ContinueWith(
-        failed => KeyedTaskLog.CallbackFailed(_parts.Logger, failed.Exception!, _task.Name, LogSafeText.Escape(Key)),
+        failed => KeyedTaskLog.CallbackFailed(_shared.Logger, failed.Exception!, _task.Name, LogSafeText.Escape(Key)),
         CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
 
     private void ForgetFailures()
     {
-        Volatile.Write(ref _downSince, _parts.Clock.GetTimestamp());
+        Volatile.Write(ref _downSince, _shared.Clock.GetTimestamp());
         (_failures, _keepsFailing) = (0, false);
     }
 
     private async Task RunAsync()
     {
-        _parts.Owned?.AddRefusal(Held.Resource, FindRefusal);
+        _shared.Owned?.AddRefusal(Held.Resource, FindRefusal);
         using (Held.Lost.UnsafeRegister(_ => End(), state: null))
         {
-            await new RestartingTaskRunner(_parts.Options.RetryDelay, OnFailure, _parts.Clock)
+            await new RestartingTaskRunner(_shared.Options.RetryDelay, OnFailure, _shared.Clock)
                 .RunAsync<IExclusiveWorkPermit>(_pause.TakeAsync, (_, token) => AttemptAsync(token), _end.Token)
                 .ConfigureAwait(false);
         }
 
         End();
-        _parts.Owned?.RemoveRefusal(Held.Resource);
+        _shared.Owned?.RemoveRefusal(Held.Resource);
         _started.TrySetResult();
         if (_isRemoved && Held.IsValid)
-            await _parts.RemoveFenceAsync(_fence).ConfigureAwait(false);
+            await _shared.RemoveFenceAsync(_fence).ConfigureAwait(false);
     }
 
     private async Task AttemptAsync(CancellationToken cancellationToken)
     {
         if (_needsNewToken && Held.IsValid)
             await TakeNewTokenAsync(cancellationToken).ConfigureAwait(false);
-        if (Held.IsValid && _parts.Fences is { } fences)
+        if (Held.IsValid && _shared.Fences is { } fences)
         {
-            await _parts.ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
+            await _shared.ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
-            _parts.Commands.Context = _parts.Commands.Context with { Fence = _fence };
+            _shared.Commands.Context = _shared.Commands.Context with { Fence = _fence };
             _isFenced = true;
         }
 
@@ -163,7 +163,7 @@ internal sealed class KeyedTaskRunner : IDisposable
 
         try
         {
-            AsyncServiceScope scope = _parts.Scopes.CreateAsyncScope();
+            AsyncServiceScope scope = _shared.Scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
                 IKeyedTask task = (IKeyedTask)scope.ServiceProvider.GetRequiredService(_task.Type);
@@ -174,7 +174,7 @@ internal sealed class KeyedTaskRunner : IDisposable
                         return;
                 }
 
-                Task running = _parts.Owned is { } owned
+                Task running = _shared.Owned is { } owned
                     ? RunAsOwnerAsync(task, owned, cancellationToken)
                     : task.RunAsync(Key, new(_fence.Token), cancellationToken);
                 _started.TrySetResult();
@@ -200,7 +200,7 @@ internal sealed class KeyedTaskRunner : IDisposable
         if (Ending is not null || IsPaused || cancellationToken.IsCancellationRequested)
             return false;
 
-        Volatile.Write(ref _startedAt, _parts.Clock.GetTimestamp());
+        Volatile.Write(ref _startedAt, _shared.Clock.GetTimestamp());
         return _isRunning = true;
     }
 
@@ -210,7 +210,7 @@ internal sealed class KeyedTaskRunner : IDisposable
         (_needsNewToken, _isLoading, _isRunning) = (true, true, false);
         try
         {
-            _parts.Owned?.MarkCaller(
+            _shared.Owned?.MarkCaller(
                 Held.Resource, () => _isLoading ? KeyedTaskTransition.Loading : KeyedTaskTransition.None);
             await task.LoadAsync(Key, new(_fence.Token), cancellationToken).ConfigureAwait(false);
         }
@@ -224,26 +224,26 @@ internal sealed class KeyedTaskRunner : IDisposable
     // Any new lock has a greater token than the key's lock, and a smaller one than the key's next holder gets.
     private async Task TakeNewTokenAsync(CancellationToken cancellationToken)
     {
-        if (await _parts.Locks.TryTakeAsync([$"catga.tokens/{Guid.NewGuid():N}"], cancellationToken)
+        if (await _shared.Locks.TryTakeAsync([$"catga.tokens/{Guid.NewGuid():N}"], cancellationToken)
             .ConfigureAwait(false) is not [{ } other])
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new FenceFailure("The leader has not issued a new token for the restart.", cause: null);
         }
 
-        await _parts.Locks.ReleaseAsync([other], cancellationToken).ConfigureAwait(false);
+        await _shared.Locks.ReleaseAsync([other], cancellationToken).ConfigureAwait(false);
         (_fence, _needsNewToken) = (_fence with { Token = other.FencingToken.Value }, false);
     }
 
     private ForwardedCommandResponse? FindRefusal() =>
-        IsPaused ? KeyedTaskRefusals.Paused(_fence, _parts)
+        IsPaused ? KeyedTaskRefusals.Paused(_fence, _shared)
         : _isLoading ? KeyedTaskRefusals.Loading(_fence)
         : null;
 
     // Running commands finish before the task is canceled, and end before its scope and its lock do.
     private async Task RunAsOwnerAsync(IKeyedTask task, OwnedKeys owned, CancellationToken cancellationToken)
     {
-        KeyOwnershipSession owner = new(Held, _fence, task, _parts.Clock, LogCallbacks) { IsFenced = _isFenced };
+        KeyOwnershipSession owner = new(Held, _fence, task, _shared.Clock, LogCallbacks) { IsFenced = _isFenced };
         Task? running = null;
         owned.MarkCaller(
             Held.Resource,
@@ -252,7 +252,7 @@ internal sealed class KeyedTaskRunner : IDisposable
                 : KeyedTaskTransition.None);
         try
         {
-            using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_parts.TimeToFinish), state: null))
+            using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_shared.TimeToFinish), state: null))
             {
                 running = task.RunAsync(Key, new(_fence.Token), owner.Lost);
                 if (!running.IsCompleted)
@@ -300,19 +300,19 @@ internal sealed class KeyedTaskRunner : IDisposable
         string key = LogSafeText.Escape(Key);
         if (failure is FenceFailure)
         {
-            if (_parts.LogThrottle.ShouldLog(_task.Name, _failure))
-                KeyedTaskLog.FenceFailed(_parts.Logger, failure.InnerException, _task.Name, key, failure.Message);
+            if (_shared.LogThrottle.ShouldLog(_task.Name, _failure))
+                KeyedTaskLog.FenceFailed(_shared.Logger, failure.InnerException, _task.Name, key, failure.Message);
         }
         else if (Ending is not null || IsPaused)
         {
-            KeyedTaskLog.FailedWhileEnding(_parts.Logger, failure, _task.Name, key);
+            KeyedTaskLog.FailedWhileEnding(_shared.Logger, failure, _task.Name, key);
         }
         else
         {
-            KeyedTaskLog.Failed(_parts.Logger, failure is Failure ? null : failure, _task.Name, key, _failure, pause);
-            ClusterInstruments.CountRestart(_parts.Node, _task.Name);
+            KeyedTaskLog.Failed(_shared.Logger, failure is Failure ? null : failure, _task.Name, key, _failure, pause);
+            ClusterInstruments.CountRestart(_shared.Node, _task.Name);
             _keepsFailing = ++_failures >= FailuresUntilMove
-                && _parts.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _parts.TimeToLive;
+                && _shared.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _shared.TimeToLive;
         }
     }
 

@@ -7,7 +7,7 @@ namespace Catga.Cluster.KeyedTasks;
 /// A node does not take a key again that has failed there. Because the cause may be temporary, it periodically retries
 /// one such key, and forgets all failures as soon as one of these keys runs steadily.
 /// </remarks>
-internal sealed class PlacementHintPublisher(string task, string self, KeyedTaskServices parts)
+internal sealed class PlacementHintPublisher(string task, string self, KeyedTaskServices shared)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(5);
 
@@ -45,25 +45,25 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
             WithdrawMove(key);
         }
 
-        if (runs.Values.Any(run => run.IsSteady && (run.Key == _retried?.Key || _failedAt.ContainsKey(run.Key))))
+        if (runs.Values.Any(each => each.IsSteady && (each.Key == _retried?.Key || _failedAt.ContainsKey(each.Key))))
         {
             _failedAt.Clear();
             _retried = null;
         }
 
-        foreach (KeyedTaskRunner run in runs.Values.Where(run => run.KeepsFailing))
+        foreach (KeyedTaskRunner runner in runs.Values.Where(runner => runner.KeepsFailing))
         {
-            _failedAt[run.Key] = parts.Clock.GetTimestamp();
-            WithdrawMove(run.Key);
+            _failedAt[runner.Key] = shared.Clock.GetTimestamp();
+            WithdrawMove(runner.Key);
         }
 
-        if (_failedAt.IsEmpty || (_retried is { At: var at } && parts.Clock.GetElapsedTime(at) < RetryInterval))
+        if (_failedAt.IsEmpty || (_retried is { At: var at } && shared.Clock.GetElapsedTime(at) < RetryInterval))
             return;
 
         KeyValuePair<string, long> oldest = _failedAt.ToArray().DefaultIfEmpty().MinBy(each => each.Value);
-        if (oldest.Key is not null && parts.Clock.GetElapsedTime(oldest.Value) >= RetryInterval)
+        if (oldest.Key is not null && shared.Clock.GetElapsedTime(oldest.Value) >= RetryInterval)
         {
-            _retried = (oldest.Key, parts.Clock.GetTimestamp());
+            _retried = (oldest.Key, shared.Clock.GetTimestamp());
             _failedAt.TryRemove(oldest.Key, out _);
 
             // Rebalancing gives no keys to a node where all keys have failed, so it must request this one.
@@ -79,23 +79,23 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
         [
             .. _failedAt.Keys.Select(LockOfFailure),
             .. _requested.Keys.Select(key => KeyHolders.LockOfHint(task, PlacementHint.Claimed, self, key)),
-            .. runs.Where(run => run.IsPaused)
-                .Select(run => KeyHolders.LockOfHint(task, PlacementHint.Paused, self, run.Key)),
+            .. runs.Where(runner => runner.IsPaused)
+                .Select(runner => KeyHolders.LockOfHint(task, PlacementHint.Paused, self, runner.Key)),
         ];
 
         // A run counts until its own hint is held, so that other nodes always see one of the two hints.
-        if (!_failedAt.IsEmpty && runs.Any(run => run.MayKeepFailing && !_locks.ContainsKey(LockOfFailure(run.Key))))
+        if (!_failedAt.IsEmpty && runs.Any(each => each.MayKeepFailing && !_locks.ContainsKey(LockOfFailure(each.Key))))
             wanted.Add(KeyHolders.LockOfHint(task, PlacementHint.MoreMayFail, self, KeyHolders.NoKey));
         DistributedLock[] former = [.. _locks.Values.Where(held => !held.IsValid || !wanted.Contains(held.Resource))];
         foreach (DistributedLock held in former)
             _locks.Remove(held.Resource);
-        await parts.Locks.ReleaseAsync(former, cancellationToken).ConfigureAwait(false);
+        await shared.Locks.ReleaseAsync(former, cancellationToken).ConfigureAwait(false);
 
         string[] missing =
             mayTake ? [.. wanted.Where(name => !_locks.ContainsKey(name)).Order(StringComparer.Ordinal)] : [];
         foreach (string[] part in missing.Chunk(KeyedTaskCoordinator.MaxLocksPerAcquire))
         {
-            DistributedLock?[] taken = await parts.Locks.TryTakeAsync(part, cancellationToken).ConfigureAwait(false);
+            DistributedLock?[] taken = await shared.Locks.TryTakeAsync(part, cancellationToken).ConfigureAwait(false);
             foreach (DistributedLock held in taken.OfType<DistributedLock>())
                 _locks[held.Resource] = held;
         }

@@ -2,7 +2,7 @@ namespace Catga.Cluster.KeyedTasks;
 
 /// <summary>Finds the keys of one task that do not run, for the health check, the dashboard and the log.</summary>
 /// <remarks>Nodes describe the same problem with the same sentence, so that the dashboard shows it once.</remarks>
-internal sealed class UnservedKeyTracker(string task, KeyedTaskServices parts)
+internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
 {
     private Dictionary<string, long> _freeSince = new(StringComparer.Ordinal);
     private Dictionary<string, long> _refusedSince = new(StringComparer.Ordinal);
@@ -19,32 +19,33 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices parts)
     public TimeSpan FreeFor(string key) => Since(_freeSince, key);
 
     /// <summary>Updates the problems after a balancing round.</summary>
-    /// <param name="list">The keys.</param>
+    /// <param name="cache">The keys.</param>
     /// <param name="plan">The plan of this round.</param>
     /// <param name="holders">The locks.</param>
     /// <param name="runs">The runners of this node's keys.</param>
     /// <param name="failure">Why the locks of the other nodes are not known; null if they are.</param>
     public void Update(
-        KeySourceCache list, KeyAssignmentPlan plan, KeyHolders holders,
+        KeySourceCache cache, KeyAssignmentPlan plan, KeyHolders holders,
         IReadOnlyDictionary<string, KeyedTaskRunner> runs, CatgaError? failure)
     {
         _freeSince = Keep(_freeSince, plan.Free.Where(key => runs.GetValueOrDefault(key) is not { Ending: null }));
         _refusedSince = Keep(_refusedSince, plan.Refused);
 
         // A key that replaces another one has to wait until that has ended.
-        string[] surplus = [.. plan.Refused.Where(key => list.Keys!.Count > parts.Options.MaxKeys && failure is null)];
+        string[] surplus =
+            [.. plan.Refused.Where(key => cache.Keys!.Count > shared.Options.MaxKeys && failure is null)];
         string[] nowhere =
         [
-            .. _freeSince.Keys.Where(key => FreeFor(key) > parts.DowntimeThreshold),
+            .. _freeSince.Keys.Where(key => FreeFor(key) > shared.DowntimeThreshold),
             .. plan.Refused.Except(surplus)
-                .Where(key => !runs.ContainsKey(key) && Since(_refusedSince, key) > parts.DowntimeThreshold),
+                .Where(key => !runs.ContainsKey(key) && Since(_refusedSince, key) > shared.DowntimeThreshold),
         ];
-        string[] stubborn = [.. runs.Values.Where(run => run.Ending > parts.TimeToLive).Select(run => run.Key)];
-        List<string> sentences = [.. list.Problems];
+        string[] stubborn = [.. runs.Values.Where(each => each.Ending > shared.TimeToLive).Select(each => each.Key)];
+        List<string> sentences = [.. cache.Problems];
         if (surplus.Length > 0)
         {
-            Add(sentences, LogLevel.Error, "surplus", $"{task} has {list.Keys!.Count} keys, but Cluster:Tasks:MaxKeys "
-                + $"allows {parts.Options.MaxKeys}. It runs that many and rejects these: "
+            Add(sentences, LogLevel.Error, "surplus", $"{task} has {cache.Keys!.Count} keys, but "
+                + $"Cluster:Tasks:MaxKeys allows {shared.Options.MaxKeys}. It runs that many and rejects these: "
                 + $"{KeyListFormatter.Join(surplus)}.");
         }
 
@@ -65,8 +66,8 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices parts)
         Unserved = nowhere.Length + holders.NodeOfKey.Count(each => !holders.IsPaused(each.Key)
             && (holders.Has(PlacementHint.Failed, each.Key, each.Value)
                 || runs.GetValueOrDefault(each.Key)?.Obstacle is not null));
-        if (holders.Nodes.Contains(parts.Node) && !holders.FindWorkingNodes().Contains(parts.Node))
-            sentences.Add($"{task} keeps failing on {parts.Node}, so other nodes run its keys. See that node's log.");
+        if (holders.Nodes.Contains(shared.Node) && !holders.FindWorkingNodes().Contains(shared.Node))
+            sentences.Add($"{task} keeps failing on {shared.Node}, so other nodes run its keys. See that node's log.");
 
         AddObstacles(sentences, runs.Values);
         _sentences = [.. sentences];
@@ -74,7 +75,7 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices parts)
 
     private void AddObstacles(List<string> sentences, IEnumerable<KeyedTaskRunner> runs)
     {
-        foreach (IGrouping<string?, string> keys in runs.Select(run => (run.Key, run.Obstacle))
+        foreach (IGrouping<string?, string> keys in runs.Select(runner => (runner.Key, runner.Obstacle))
             .Where(run => run.Obstacle is not null)
             .GroupBy(run => run.Obstacle, run => run.Key, StringComparer.Ordinal))
         {
@@ -92,16 +93,16 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices parts)
     private void Add(List<string> sentences, LogLevel level, string kind, string sentence)
     {
         sentences.Add(sentence);
-        if (!_sentences.Contains(sentence) && parts.LogThrottle.ShouldLog($"{task}/{kind}", kind))
-            KeyedTaskLog.Problem(parts.Logger, level, sentence);
+        if (!_sentences.Contains(sentence) && shared.LogThrottle.ShouldLog($"{task}/{kind}", kind))
+            KeyedTaskLog.Problem(shared.Logger, level, sentence);
     }
 
     private TimeSpan Since(Dictionary<string, long> times, string key) =>
-        times.TryGetValue(key, out long since) ? parts.Clock.GetElapsedTime(since) : TimeSpan.Zero;
+        times.TryGetValue(key, out long since) ? shared.Clock.GetElapsedTime(since) : TimeSpan.Zero;
 
     private Dictionary<string, long> Keep(Dictionary<string, long> times, IEnumerable<string> keys)
     {
-        long now = parts.Clock.GetTimestamp();
+        long now = shared.Clock.GetTimestamp();
         return keys.ToDictionary(key => key, key => times.GetValueOrDefault(key, now), StringComparer.Ordinal);
     }
 }

@@ -10,7 +10,7 @@ internal sealed class LockClient(
     IMediator mediator,
     IClusterEngine engine,
     OwnLeadershipTracker tracker,
-    FallbackLockRenewer keeper,
+    FallbackLockRenewer renewer,
     EarlyClusterStarter earlyStart,
     ThreadPoolStarvationMonitor pool,
     IOptions<LockOptions> options,
@@ -54,11 +54,11 @@ internal sealed class LockClient(
         }
 
         return ticket.Acquired.IsCompleted
-            ? await AskAsync(resource, timeout, start, ticket, cancellationToken).ConfigureAwait(false)
+            ? await RequestLockAsync(resource, timeout, start, ticket, cancellationToken).ConfigureAwait(false)
             : null;
     }
 
-    private async ValueTask<DistributedLock?> AskAsync(
+    private async ValueTask<DistributedLock?> RequestLockAsync(
         string resource, TimeSpan timeout, long start, KeyedAsyncLock<string>.Ticket ticket,
         CancellationToken cancellationToken)
     {
@@ -123,9 +123,9 @@ internal sealed class LockClient(
         DistributedLock held = new(
             granted.Resource, new FencingToken(token), options.Value.TimeToRely, askedAt, new Grant(this, renewal),
             clock, pool.Timers);
-        keeper.Locks.Add(held, renewal);
+        renewer.Locks.Add(held, renewal);
         if (!held.IsValid)
-            keeper.Locks.Remove(granted.Holder);
+            renewer.Locks.Remove(granted.Holder);
         return held;
     }
 
@@ -164,7 +164,7 @@ internal sealed class LockClient(
 
     private void Lose(LockRequest renewal, CancellationTokenSource lost)
     {
-        keeper.Locks.Remove(renewal.Holder);
+        renewer.Locks.Remove(renewal.Holder);
         try
         {
             lost.Cancel();
@@ -180,7 +180,7 @@ internal sealed class LockClient(
     /// <summary>Releases a lock, or leaves its queue. If that fails, the entry expires on the leader.</summary>
     private async ValueTask ReleaseAsync(string resource, Guid holder)
     {
-        keeper.Locks.Remove(holder);
+        renewer.Locks.Remove(holder);
         _ = await SendAsync(new LockRequest(LockAction.Release, resource, holder), CancellationToken.None)
             .ConfigureAwait(false);
     }

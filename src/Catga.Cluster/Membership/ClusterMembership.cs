@@ -68,7 +68,7 @@ internal sealed class ClusterMembership : IClusterMembership, IDisposable
             {
                 if (!reply.IsDone)
                     continue;
-                await AwaitAsync(change, member, cancellationToken).ConfigureAwait(false);
+                await WaitForChangeAsync(change, member, cancellationToken).ConfigureAwait(false);
                 return Unit.Value;
             }
 
@@ -90,7 +90,7 @@ internal sealed class ClusterMembership : IClusterMembership, IDisposable
     /// Waits until this node knows the change, so that the caller then sees it in the list. A removed node may never
     /// learn of its own removal.
     /// </summary>
-    private async Task AwaitAsync(MemberChange change, string member, CancellationToken cancellationToken)
+    private async Task WaitForChangeAsync(MemberChange change, string member, CancellationToken cancellationToken)
     {
         using TimeLimit limit = new(MaxWait, _clock, cancellationToken);
         try

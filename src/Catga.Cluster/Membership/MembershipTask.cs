@@ -31,14 +31,14 @@ internal sealed class MembershipTask(
     protected override async Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken)
     {
         // A new leader measures silence only from its election, so it never acts too early.
-        MemberDowntimeTracker silence = new();
-        using IDisposable subscription = engine.OnChanged(() => Observe(silence));
+        MemberDowntimeTracker downtime = new();
+        using IDisposable subscription = engine.OnChanged(() => Observe(downtime));
         while (true)
         {
             if (source is not null)
-                await FollowAsync(source, silence, cancellationToken).ConfigureAwait(false);
+                await FollowAsync(source, downtime, cancellationToken).ConfigureAwait(false);
             if (detector is not null
-                && MembershipChangePlanner.FindFailed(Observe(silence), detector, options.MinVoters) is { } failed)
+                && MembershipChangePlanner.FindFailed(Observe(downtime), detector, options.MinVoters) is { } failed)
             {
                 _ = changes.StartAsync(MemberChange.Demote, failed);
             }
@@ -47,17 +47,17 @@ internal sealed class MembershipTask(
         }
     }
 
-    private IReadOnlyList<(ClusterMember Member, TimeSpan Silence)> Observe(MemberDowntimeTracker silence) =>
-        silence.Observe(engine.Status.Members, _clock.GetElapsedTime(0));
+    private IReadOnlyList<(ClusterMember Member, TimeSpan Silence)> Observe(MemberDowntimeTracker downtime) =>
+        downtime.Observe(engine.Status.Members, _clock.GetElapsedTime(0));
 
     // A change may take long, for example until a new node runs, so this method does not wait for it.
     private async Task FollowAsync(
-        IMemberSource from, MemberDowntimeTracker silence, CancellationToken cancellationToken)
+        IMemberSource from, MemberDowntimeTracker downtime, CancellationToken cancellationToken)
     {
         if (await ReadAsync(from, cancellationToken).ConfigureAwait(false) is not { } listed)
             return;
         foreach ((MemberChange change, string member) in
-            MembershipChangePlanner.Compare(listed, Observe(silence), options.RemoveAfter, permanentMembers))
+            MembershipChangePlanner.Compare(listed, Observe(downtime), options.RemoveAfter, permanentMembers))
         {
             _ = changes.StartAsync(change, member);
         }

@@ -39,7 +39,8 @@ internal sealed class ClaimDrain(
 
     private void EndSomeClaims()
     {
-        foreach (KeyClaimRunner run in host.ListClaims().Where(run => !run.IsEnding).Take(options.Value.ClaimDrainRate))
-            _ = run.EndAsync(KeyClaimEndReason.NodeDrained, cluster.Value.HandOverTimeout);
+        IEnumerable<KeyClaimRunner> open = host.ListClaims().Where(each => !each.IsEnding);
+        foreach (KeyClaimRunner runner in open.Take(options.Value.ClaimDrainRate))
+            _ = runner.EndAsync(KeyClaimEndReason.NodeDrained, cluster.Value.HandOverTimeout);
     }
 }

@@ -12,7 +12,7 @@ namespace Catga.Cluster.Owners;
 /// <summary>Manages this node's claims, and ends them when a newer claim arrives or the node stops.</summary>
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class ClaimHost(
-    KeyedTaskServices parts,
+    KeyedTaskServices shared,
     IClusterMessenger messenger,
     IClusterEngine engine,
     ClaimMonitor monitor,
@@ -26,14 +26,14 @@ internal sealed class ClaimHost(
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<KeyClaimRunner>> _runs = new(StringComparer.Ordinal);
-    private readonly ClaimLockBatcher _locks = new(parts.Locks, parts.TimeToLive, parts.Clock);
+    private readonly ClaimLockBatcher _locks = new(shared.Locks, shared.TimeToLive, shared.Clock);
     private readonly ClaimYieldBatcher _yields = new(messenger);
     private readonly CancellationTokenSource _disposed = new();
     private bool _isRenewing;
     private bool _isStopping;
 
     /// <summary>Whether this node refuses new claims and ends its existing ones, because it is drained.</summary>
-    public bool IsDraining => drained is { IncludesSelf: true } && parts.Options.ClaimDrainRate > 0;
+    public bool IsDraining => drained is { IncludesSelf: true } && shared.Options.ClaimDrainRate > 0;
 
     /// <summary>Whether this node refuses claims for other keys, because it has reached its limit.</summary>
     public bool IsFull
@@ -41,7 +41,7 @@ internal sealed class ClaimHost(
         get
         {
             lock (_lock)
-                return _runs.Count >= parts.Options.MaxKeys;
+                return _runs.Count >= shared.Options.MaxKeys;
         }
     }
 
@@ -61,21 +61,21 @@ internal sealed class ClaimHost(
 
     public async Task<KeyClaim> ClaimAsync(string name, string key, object state, CancellationToken cancellationToken)
     {
-        KeyClaimRunner run = new(name, key, state, parts, _locks, _yields, logger);
-        if (!TryStart(run))
+        KeyClaimRunner runner = new(name, key, state, shared, _locks, _yields, logger);
+        if (!TryStart(runner))
         {
             monitor.WarnOfLimit();
             throw new CatgaException(CatgaError.Unavailable(
-                $"This node has {parts.Options.MaxKeys} claims, which is the limit set by Cluster:Tasks:MaxKeys."));
+                $"This node has {shared.Options.MaxKeys} claims, which is the limit set by Cluster:Tasks:MaxKeys."));
         }
 
         try
         {
-            return await run.Claim.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await runner.Claim.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            _ = run.EndAsync(KeyClaimEndReason.Disposed);
+            _ = runner.EndAsync(KeyClaimEndReason.Disposed);
             throw;
         }
     }
@@ -87,7 +87,7 @@ internal sealed class ClaimHost(
         await Task.WhenAll(request.Requests.Select(YieldAsync)).ConfigureAwait(false);
 
     public async Task HandOverAsync(CancellationToken cancellationToken) =>
-        await EndAllAsync(parts.TimeToFinish).WaitAsync(parts.TimeToFinish, parts.Clock, cancellationToken)
+        await EndAllAsync(shared.TimeToFinish).WaitAsync(shared.TimeToFinish, shared.Clock, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     // The token source needs no disposal, because it has no timer.
@@ -104,14 +104,14 @@ internal sealed class ClaimHost(
             runs = [.. _runs.GetValueOrDefault(request.Resource) ?? []];
 
         // An age omits the request's time in transit, so two claims of this node could each seem newer than the other.
-        int asking = runs.FindIndex(run => run.Id == request.Claim);
+        int asking = runs.FindIndex(runner => runner.Id == request.Claim);
 
         // A claim that is asking may have lost already, so only the response to its request can end it.
-        ILookup<bool, KeyClaimRunner> byNewer = runs.Where(run => run.Id != request.Claim && !run.IsAsking).ToLookup(
-            run => !run.IsEnding && (asking < 0 ? run.Age < request.Age : runs.IndexOf(run) > asking));
+        ILookup<bool, KeyClaimRunner> byNewer = runs.Where(each => each.Id != request.Claim && !each.IsAsking).ToLookup(
+            runner => !runner.IsEnding && (asking < 0 ? runner.Age < request.Age : runs.IndexOf(runner) > asking));
 
         // The old connection is probably dead, so its commands get no time to finish.
-        await Task.WhenAll(byNewer[false].Select(run => run.YieldAsync())).ConfigureAwait(false);
+        await Task.WhenAll(byNewer[false].Select(runner => runner.YieldAsync())).ConfigureAwait(false);
         return !byNewer[true].Any();
     }
 
@@ -119,33 +119,33 @@ internal sealed class ClaimHost(
     {
         lock (_lock)
             _isStopping = true;
-        return Task.WhenAll(ListClaims().Select(run => run.EndAsync(KeyClaimEndReason.NodeStopping, timeToFinish)));
+        return Task.WhenAll(ListClaims().Select(each => each.EndAsync(KeyClaimEndReason.NodeStopping, timeToFinish)));
     }
 
-    private bool TryStart(KeyClaimRunner run)
+    private bool TryStart(KeyClaimRunner runner)
     {
         bool startsRenewing;
         lock (_lock)
         {
-            if (!_runs.TryGetValue(run.Resource, out List<KeyClaimRunner>? runs))
+            if (!_runs.TryGetValue(runner.Resource, out List<KeyClaimRunner>? runs))
             {
                 if (IsFull)
                     return false;
-                _runs[run.Resource] = runs = [];
+                _runs[runner.Resource] = runs = [];
             }
 
-            runs.Add(run);
+            runs.Add(runner);
             if (_isStopping || IsDraining)
-                _ = run.EndAsync(_isStopping ? KeyClaimEndReason.NodeStopping : KeyClaimEndReason.NodeDrained);
+                _ = runner.EndAsync(_isStopping ? KeyClaimEndReason.NodeStopping : KeyClaimEndReason.NodeDrained);
             (startsRenewing, _isRenewing) = (!_isRenewing, true);
         }
 
-        parts.Fences?.ObserveRefusals(OnRefused);
+        shared.Fences?.ObserveRefusals(OnRefused);
 
         // The caller must not pass on its context, such as its transaction or its user.
         using (ExecutionContext.SuppressFlow())
         {
-            _ = Task.Run(() => run.RunAsync(Remove), CancellationToken.None);
+            _ = Task.Run(() => runner.RunAsync(Remove), CancellationToken.None);
             if (startsRenewing)
                 _ = Task.Run(RenewAsync, CancellationToken.None);
         }
@@ -159,34 +159,35 @@ internal sealed class ClaimHost(
         if (fence.Task is not [KeyFence.ClaimPrefix, .. var name])
             return;
 
-        KeyClaimRunner? run;
+        KeyClaimRunner? runner;
         lock (_lock)
-            run = _runs.GetValueOrDefault(ClaimsOfNode.LockOf(name, fence.Key))?.Find(each => each.Holds(fence.Token));
-        if (run is null)
+            runner =
+                _runs.GetValueOrDefault(ClaimsOfNode.LockOf(name, fence.Key))?.Find(each => each.Holds(fence.Token));
+        if (runner is null)
             return;
 
-        if (parts.Options.EndsFencedClaims)
-            _ = run.EndAsync(KeyClaimEndReason.Fenced, parts.TimeToFinish);
+        if (shared.Options.EndsFencedClaims)
+            _ = runner.EndAsync(KeyClaimEndReason.Fenced, shared.TimeToFinish);
         else
             monitor.WarnOfLostFence(name);
     }
 
-    private void Remove(KeyClaimRunner run)
+    private void Remove(KeyClaimRunner runner)
     {
         lock (_lock)
         {
-            List<KeyClaimRunner> runs = _runs[run.Resource];
-            if (runs.Remove(run) && runs.Count == 0)
-                _runs.Remove(run.Resource);
+            List<KeyClaimRunner> runs = _runs[runner.Resource];
+            if (runs.Remove(runner) && runs.Count == 0)
+                _runs.Remove(runner.Resource);
         }
 
-        if (run is { Claim.IsCompletedSuccessfully: true, EndReason: { } reason })
-            monitor.RecordEnd(run.Name, run.Key, reason);
+        if (runner is { Claim.IsCompletedSuccessfully: true, EndReason: { } reason })
+            monitor.RecordEnd(runner.Name, runner.Key, reason);
     }
 
     private Task RenewAsync() =>
-        new RestartingTaskRunner(parts.Round, (failure, _) => ClaimLog.RenewalFailed(logger, failure), parts.Clock)
-            .RunAsync(token => parts.RenewAsync(ClaimsOfNode.Prefix, token), _disposed.Token);
+        new RestartingTaskRunner(shared.Round, (failure, _) => ClaimLog.RenewalFailed(logger, failure), shared.Clock)
+            .RunAsync(token => shared.RenewAsync(ClaimsOfNode.Prefix, token), _disposed.Token);
 }
 
 /// <summary>The claims of one type.</summary>

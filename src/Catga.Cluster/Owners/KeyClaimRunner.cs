@@ -10,7 +10,7 @@ internal sealed class KeyClaimRunner(
     string name,
     string key,
     object state,
-    KeyedTaskServices parts,
+    KeyedTaskServices shared,
     ClaimLockBatcher locks,
     ClaimYieldBatcher yields,
     ILogger logger)
@@ -19,7 +19,7 @@ internal sealed class KeyClaimRunner(
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan YieldTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly long _madeAt = parts.Clock.GetTimestamp();
+    private readonly long _madeAt = shared.Clock.GetTimestamp();
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource<KeyClaim> _claim = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Ending> _ending = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -40,7 +40,7 @@ internal sealed class KeyClaimRunner(
 
     public string Resource { get; } = ClaimsOfNode.LockOf(name, key);
 
-    public TimeSpan Age => parts.Clock.GetElapsedTime(_madeAt);
+    public TimeSpan Age => shared.Clock.GetElapsedTime(_madeAt);
 
     public bool IsEnding => _ending.Task.IsCompleted;
 
@@ -56,7 +56,7 @@ internal sealed class KeyClaimRunner(
     public Task<KeyClaim> Claim => _claim.Task;
 
     // An election with a lease and the grace period after it take about 20 seconds by default.
-    private TimeSpan MaxWait => parts.TimeToLive * 6;
+    private TimeSpan MaxWait => shared.TimeToLive * 6;
 
     /// <summary>Whether this claim still owns its key with a fencing token.</summary>
     public bool Holds(long token) => !IsEnding && _owner is { IsOver: false } owner && owner.Fence.Token == token;
@@ -104,36 +104,36 @@ internal sealed class KeyClaimRunner(
         whenReleased(this);
         _released.SetResult();
         if (held is not null)
-            await parts.RemoveFenceAsync(FenceOf(held)).ConfigureAwait(false);
+            await shared.RemoveFenceAsync(FenceOf(held)).ConfigureAwait(false);
         _completed.SetResult();
     }
 
     private async Task OwnAsync(DistributedLock held)
     {
         KeyOwnershipSession owner = _owner =
-            new(held, FenceOf(held), state, parts.Clock, LogCallbacks) { IsFenced = parts.Fences is not null };
+            new(held, FenceOf(held), state, shared.Clock, LogCallbacks) { IsFenced = shared.Fences is not null };
         using (held.Lost.UnsafeRegister(_ => _ending.TrySetResult(new(KeyClaimEndReason.Expired)), state: null))
         {
             if (!IsEnding)
             {
-                parts.Owned?.Add(owner);
+                shared.Owned?.Add(owner);
                 _claim.SetResult(CreateClaim(owner.Fence, owner.Lost));
             }
 
             await owner.EndAsync((await _ending.Task.ConfigureAwait(false)).TimeToFinish).ConfigureAwait(false);
         }
 
-        parts.Owned?.Remove(owner);
-        if (!held.IsValid && parts.LogThrottle.ShouldLog(name, nameof(ClaimLog.Lost)))
-            ClaimLog.Lost(logger, name, LogSafeText.Escape(key), parts.TimeToLive);
+        shared.Owned?.Remove(owner);
+        if (!held.IsValid && shared.LogThrottle.ShouldLog(name, nameof(ClaimLog.Lost)))
+            ClaimLog.Lost(logger, name, LogSafeText.Escape(key), shared.TimeToLive);
     }
 
     /// <summary>Returns the lock after its fence is stored; null if the claim ends first.</summary>
     private async Task<DistributedLock?> AcquireAsync()
     {
-        using TimeLimit limit = new(MaxWait, parts.Clock, _end.Token);
+        using TimeLimit limit = new(MaxWait, shared.Clock, _end.Token);
         bool mayBeFree = true;
-        for (TimeSpan delay = FirstDelay; !IsEnding; delay = delay * 2 < parts.Round ? delay * 2 : parts.Round)
+        for (TimeSpan delay = FirstDelay; !IsEnding; delay = delay * 2 < shared.Round ? delay * 2 : shared.Round)
         {
             if (limit.HasPassed)
             {
@@ -149,7 +149,7 @@ internal sealed class KeyClaimRunner(
             mayBeFree = !IsEnding && await MakeFreeAsync(limit.Token).ConfigureAwait(false);
             if (!mayBeFree || hasFailedAgain)
             {
-                await Task.Delay(_isInGracePeriod ? parts.Round : delay, parts.Clock, limit.Token)
+                await Task.Delay(_isInGracePeriod ? shared.Round : delay, shared.Clock, limit.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -165,7 +165,7 @@ internal sealed class KeyClaimRunner(
         string? refusal = null;
         try
         {
-            if (parts.FenceWriter is { } fences)
+            if (shared.FenceWriter is { } fences)
             {
                 refusal = (await fences.RaiseAsync(FenceOf(held), _fenceFailures, cancellationToken)
                     .ConfigureAwait(false))?.Message;
@@ -180,7 +180,7 @@ internal sealed class KeyClaimRunner(
         if (refusal is null && held.IsValid)
             return held;
         if (refusal is null)
-            _ = parts.RemoveFenceAsync(FenceOf(held));
+            _ = shared.RemoveFenceAsync(FenceOf(held));
 
         // The next attempt has a new token, so a write that arrives late cannot reopen the fence of a former owner.
         if (refusal is not null)
@@ -211,11 +211,11 @@ internal sealed class KeyClaimRunner(
             return !holder.IsInGracePeriod;
 
         _obstacle = $"{node} has not released it.";
-        return await AskAsync(node, cancellationToken).ConfigureAwait(false) && !holder.IsInGracePeriod;
+        return await AskToYieldAsync(node, cancellationToken).ConfigureAwait(false) && !holder.IsInGracePeriod;
     }
 
     /// <summary>Returns whether a node has released the key. If that node has a newer claim, this one ends.</summary>
-    private async Task<bool> AskAsync(string node, CancellationToken cancellationToken)
+    private async Task<bool> AskToYieldAsync(string node, CancellationToken cancellationToken)
     {
         lock (_lock)
         {
@@ -224,7 +224,7 @@ internal sealed class KeyClaimRunner(
             _isAsking = true;
         }
 
-        using TimeLimit limit = new(YieldTimeout, parts.Clock, cancellationToken);
+        using TimeLimit limit = new(YieldTimeout, shared.Clock, cancellationToken);
         bool? hasYielded = await yields.AskAsync(node, () => new(Resource, Id, Age), limit.Token).ConfigureAwait(false);
         if (hasYielded == false)
             _ = EndAsync(KeyClaimEndReason.Replaced);
@@ -237,7 +237,7 @@ internal sealed class KeyClaimRunner(
 
     private KeyClaim CreateClaim(KeyFence fence, CancellationToken cancellationToken) => new(
         fence,
-        parts.Fences is null ? null : parts.Commands,
+        shared.Fences is null ? null : shared.Commands,
         () => Task.WhenAll(EndAsync(KeyClaimEndReason.Disposed), _completed.Task),
         () => EndReason,
         cancellationToken);

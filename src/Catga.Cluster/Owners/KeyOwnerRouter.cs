@@ -12,7 +12,7 @@ namespace Catga.Cluster.Owners;
 /// transaction, deadline and errors, whichever node owns the key.
 /// </remarks>
 internal sealed class KeyOwnerRouter(
-    ForwardToOwnerAttributeReader rules,
+    ForwardToOwnerAttributeReader attributes,
     OwnerDirectory directory,
     OwnedKeys owned,
     HttpClusterForwarder forwarder,
@@ -34,7 +34,7 @@ internal sealed class KeyOwnerRouter(
         if (isItself && running!.Owner is not null)
             return null;
 
-        OwnerRoutingRule rule = rules.Of(messageType);
+        OwnerRoutingRule rule = attributes.Of(messageType);
         string? key = rule.KeyOf(request);
         if (KeySourceCache.FindFault(key) is { } fault)
         {

@@ -9,7 +9,7 @@ namespace Catga.Cluster.Owners;
 /// <summary>Fails startup if commands could not reach their owners, or could not run there.</summary>
 internal sealed class OwnerForwardingSetupCheck(
     RouteCatalog catalog,
-    ForwardToOwnerAttributeReader rules,
+    ForwardToOwnerAttributeReader attributes,
     IClusterEngine engine,
     IOptions<RaftClusterConfiguration> cluster,
     OnlyLeaderWrites? onlyLeaderWrites = null)
@@ -25,7 +25,7 @@ internal sealed class OwnerForwardingSetupCheck(
         {
             try
             {
-                foreach (string mistake in FindMistakes(route, rules.Read(route), report.IsStrict))
+                foreach (string mistake in FindMistakes(route, attributes.Read(route), report.IsStrict))
                     report.Refuse($"{route.Handler.Type.Name} has [ForwardToOwner], but {mistake}");
             }
             catch (InvalidOperationException mistake)

@@ -7,7 +7,7 @@ using Catga.Jobs.Execution;
 namespace Catga.Dashboard.Jobs;
 
 /// <summary>Searches, opens and changes the runs of jobs, and of enqueued and delayed commands.</summary>
-internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry? rules, TimeProvider clock)
+internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry? handlers, TimeProvider clock)
     : IRunOrMessageList
 {
     /// <summary>The limit of <see cref="RunSearch.Skip"/>.</summary>
@@ -68,10 +68,10 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
     }
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        OperatorAction act, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction action, ListSearch search, CancellationToken cancellationToken)
     {
         RunSearch runs = await TranslateAsync(search, cancellationToken).ConfigureAwait(false);
-        return act switch
+        return action switch
         {
             OperatorAction.Retry => await scheduler.RetryRunsAsync(runs, cancellationToken).ConfigureAwait(false),
             OperatorAction.Stop => await scheduler.StopRunsAsync(runs, cancellationToken).ConfigureAwait(false),
@@ -126,8 +126,8 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         ItemState state = StateOf(run);
         RunProgress? progress = state == ItemState.Running ? run.Progress : null;
         bool lacksHandler = run is { IsDelivery: true, State: JobRunState.Waiting }
-            && rules is not null && rules.Find(run.Message) is null;
-        bool isFinal = state == ItemState.Failed && rules?.MayRetry(run) == false;
+            && handlers is not null && handlers.Find(run.Message) is null;
+        bool isFinal = state == ItemState.Failed && handlers?.MayRetry(run) == false;
         return new()
         {
             Id = run.Id,

@@ -13,7 +13,8 @@ internal interface IRunOrMessageList
     ValueTask<CatgaResult<ListItemDetails>> OpenAsync(Guid id, CancellationToken cancellationToken);
 
     /// <summary>Changes all items that a search finds, and returns their number.</summary>
-    ValueTask<CatgaResult<int>> ChangeAsync(OperatorAction act, ListSearch search, CancellationToken cancellationToken);
+    ValueTask<CatgaResult<int>> ChangeAsync(
+        OperatorAction action, ListSearch search, CancellationToken cancellationToken);
 
     /// <summary>Returns the actions that are available for items in a state.</summary>
     IReadOnlyList<OperatorAction> FindActs(ItemState state);

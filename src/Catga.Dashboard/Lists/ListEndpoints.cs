@@ -50,9 +50,9 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
         {
             if (!ListSearch.Read(context.Request.Query).TryGetValue(out ListSearch? search, out CatgaError? error))
                 return error;
-            if (ListSearch.ParseName<OperatorAction>((string?)context.GetRouteValue("act")) is not { } act
+            if (ListSearch.ParseName<OperatorAction>((string?)context.GetRouteValue("act")) is not { } action
                 || search.State is not { } state
-                || !list.FindActs(state).Contains(act))
+                || !list.FindActs(state).Contains(action))
             {
                 return CatgaError.Invalid("The request must specify a state and an action that is valid in that "
                     + "state.");
@@ -61,7 +61,7 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
             try
             {
                 CatgaResult<int> count =
-                    await list.ChangeAsync(act, search with { From = 0 }, token).ConfigureAwait(false);
+                    await list.ChangeAsync(action, search with { From = 0 }, token).ConfigureAwait(false);
                 if (count.IsSuccess)
                     AuditLog.RecordCount(context, count.Value);
                 return count;

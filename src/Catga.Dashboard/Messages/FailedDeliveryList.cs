@@ -79,7 +79,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
     }
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        OperatorAction act, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction action, ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -87,7 +87,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
             return error;
         if (search is { Text: null, Id: null })
         {
-            return act == OperatorAction.Discard
+            return action == OperatorAction.Discard
                 ? await deliveries.DiscardAllAsync(cancellationToken).ConfigureAwait(false)
                 : await deliveries.SendAgainAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         }
@@ -96,13 +96,13 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
             ? [one]
             : [.. (await ReadAsync(search, MaxSearched, cancellationToken).ConfigureAwait(false)).Select(IdOf)];
         if (deliveries is IDeliveryAdministration listed && ids.Count > 1)
-            return await listed.DecideAsync(ids, act == OperatorAction.Discard, cancellationToken)
+            return await listed.DecideAsync(ids, action == OperatorAction.Discard, cancellationToken)
                 .ConfigureAwait(false);
 
         int changed = 0;
         foreach (Guid id in ids)
         {
-            CatgaResult<Unit> result = act == OperatorAction.Discard
+            CatgaResult<Unit> result = action == OperatorAction.Discard
                 ? await deliveries.DiscardAsync(id, cancellationToken).ConfigureAwait(false)
                 : await deliveries.SendAgainAsync(id, cancellationToken).ConfigureAwait(false);
             if (result.IsSuccess)

@@ -10,14 +10,14 @@ internal sealed class OutboxActionExecutor(
     IOutboxOperations? operations = null, IOutboxDeadLetters? deadLetters = null, IClusterMessenger? messenger = null)
 {
     public ValueTask<CatgaResult<Unit>> ChangeAsync(
-        OperatorAction act, Guid id, bool isDead, CancellationToken cancellationToken) => act switch
+        OperatorAction action, Guid id, bool isDead, CancellationToken cancellationToken) => action switch
         {
             OperatorAction.Discard => SendAsync(
                 new DiscardDeadLetter(id), new DeadLettersHandler(operations), cancellationToken),
             OperatorAction.Retry when isDead => SendAsync(
                 new ReplayDeadLetter(id), new ReplayDeadLetterHandler(deadLetters ?? operations), cancellationToken),
             _ => SendAsync(
-                new ChangeWaitingMessage(id, Stops: act == OperatorAction.Stop),
+                new ChangeWaitingMessage(id, Stops: action == OperatorAction.Stop),
                 new ChangeWaitingMessageHandler(operations),
                 cancellationToken),
         };

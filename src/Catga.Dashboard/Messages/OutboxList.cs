@@ -9,7 +9,7 @@ namespace Catga.Dashboard.Messages;
 /// Stores keep the content as bytes and cannot search it. So this class reads the messages in batches, for one second
 /// in each request, and the page asks for the rest.
 /// </remarks>
-internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes, TimeProvider clock)
+internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor executor, TimeProvider clock)
     : IRunOrMessageList
 {
     private const int BatchSize = 2_000;
@@ -67,7 +67,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
             : CatgaError.NotFound($"message {id}");
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        OperatorAction act, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction action, ListSearch search, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -90,7 +90,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor changes
         foreach (Guid id in found)
         {
             CatgaResult<Unit> result =
-                await changes.ChangeAsync(act, id, isDead, cancellationToken).ConfigureAwait(false);
+                await executor.ChangeAsync(action, id, isDead, cancellationToken).ConfigureAwait(false);
             if (result.IsSuccess)
                 changed++;
             else if (result.Error.Code != CatgaErrorCodes.NotFound) // Someone else may have been faster.

@@ -23,7 +23,7 @@ internal sealed class BorrowedConnection : IDisposable
     internal DbContext Context { get; }
 
     /// <summary>Whether a context would reach the same database as the same user, and has no transaction.</summary>
-    internal static bool IsPossible(DbContext borrower, DbContext lender) =>
+    internal static bool CanBorrow(DbContext borrower, DbContext lender) =>
         borrower.Database.IsRelational()
         && borrower.Database.CurrentTransaction is null
         && borrower.Database.ProviderName == lender.Database.ProviderName

@@ -5,7 +5,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Warns when a save writes a change that the caller made before a rolled-back command.</summary>
 /// <remarks>Earlier releases discarded such changes, and an application's loop may rely on that.</remarks>
-internal sealed class CallerChangeMonitor(LostChangesPolicy rules)
+internal sealed class CallerChangeMonitor(LostChangesPolicy policy)
 {
     private readonly Dictionary<DbContext, (EntityEntry[] Unsaved, Type Request)> _kept = [];
 
@@ -19,11 +19,11 @@ internal sealed class CallerChangeMonitor(LostChangesPolicy rules)
     private void Check(object? sender, SavingChangesEventArgs saving)
     {
         var context = (DbContext)sender!;
-        TrackedEntries now = new(context);
+        TrackedEntries tracked = new(context);
         if (_kept.Remove(context, out var kept)
-            && Array.Find(kept.Unsaved, entry => TrackedEntries.IsUnsaved(now.FindNewest(entry))) is { } saved)
+            && Array.Find(kept.Unsaved, entry => TrackedEntries.IsUnsaved(tracked.FindNewest(entry))) is { } saved)
         {
-            ContextLog.SavesKept(rules.Warnings, kept.Request.Name, saved.Metadata.ClrType.Name);
+            ContextLog.SavesKept(policy.Warnings, kept.Request.Name, saved.Metadata.ClrType.Name);
         }
     }
 }

@@ -7,9 +7,9 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <param name="isKept">False if the application wants its contexts to forget all entities after a rollback.</param>
 /// <param name="requestType">The type of the command.</param>
 /// <param name="scope">The contexts of the scope.</param>
-/// <param name="rules">The application's settings.</param>
+/// <param name="policy">The application's settings.</param>
 internal sealed class CallerEntitySnapshot(
-    bool isKept, Type requestType, ScopeContexts scope, LostChangesPolicy rules) : IDisposable
+    bool isKept, Type requestType, ScopeContexts scope, LostChangesPolicy policy) : IDisposable
 {
     private readonly List<ContextSnapshot> _contexts = [];
     private readonly int _earlierConflicts = scope.ConflictCount;
@@ -22,7 +22,7 @@ internal sealed class CallerEntitySnapshot(
 
     internal bool IsEmpty => _contexts.TrueForAll(each => each.IsEmpty);
 
-    private DetachedEntityMonitor Dropped => scope.Dropped ??= new(rules);
+    private DetachedEntityMonitor Detached => scope.Detached ??= new(policy);
 
     /// <summary>Takes a snapshot of a context's entities, unless an earlier attempt already did.</summary>
     internal void Keep(DbContext context)
@@ -46,15 +46,15 @@ internal sealed class CallerEntitySnapshot(
             : [];
         foreach (ContextSnapshot snapshot in _contexts.Where(each => ScopeContexts.IsAlive(each.Context)))
         {
-            (scope.Stale ??= new(scope)).Watch(snapshot.Context);
+            (scope.TrackerRepair ??= new(scope)).Watch(snapshot.Context);
             List<(EntityEntry, EntryOrigin)> dropped =
                 snapshot.Clear(isRetry,
-                    entity => (isRetry || rules.Defaults.RestoresEntities) && !listed.Contains(entity));
+                    entity => (isRetry || policy.Defaults.RestoresEntities) && !listed.Contains(entity));
             if (isKept)
                 RestoreEntities(snapshot, dropped, isRetry);
             foreach (EntryValueSnapshot conflict in
                 conflicts.Where(each => snapshot.Context.Equals(each.Entry.Context)))
-                (scope.Conflicts ??= new(rules, Dropped)).Watch(conflict, requestType);
+                (scope.Conflicts ??= new(policy, Detached)).Watch(conflict, requestType);
         }
     }
 
@@ -69,9 +69,9 @@ internal sealed class CallerEntitySnapshot(
     private void RestoreEntities(ContextSnapshot snapshot, List<(EntityEntry, EntryOrigin)> dropped, bool isRetry)
     {
         EntityEntry[] restored = snapshot.Restore();
-        if (!isRetry && !IsInner && rules.WarnsOfKeptChanges)
-            (scope.Kept ??= new(rules)).Watch(snapshot.Context, restored, requestType);
+        if (!isRetry && !IsInner && policy.WarnsOfKeptChanges)
+            (scope.CallerChanges ??= new(policy)).Watch(snapshot.Context, restored, requestType);
         foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
-            Dropped.Watch(entry, requestType, origin);
+            Detached.Watch(entry, requestType, origin);
     }
 }

@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Reports at each save if the application has changed an entity that a rollback has detached.</summary>
-internal sealed class DetachedEntityMonitor(LostChangesPolicy rules)
+internal sealed class DetachedEntityMonitor(LostChangesPolicy policy)
 {
     // The references are weak, because an entity that the application has released needs no monitoring.
     private readonly ConditionalWeakTable<object, DetachedEntry> _dropped = [];
@@ -38,20 +38,20 @@ internal sealed class DetachedEntityMonitor(LostChangesPolicy rules)
 
     private void Check(object? context, SavingChangesEventArgs saving)
     {
-        TrackedEntries now = new((DbContext)context!);
+        TrackedEntries tracked = new((DbContext)context!);
         foreach ((object entity, (EntryValueSnapshot entry, Type request, EntryOrigin origin)) in _dropped)
         {
             if (!ReferenceEquals(entry.Entry.Context, context))
                 continue;
 
-            bool isTracked = now.FindNewest(entry.Entry) is not null;
+            bool isTracked = tracked.FindNewest(entry.Entry) is not null;
             bool isLost = !isTracked && IsChanged(entry);
             if (isTracked || (isLost && origin != EntryOrigin.Query))
                 _dropped.Remove(entity);
             else if (isLost)
                 _dropped.AddOrUpdate(entity, new(new(entry.Entry), request, origin));
             if (isLost)
-                rules.ReportDetached(request, entry.Type.ClrType, isCertain: origin == EntryOrigin.Query);
+                policy.ReportDetached(request, entry.Type.ClrType, isCertain: origin == EntryOrigin.Query);
         }
     }
 

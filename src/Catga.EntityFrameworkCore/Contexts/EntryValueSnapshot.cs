@@ -45,8 +45,8 @@ internal sealed class EntryValueSnapshot
         [.. new TrackedEntries(context).Unsaved.Select(entry => new EntryValueSnapshot(entry))];
 
     /// <summary>Whether a save would write the same values as at the snapshot, with no rollback since.</summary>
-    internal bool IsSame(TrackedEntries now) =>
-        IsTracked(now) && Entry.State == _state && !HasOtherValues && !HasOtherOriginals;
+    internal bool IsSame(TrackedEntries tracked) =>
+        IsTracked(tracked) && Entry.State == _state && !HasOtherValues && !HasOtherOriginals;
 
     /// <summary>Whether the snapshot's values differ from the entry's current original values.</summary>
     internal bool DiffersFromRow() =>
@@ -63,11 +63,11 @@ internal sealed class EntryValueSnapshot
         || (!needsSameValues && other.Property(each.Property).IsModified)
         || !Differ(each.Property, each.Current, other.Property(each.Property).CurrentValue));
 
-    internal bool IsTracked(TrackedEntries now) =>
-        ReferenceEquals(now.FindNewest(Entry)?.AsUpdateEntry(), Entry.AsUpdateEntry());
+    internal bool IsTracked(TrackedEntries tracked) =>
+        ReferenceEquals(tracked.FindNewest(Entry)?.AsUpdateEntry(), Entry.AsUpdateEntry());
 
     /// <summary>Switches to the new entry that a rollback created for the entity.</summary>
-    internal void Follow(TrackedEntries now) => Entry = now.FindNewest(Entry) ?? Entry;
+    internal void Follow(TrackedEntries tracked) => Entry = tracked.FindNewest(Entry) ?? Entry;
 
     /// <summary>Resets an entity that is no longer tracked to the values with which it was loaded.</summary>
     internal void Reset()

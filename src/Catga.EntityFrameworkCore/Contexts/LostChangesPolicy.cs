@@ -131,7 +131,7 @@ internal sealed class LostChangesPolicy(
 
     /// <summary>Whether a context can take part in the transaction of another one.</summary>
     internal bool CanShare(DbContext borrower, DbContext lender) =>
-        Options.SharesTransaction && BorrowedConnection.IsPossible(borrower, lender)
+        Options.SharesTransaction && BorrowedConnection.CanBorrow(borrower, lender)
         && (Options.SharesDespiteInterceptors || (SessionSetupComparison.IsAlike(borrower, lender)
             && (!defaults.ComparesDataSources || SessionSetupComparison.HaveSameSource(borrower, lender))));
 }

@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Warns if a handler copied the key of a new entity before the save generated it.</summary>
 /// <remarks>A value's origin cannot be traced, so an empty ID next to a generated key counts as its copy.</remarks>
-internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy rules)
+internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
 {
     private readonly Dictionary<Type, Type> _entityByKey = [];
     private readonly List<(Type Request, Type Key)> _empty = [];
@@ -66,7 +66,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy rules)
                 _ => FindEmptyIds(message).Contains(key),
             })
             {
-                ContextLog.CopiesEmptyKey(rules.Warnings, request.Name, entry.Metadata.ClrType.Name, place);
+                ContextLog.CopiesEmptyKey(policy.Warnings, request.Name, entry.Metadata.ClrType.Name, place);
             }
         }
     }
@@ -83,11 +83,11 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy rules)
     internal void Check(Type request, OutboxRow[] messages)
     {
         foreach ((Type answering, Type key) in _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
-            ContextLog.CopiesEmptyKey(rules.Warnings, answering.Name, _entityByKey[key].Name, "its response");
+            ContextLog.CopiesEmptyKey(policy.Warnings, answering.Name, _entityByKey[key].Name, "its response");
         if (Exist && Array.Find(messages, each => EmptyId.IsMatch(Encoding.UTF8.GetString(each.Payload))) is { } empty)
         {
             ContextLog.CopiesEmptyKey(
-                rules.Warnings, request.Name, _entityByKey.Values.First().Name, $"the event {empty.Name}");
+                policy.Warnings, request.Name, _entityByKey.Values.First().Name, $"the event {empty.Name}");
         }
     }
 

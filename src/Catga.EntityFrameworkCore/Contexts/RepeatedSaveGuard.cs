@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Prevents Catga from repeating a handler's save that left its changes pending in the context.</summary>
-internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) : IDisposable
+internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) : IDisposable
 {
     private readonly List<(DbContext, ChangeTracker)> _watched = [];
     private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _left = [];
@@ -21,7 +21,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
     internal int Count { get; private set; }
 
     /// <summary>The keys that were generated only after code could have copied them.</summary>
-    internal PrematureKeyCopyDetector Keys { get; } = new(rules);
+    internal PrematureKeyCopyDetector Keys { get; } = new(policy);
 
     /// <summary>Whether the transaction has events, which may announce the changes of a failed save.</summary>
     internal bool HasEvents { get; set; }
@@ -47,10 +47,10 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
 
     /// <summary>Whether the only pending changes are those of a failed save whose error the handler caught.</summary>
     internal bool IsGivenUp(DbContext context) =>
-        rules.Defaults.SkipsFailedSave && !HasEvents && _left.TryGetValue(context, out var left) && left.HasFailed
+        policy.Defaults.SkipsFailedSave && !HasEvents && _left.TryGetValue(context, out var left) && left.HasFailed
         && context.ChangeTracker.HasChanges()
-        && new TrackedEntries(context) is var now && now.Unsaved.Count() == left.Entries.Length
-        && left.Entries.All(entry => entry.IsSame(now));
+        && new TrackedEntries(context) is var tracked && tracked.Unsaved.Count() == left.Entries.Length
+        && left.Entries.All(entry => entry.IsSame(tracked));
 
     /// <summary>Reports the entities that Catga's last save has written, and that are modified again.</summary>
     internal void ReportRewrites()
@@ -64,7 +64,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
                select $"{entry.Metadata.ShortName()}.{member.Metadata.Name}",
         ];
         if (properties.Length > 0)
-            rules.ReportRewrite(request, properties);
+            policy.ReportRewrite(request, properties);
     }
 
     /// <summary>Saves a context. Returns false if the remaining changes are old and must not be saved twice.</summary>
@@ -76,14 +76,14 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
         if (_left.Remove(context, out var left))
         {
             context.ChangeTracker.DetectChanges();
-            TrackedEntries now = new(context);
-            EntryValueSnapshot[] saved = left.HasFailed ? [] : [.. left.Entries.Where(entry => entry.IsSame(now))];
+            TrackedEntries tracked = new(context);
+            EntryValueSnapshot[] saved = left.HasFailed ? [] : [.. left.Entries.Where(entry => entry.IsSame(tracked))];
             Array.ForEach(saved, static entry => TrackerInternals.AcceptChanges(entry.Entry));
-            bool isCorrected = left.HasFailed && !left.Entries.All(entry => entry.IsSame(now));
+            bool isCorrected = left.HasFailed && !left.Entries.All(entry => entry.IsSame(tracked));
             EntryValueSnapshot? repeated =
-                Array.Find(left.Entries, entry => TrackedEntries.IsUnsaved(now.FindNewest(entry.Entry)));
+                Array.Find(left.Entries, entry => TrackedEntries.IsUnsaved(tracked.FindNewest(entry.Entry)));
             if (!isCorrected && repeated is not null)
-                ContextLog.SavesAgain(rules.Warnings, request.Name, repeated.Type.ClrType.Name);
+                ContextLog.SavesAgain(policy.Warnings, request.Name, repeated.Type.ClrType.Name);
         }
 
         _written.Clear();
@@ -95,7 +95,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy rules, Type request) :
         {
             Keys.RecordKey(sender, change);
             isAccepted |= change.NewState is EntityState.Unchanged or EntityState.Detached;
-            if (change.NewState == EntityState.Unchanged && rules.WarnsOfRewrites)
+            if (change.NewState == EntityState.Unchanged && policy.WarnsOfRewrites)
                 _written.Add(change.Entry);
         };
         context.ChangeTracker.StateChanged += noteChange;

@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// An application can resolve such an entry and save it, as it would without Catga. That save writes nothing, because
 /// the context has forgotten the entry. If the handler runs again, it repeats the change instead.
 /// </remarks>
-internal sealed class RolledBackConflictMonitor(LostChangesPolicy rules, DetachedEntityMonitor dropped)
+internal sealed class RolledBackConflictMonitor(LostChangesPolicy policy, DetachedEntityMonitor detached)
 {
     private readonly List<RolledBackConflict> _open = [];
 
@@ -26,7 +26,7 @@ internal sealed class RolledBackConflictMonitor(LostChangesPolicy rules, Detache
             _open.Add(conflict = new(rejected) { Request = request });
 
         (conflict.Request, conflict.Number) = (request, ++Count);
-        conflict.Origin = dropped.Forget(rejected.Entry.Entity) ?? conflict.Origin;
+        conflict.Origin = detached.Forget(rejected.Entry.Entity) ?? conflict.Origin;
         conflict.RecordRestored();
         rejected.Entry.Context.SavingChanges -= Check;
         rejected.Entry.Context.SavingChanges += Check;
@@ -63,7 +63,7 @@ internal sealed class RolledBackConflictMonitor(LostChangesPolicy rules, Detache
                 continue;
 
             if (conflict.Origin is { } origin)
-                dropped.Watch(conflict.Entry, request, origin);
+                detached.Watch(conflict.Entry, request, origin);
             else
                 conflict.ApplyOriginalValues();
         }
@@ -94,7 +94,7 @@ internal sealed class RolledBackConflictMonitor(LostChangesPolicy rules, Detache
             }
             else if (!conflict.IsReported && conflict.IsResolved)
             {
-                rules.ReportDetached(conflict.Request, conflict.Entry.Metadata.ClrType, isCertain: false);
+                policy.ReportDetached(conflict.Request, conflict.Entry.Metadata.ClrType, isCertain: false);
                 conflict.IsReported = true;
             }
         }

@@ -21,7 +21,7 @@ internal sealed class ScopeContexts
     internal Action<object>? OnPublished { get; set; }
 
     /// <summary>The entities that rollbacks have detached; null before the first one.</summary>
-    internal DetachedEntityMonitor? Dropped { get; set; }
+    internal DetachedEntityMonitor? Detached { get; set; }
 
     /// <summary>The concurrency conflicts that were rolled back; null before the first one.</summary>
     internal RolledBackConflictMonitor? Conflicts { get; set; }
@@ -29,10 +29,10 @@ internal sealed class ScopeContexts
     internal int ConflictCount => Conflicts?.Count ?? 0;
 
     /// <summary>The unsaved entries that rollbacks have removed; null before the first rollback.</summary>
-    internal ChangeTrackerRepair? Stale { get; set; }
+    internal ChangeTrackerRepair? TrackerRepair { get; set; }
 
     /// <summary>The unsaved changes that rollbacks have restored for the caller; null before the first one.</summary>
-    internal CallerChangeMonitor? Kept { get; set; }
+    internal CallerChangeMonitor? CallerChanges { get; set; }
 
     /// <summary>Whether a context has not been disposed.</summary>
     internal static bool IsAlive(DbContext context)

@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// </summary>
 /// <remarks>The list stays empty until <see cref="Begin"/>.</remarks>
 internal sealed class SecondaryContextEnlistment(
-    DbContext own, ScopeContexts scope, LostChangesPolicy rules, Type request)
+    DbContext own, ScopeContexts scope, LostChangesPolicy policy, Type request)
     : IDisposable
 {
     internal const string SharingRemedy = "If both use one database, give them the same connection string, and set the "
@@ -32,7 +32,7 @@ internal sealed class SecondaryContextEnlistment(
     /// <summary>All contexts in the transaction, including the one that began it.</summary>
     internal IEnumerable<DbContext> Members => Inside.Prepend(own);
 
-    internal RepeatedSaveGuard Saves => field ??= new(rules, request);
+    internal RepeatedSaveGuard Saves => field ??= new(policy, request);
 
     private IEnumerable<DbContext> Inside => _inside.Select(other => other.Context).Where(ScopeContexts.IsAlive);
 
@@ -54,11 +54,11 @@ internal sealed class SecondaryContextEnlistment(
     internal async Task SaveAsync(bool isLast, CancellationToken cancellationToken)
     {
         if (await Saves.SaveAsync(own, cancellationToken).ConfigureAwait(false) && isLast && _inside.Count == 0
-            && rules.Options.SavesFollowUpChanges && ScopeContexts.HasChanges(own)
+            && policy.Options.SavesFollowUpChanges && ScopeContexts.HasChanges(own)
             && await new FollowUpChangeSaver(own, scope, Saves).RunAsync(cancellationToken).ConfigureAwait(false)
                 is { } lost)
         {
-            rules.ReportChangesAfterLastSave(request, lost);
+            policy.ReportChangesAfterLastSave(request, lost);
         }
 
         if (_inside.Count > 0)
@@ -70,10 +70,10 @@ internal sealed class SecondaryContextEnlistment(
     {
         foreach (DbContext left in _outside.Where(ScopeContexts.HasChanges))
         {
-            if (rules.WatchesUnsavedChanges && !rules.ToleratesUnsaved(request, left))
+            if (policy.WatchesUnsavedChanges && !policy.ToleratesUnsaved(request, left))
                 throw Refuse(left);
             if (IsOutsideForItsSetup(left))
-                ContextLog.HasOwnSetup(rules.Warnings, request.Name, left.GetType().Name);
+                ContextLog.HasOwnSetup(policy.Warnings, request.Name, left.GetType().Name);
         }
     }
 
@@ -92,13 +92,13 @@ internal sealed class SecondaryContextEnlistment(
             foreach (IGrouping<IEntityType, EntityEntry> type in entries.GroupBy(entry => entry.Metadata))
             {
                 if (EntityReloader.StaysPartlyStale(type.Key) || type.Any(EntityReloader.HasLoadedCollection))
-                    ContextLog.StaysStale(rules.Warnings, request.Name, type.Key.ClrType.Name);
+                    ContextLog.StaysStale(policy.Warnings, request.Name, type.Key.ClrType.Name);
             }
 
             // A new token would let the handler overwrite the parts that remain stale.
             await EntityReloader.ReloadAsync(
                 entries,
-                type => rules.ReloadsToken(request, type.ClrType) && !EntityReloader.StaysPartlyStale(type),
+                type => policy.ReloadsToken(request, type.ClrType) && !EntityReloader.StaysPartlyStale(type),
                 cancellationToken).ConfigureAwait(false);
         }
     }
@@ -134,7 +134,7 @@ internal sealed class SecondaryContextEnlistment(
         if (ReferenceEquals(context, own) || !ScopeContexts.IsAlive(context))
             return;
 
-        if (rules.CanShare(context, own))
+        if (policy.CanShare(context, own))
         {
             Joined?.Invoke(context);
             Saves.Watch(context);
@@ -154,14 +154,14 @@ internal sealed class SecondaryContextEnlistment(
             return;
 
         // Earlier releases allowed the save if only the context's interceptors kept it out of the transaction.
-        if (rules.Options.SharesTransaction && !IsOutsideForItsSetup(context))
+        if (policy.Options.SharesTransaction && !IsOutsideForItsSetup(context))
             throw Refuse(context);
 
-        ContextLog.SavesOutside(rules.Warnings, request.Name, context.GetType().Name);
+        ContextLog.SavesOutside(policy.Warnings, request.Name, context.GetType().Name);
     }
 
     private bool IsOutsideForItsSetup(DbContext context) =>
-        rules.Options.SharesTransaction && BorrowedConnection.IsPossible(context, own);
+        policy.Options.SharesTransaction && BorrowedConnection.CanBorrow(context, own);
 
     internal bool IsJoinedByHand(DbContext context) =>
         context.Database.IsRelational()
@@ -175,7 +175,7 @@ internal sealed class SecondaryContextEnlistment(
     private string FindRemedy(DbContext context) => IsOutsideForItsSetup(context)
         ? "It configures its connections differently, so the handler must save it itself. If that configuration does "
             + "not restrict privileges, set Catga:Database:SharesDespiteInterceptors to true."
-        : rules.Options.SharesTransaction
+        : policy.Options.SharesTransaction
         ? SharingRemedy
         : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, run the "
             + "handler without a transaction, and call SaveChangesAsync in it.";

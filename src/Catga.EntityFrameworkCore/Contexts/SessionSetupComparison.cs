@@ -25,7 +25,7 @@ internal static class SessionSetupComparison
     internal static bool HaveSameSource(DbContext borrower, DbContext lender) => SourceOf(borrower) == SourceOf(lender);
 
     /// <summary>Whether the application has no session setup that could depend on the caller.</summary>
-    internal static bool IsPlain(DbContext context) => InterceptorsOf(context).Length == 0;
+    internal static bool HasNoSetup(DbContext context) => InterceptorsOf(context).Length == 0;
 
     private static object? SourceOf(DbContext context)
     {

@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Decides whether a handler that succeeds after cancellation may have left its work incomplete.</summary>
 /// <remarks>Released behavior depends on this scan, so do not extend it. Attributes override it.</remarks>
 internal sealed class SuccessAfterCancellationPolicy(
-    RouteCatalog catalog, HandlerDatabaseAccessInspector dependencies, LostChangesPolicy rules)
+    RouteCatalog catalog, HandlerDatabaseAccessInspector inspector, LostChangesPolicy policy)
 {
     internal bool MayHaveNoticed(Type message, CancellationToken cancellationToken) =>
         cancellationToken.IsCancellationRequested && ReadersOf(message).Any();
@@ -28,16 +28,16 @@ internal sealed class SuccessAfterCancellationPolicy(
         if (Array.Exists(messages, message => MayBeIncomplete(message, cancellationToken)))
             return true;
 
-        Array.ForEach(messages, message => ContextLog.AssumesFinished(rules.Warnings, message.Name));
+        Array.ForEach(messages, message => ContextLog.AssumesFinished(policy.Warnings, message.Name));
         return false;
     }
 
     private IEnumerable<Type> ReadersOf(Type message) =>
-        dependencies.HandlersOf(message).Where(handler => CancellationTokenUsage.MayRead(handler, message));
+        inspector.HandlersOf(message).Where(handler => CancellationTokenUsage.MayRead(handler, message));
 
     // Code that only passes its token on either throws or finishes its work.
     private bool MayStopEarly(Type handler) =>
-        dependencies.CallsOf(handler).Contains(CalledMethodFinder.CatchesAll)
-        || dependencies.Graph.Reach(handler).Append(handler).SelectMany(dependencies.CallsOf)
+        inspector.CallsOf(handler).Contains(CalledMethodFinder.CatchesAll)
+        || inspector.Graph.Reach(handler).Append(handler).SelectMany(inspector.CallsOf)
             .Any(name => name is "get_IsCancellationRequested" or CalledMethodFinder.CatchesCancellation);
 }

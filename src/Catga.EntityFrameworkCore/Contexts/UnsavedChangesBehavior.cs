@@ -16,7 +16,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// sender can still save them, and <see cref="UnsavedChangesReporter"/> reports them if it does not.
 /// </remarks>
 internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
-    ScopeContexts scope, CommandScope commands, UnsavedChangesPolicy rules, IServiceProvider services)
+    ScopeContexts scope, CommandScope commands, UnsavedChangesPolicy policy, IServiceProvider services)
     : IPipelineBehavior<TRequest, TResponse>
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
@@ -27,25 +27,25 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
         if (commands.Context.Transaction is not null)
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
-        UnsavedChangesAction rule = rules.For(typeof(TRequest));
-        bool isOwner = rule != UnsavedChangesAction.Report && UnsavedChangesReporter.Find(scope.All) is null;
+        UnsavedChangesAction action = policy.For(typeof(TRequest));
+        bool isOwner = action != UnsavedChangesAction.Report && UnsavedChangesReporter.Find(scope.All) is null;
         CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
         if (scope.All.Count == 0)
             return result;
 
-        UnsavedChangesReporter watch = services.GetRequiredService<UnsavedChangesReporter>();
-        (watch.Command, watch.Published) = (null, null);
+        UnsavedChangesReporter reporter = services.GetRequiredService<UnsavedChangesReporter>();
+        (reporter.Command, reporter.Published) = (null, null);
         if (result.FindError(typeof(TRequest)) is not null)
             return result;
 
-        if (isOwner && Tells(rule, request)
+        if (isOwner && Tells(action, request)
             && UnsavedChangesReporter.Find(scope.All) is { Database.CurrentTransaction: null } context
             && !services.GetRequiredService<LostChangesPolicy>().ToleratesUnsaved(typeof(TRequest), context))
         {
             // Another context may be unable to join a transaction.
             string remedy = !services.GetRequiredService<ApplicationDatabase>().ContextType.IsInstanceOfType(context)
                 ? "Call"
-                : rule == UnsavedChangesAction.Refuse ? "Remove [NotTransactional] from the handler, or call"
+                : action == UnsavedChangesAction.Refuse ? "Remove [NotTransactional] from the handler, or call"
                 : "Add [Transactional] to the handler, or call";
             throw new InvalidOperationException(
                 $"The {typeof(TRequest).Name} handler succeeded, but did not save its changes in "
@@ -53,13 +53,13 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
                 + "Catga:Database:RefusesUnsavedChanges to false.");
         }
 
-        watch.Command = typeof(TRequest);
+        reporter.Command = typeof(TRequest);
         return result;
     }
 
-    private bool Tells(UnsavedChangesAction rule, TRequest request) =>
-        rule == UnsavedChangesAction.Refuse
-        || (rule == UnsavedChangesAction.RefuseWithReply && request is IIdentified { MayBeRepeated: true })
+    private bool Tells(UnsavedChangesAction action, TRequest request) =>
+        action == UnsavedChangesAction.Refuse
+        || (action == UnsavedChangesAction.RefuseWithReply && request is IIdentified { MayBeRepeated: true })
         || commands.Context.OutboxSession is OutboxSession { HasMessages: true };
 }
 
@@ -85,11 +85,12 @@ internal sealed class UnsavedChangesPolicy(
 {
     private const int Order = BehaviorOrder.Outbox + 1;
 
-    private readonly Dictionary<Type, UnsavedChangesAction> _rules = catalog.Routes.OfType<HandlerRoute>().ToDictionary(
-        route => route.MessageType,
-        route => options.Value.RefusesUnsavedChanges && route.IsCommand
-            ? Choose(catalog.BehaviorsOf(route), isStrict: defaults.WatchesEachHandler)
-            : UnsavedChangesAction.Report);
+    private readonly Dictionary<Type, UnsavedChangesAction> _actions =
+        catalog.Routes.OfType<HandlerRoute>().ToDictionary(
+            route => route.MessageType,
+            route => options.Value.RefusesUnsavedChanges && route.IsCommand
+                ? Choose(catalog.BehaviorsOf(route), isStrict: defaults.WatchesEachHandler)
+                : UnsavedChangesAction.Report);
 
     internal bool WarnsOfEarlyEnqueue { get; } = new WarningFilter(root).Allows(WarningCode.EnqueuedBeforeSave);
 
@@ -114,7 +115,7 @@ internal sealed class UnsavedChangesPolicy(
         });
     }
 
-    internal UnsavedChangesAction For(Type request) => _rules[request];
+    internal UnsavedChangesAction For(Type request) => _actions[request];
 
     // An outer behavior of the application may be the one that saves the changes.
     private static UnsavedChangesAction Choose(BehaviorPart[] chain, bool isStrict) =>

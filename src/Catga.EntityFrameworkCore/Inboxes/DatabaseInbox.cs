@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 /// crash between the handler and the storage of its reply lets a duplicate run again.
 /// </remarks>
 internal sealed class DatabaseInbox(
-    CurrentTransaction current, ApplicationDatabase database, ReplyStatements replies, TransactionServices parts)
+    CurrentTransaction current, ApplicationDatabase database, ReplyStatements replies, TransactionServices shared)
     : IInboxStore
 {
     private readonly InboxKeyLocks _locks = new();
@@ -70,16 +70,17 @@ internal sealed class DatabaseInbox(
         }
 
         ReplyRow row = replies.Write(replyKey, reply);
-        using CommitGracePeriod work =
-            parts.Finish(parts.Cancellations.MayBeIncomplete(key.MessageName, cancellationToken), cancellationToken);
+        using CommitGracePeriod grace =
+            shared.StartGracePeriod(
+                shared.Cancellations.MayBeIncomplete(key.MessageName, cancellationToken), cancellationToken);
         if (transaction is not null)
         {
-            await transaction.Replies.CompleteAsync([row], work.Token).ConfigureAwait(false);
+            await transaction.Replies.CompleteAsync([row], grace.Token).ConfigureAwait(false);
             return;
         }
 
         _locks.Require(key);
-        await database.RunAsync((context, token) => replies.AddAsync(context, row, token), work.Token)
+        await database.RunAsync((context, token) => replies.AddAsync(context, row, token), grace.Token)
             .ConfigureAwait(false);
         _locks.End(key);
     }

@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Jobs;
 
 /// <summary>Adds many runs to their queues, all or none, in the transaction of the caller if that has one.</summary>
 internal sealed class BulkInsertion(
-    ApplicationDatabase database, CurrentTransaction current, PrimaryDatabaseCheck served, RunClaimer claims)
+    ApplicationDatabase database, CurrentTransaction current, PrimaryDatabaseCheck primary, RunClaimer claims)
 {
     // The database ends a Catga transaction that stays idle for a whole lease while its process computes.
     private const int MaxRunsPerSave = 1_000;
@@ -26,7 +26,7 @@ internal sealed class BulkInsertion(
         UnitOfWork? transaction = current.Transaction;
         foreach (JobRun run in changes.Runs)
             transaction?.CheckForEmptyKeys($"the command {run.Message}", run.Content);
-        await served.RequireAsync(transaction?.UsesOtherDatabase, "its enqueued commands", cancellationToken)
+        await primary.RequireAsync(transaction?.UsesOtherDatabase, "its enqueued commands", cancellationToken)
             .ConfigureAwait(false);
         bool isAdded = await (transaction is null
             ? database.RunAsync((context, token) => AddAsync(context, changes, token), cancellationToken)

@@ -20,7 +20,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 {
     private readonly ApplicationDatabase _database;
     private readonly CurrentTransaction _current;
-    private readonly PrimaryDatabaseCheck _served;
+    private readonly PrimaryDatabaseCheck _primary;
     private readonly WorkLease _lease;
     private readonly RunInsertion _insertion;
     private readonly RunClaimer _claims;
@@ -34,7 +34,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public DatabaseJobStore(
         ApplicationDatabase database,
         CurrentTransaction current,
-        PrimaryDatabaseCheck served,
+        PrimaryDatabaseCheck primary,
         CrossProcessWakeUpNotifier notifications,
         ProcessHeartbeat heartbeat,
         SchedulerCallEnlistment calls,
@@ -47,18 +47,18 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         _lease =
             new(database, heartbeat, options, clock, logger) { Resource = FenceName.Jobs, StopsIfRenewalFails = false };
         _lease.Register();
-        (_database, _current, _served, _notifications) = (database, current, served, notifications);
+        (_database, _current, _primary, _notifications) = (database, current, primary, notifications);
         (_calls, _defaults, _isolation) = (calls, defaults, options.Value.IsolationLevel);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
-        EnqueueAndClaimBatcher? group =
+        EnqueueAndClaimBatcher? batcher =
             defaults.SharesRoundTrips && EnqueueAndClaimBatcher.IsPossible(context) ? new(database) : null;
-        _insertion = new(database, current, served, group, _claims = new(database, current, group));
+        _insertion = new(database, current, primary, batcher, _claims = new(database, current, batcher));
         bool hasOneWriter = context.Dialect().HasOneWriter;
         Queues = new DatabaseQueueStore(database, current, _claims)
         {
             Dialect = context.Dialect(),
-            Bulk = new(database, current, served, _claims),
+            Bulk = new(database, current, primary, _claims),
             Heartbeats = hasOneWriter
                 ? null
                 : WorkerHeartbeatStore.Join(heartbeat, context, defaults, options.Value, clock),
@@ -241,7 +241,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private async Task PrepareAsync(CancellationToken cancellationToken)
     {
         UnitOfWork? transaction = _current.Transaction;
-        await _served.RequireAsync(transaction?.UsesOtherDatabase, "its delayed commands", cancellationToken)
+        await _primary.RequireAsync(transaction?.UsesOtherDatabase, "its delayed commands", cancellationToken)
             .ConfigureAwait(false);
 
         // An existing handler may rely on the IDs that this save generates for its entities.

@@ -24,10 +24,10 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
 
     public Guid CreateId(DateTimeOffset now) => Dialect.CreateId(now);
 
-    public async ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery line, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery query, CancellationToken cancellationToken)
     {
         List<WorkRow> rows = await database.RunAsync(
-            (context, token) => Rows(context, line).OrderBy(run => run.StartAt).Take(line.Max).ToListAsync(token),
+            (context, token) => Rows(context, query).OrderBy(run => run.StartAt).Take(query.Max).ToListAsync(token),
             cancellationToken).ConfigureAwait(false);
         return [.. rows.Select(row => row.ToRun())];
     }
@@ -38,7 +38,7 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
         IReadOnlyList<(RunStage, DateTimeOffset)> first = await ReadQuietlyAsync(
             context => RunQuery.NeedWorker
                 .Select(stage => RunQuery.ToPeek(queue, stage, except))
-                .Select(line => Rows(context, line, isPoll: true)
+                .Select(query => Rows(context, query, isPoll: true)
                     .OrderBy(run => run.StartAt).Take(1).Select(run => new { run.Stage, run.StartAt }))
                 .Aggregate(Queryable.Concat),
             static row => ((RunStage)row.GetInt32(0), new DateTimeOffset(row.GetDateTime(1).Ticks, TimeSpan.Zero)),
@@ -48,14 +48,14 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
     }
 
     public ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
-        RunQuery line, string worker, string node, CancellationToken cancellationToken) =>
-        new(claims.TryClaimAsync(line, worker, node, cancellationToken));
+        RunQuery query, string worker, string node, CancellationToken cancellationToken) =>
+        new(claims.TryClaimAsync(query, worker, node, cancellationToken));
 
     public ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken) =>
         new(Bulk.TryAddAsync(changes, cancellationToken));
 
-    public ValueTask<bool> TryEndAsync(JobRun ended, NextRunClaimRequest? handover = null) =>
-        TransactionalRunCompletion.TryEndAsync(current.Transaction!, ended, handover);
+    public ValueTask<bool> TryEndAsync(JobRun ended, NextRunClaimRequest? nextClaim = null) =>
+        TransactionalRunCompletion.TryEndAsync(current.Transaction!, ended, nextClaim);
 
     public async ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken) =>
         await database.RunAsync(RunQueries.ReadClaimsAsync, cancellationToken).ConfigureAwait(false);
@@ -68,12 +68,12 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
             row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2), row.GetInt32(3)),
         cancellationToken);
 
-    public async ValueTask RemoveAsync(RunQuery line, int kept, CancellationToken cancellationToken)
+    public async ValueTask RemoveAsync(RunQuery query, int kept, CancellationToken cancellationToken)
     {
         AsyncServiceScope scope = database.Open(out DbContext context);
         await using (scope.ConfigureAwait(false))
         {
-            if (await FindTimeAsync(Rows(context, line).OrderByDescending(run => run.StartAt).Skip(kept))
+            if (await FindTimeAsync(Rows(context, query).OrderByDescending(run => run.StartAt).Skip(kept))
                 .ConfigureAwait(false) is not { } newest)
             {
                 return;
@@ -82,7 +82,7 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
             // Short statements hold few locks, and finish within the command timeout.
             for (DateTime? part = DateTime.MinValue; part is not null;)
             {
-                IQueryable<WorkRow> old = Rows(context, line).Where(run => run.StartAt <= newest);
+                IQueryable<WorkRow> old = Rows(context, query).Where(run => run.StartAt <= newest);
                 part =
                     await FindTimeAsync(old.OrderBy(run => run.StartAt).Skip(MaxRemovedAtOnce)).ConfigureAwait(false);
                 DateTime until = part ?? newest;
@@ -95,35 +95,35 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
             rows.Select(run => (DateTime?)run.StartAt).FirstOrDefaultAsync(cancellationToken);
     }
 
-    private static IQueryable<WorkRow> Rows(DbContext context, RunQuery line, bool isPoll = false)
+    private static IQueryable<WorkRow> Rows(DbContext context, RunQuery query, bool isPoll = false)
     {
         // A later poll finds a run that is locked now. Decisions about keys need all runs.
-        bool maySkip = isPoll || line is { Stage: RunStage.Ready, Keys: null, IsOfHolders: false, IsOfOpen: false };
-        (string queue, int stage) = (line.Queue, (int)line.Stage);
+        bool maySkip = isPoll || query is { Stage: RunStage.Ready, Keys: null, IsOfHolders: false, IsOfOpen: false };
+        (string queue, int stage) = (query.Queue, (int)query.Stage);
         IQueryable<WorkRow> rows =
             TableStatements.Query<WorkRow>(context, maySkip ? context.Dialect().SkipLocked : null).AsNoTracking();
-        rows = line.IsOfHolders
+        rows = query.IsOfHolders
             ? rows.Where(run => run.Stage == (int)RunStage.Ready || run.Stage == (int)RunStage.Running
                 || run.Stage == (int)RunStage.ReturnsKey)
-            : line.IsOfOpen ? rows.Where(run => run.Stage <= (int)RunStage.Running)
+            : query.IsOfOpen ? rows.Where(run => run.Stage <= (int)RunStage.Running)
             : rows.Where(run => run.Stage == stage);
 
         // A key includes its queue. A condition on the queue could make the server scan the whole queue.
-        rows = line.Keys switch
+        rows = query.Keys switch
         {
             null => rows.Where(run => run.Queue == queue),
             [var key] => rows.Where(run => run.Key == key),
             var keys => rows.Where(run => keys.Contains(run.Key!)),
         };
-        if (line.IsForWorker)
+        if (query.IsForWorker)
         {
             string pause = CoordinationRecord.PauseOf(queue);
             rows = rows.Where(_ => !context.Set<WorkMarkRow>().Any(mark => mark.Name == pause));
         }
 
-        if (line.Until is { UtcDateTime: var until })
+        if (query.Until is { UtcDateTime: var until })
             rows = rows.Where(run => run.StartAt <= until);
-        return line.Except is { Count: > 0 } except ? rows.Where(run => !except.Contains(run.Message)) : rows;
+        return query.Except is { Count: > 0 } except ? rows.Where(run => !except.Contains(run.Message)) : rows;
     }
 
     private async ValueTask<IReadOnlyList<T>> ReadQuietlyAsync<T>(

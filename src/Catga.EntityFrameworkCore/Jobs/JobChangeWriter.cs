@@ -13,10 +13,11 @@ internal static class JobChangeWriter
 {
     /// <summary>Saves all changes or none. After a conflict, it returns false, or throws as the context does.</summary>
     internal static async Task<bool> SaveAsync(
-        ApplicationDatabase database, UnitOfWork? own, JobChanges changes, CancellationToken cancellationToken)
+        ApplicationDatabase database, UnitOfWork? work, JobChanges changes, CancellationToken cancellationToken)
     {
-        return own is not null
-            ? await own.WriteAsync(each => WriteAsync(each, cancellationToken), cancellationToken).ConfigureAwait(false)
+        return work is not null
+            ? await work.WriteAsync(each => WriteAsync(each, cancellationToken), cancellationToken)
+                .ConfigureAwait(false)
             : await database.RunAsync(
                 (context, token) => TrySaveBatchAsync(database, context, changes, token), cancellationToken)
                 .ConfigureAwait(false)
@@ -26,13 +27,13 @@ internal static class JobChangeWriter
         {
             // A handler, or the owner of an ambient transaction, can continue after an error.
             using AutoSavepointSettingScope savepoints =
-                new(context, own is not null || Transaction.Current is not null);
+                new(context, work is not null || Transaction.Current is not null);
             try
             {
                 await context.SaveRowsAsync([.. List(changes)], cancellationToken).ConfigureAwait(false);
                 return true;
             }
-            catch (DbUpdateConcurrencyException conflict) when (own is not null || Transaction.Current is not null)
+            catch (DbUpdateConcurrencyException conflict) when (work is not null || Transaction.Current is not null)
             {
                 await MySqlRunLocking.RevealAsync(context, conflict.Entries.Select(entry => entry.Entity))
                     .ConfigureAwait(false);
@@ -55,7 +56,7 @@ internal static class JobChangeWriter
         List<Statement> statements = [];
         foreach (RowChange change in Sort(context, List(changes)))
         {
-            if (BatchTable.Find(context, change.Row.GetType()) is not { IsPlain: true } table)
+            if (BatchTable.Find(context, change.Row.GetType()) is not { IsUnmodified: true } table)
                 return null;
             statements.Add(change.State == EntityState.Added
                 ? table.Insert(change.Row, context.Dialect().SkipDuplicate)

@@ -57,9 +57,9 @@ internal sealed class QueueCursor
     }
 
     /// <summary>Records the claimed runs, which must be in order.</summary>
-    internal void Advance(RunQuery line, IReadOnlyList<JobRun> runs)
+    internal void Advance(RunQuery query, IReadOnlyList<JobRun> runs)
     {
-        DateTimeOffset latest = line.Until!.Value - HeadStart;
+        DateTimeOffset latest = query.Until!.Value - HeadStart;
         lock (_lock)
         {
             foreach (DateTimeOffset time in runs.Select(run => run.StartAt < latest ? run.StartAt : latest))
@@ -70,7 +70,7 @@ internal sealed class QueueCursor
             // The clock was set back.
             if (_newest.Count > 0 && _newest.Peek() > latest)
                 _newest.Clear();
-            if (runs.Count == line.Max)
+            if (runs.Count == query.Max)
                 Include(runs[^1].StartAt);
         }
     }

@@ -12,21 +12,21 @@ namespace Catga.EntityFrameworkCore.Jobs;
 /// Claims runs in one round trip, so that workers never wait for each other or hold locks while frozen.
 /// </summary>
 internal sealed class RunClaimer(
-    ApplicationDatabase database, CurrentTransaction current, EnqueueAndClaimBatcher? group)
+    ApplicationDatabase database, CurrentTransaction current, EnqueueAndClaimBatcher? batcher)
 {
     private readonly ConcurrentDictionary<string, QueueCursor> _cursors = new(StringComparer.Ordinal);
 
     /// <summary>Returns null if the database has no such statement.</summary>
     internal Task<IReadOnlyList<JobRun>?> TryClaimAsync(
-        RunQuery line, string worker, string node, CancellationToken cancellationToken) =>
-        database.RunAsync((context, token) => ClaimAsync(context, line, worker, node, token), cancellationToken);
+        RunQuery query, string worker, string node, CancellationToken cancellationToken) =>
+        database.RunAsync((context, token) => ClaimAsync(context, query, worker, node, token), cancellationToken);
 
     /// <summary>Stores a new run in the shared batch, and claims it if it is next. Returns the stored run.</summary>
     internal async Task<JobRun?> TryAddAndClaimAsync(
         DbContext context, JobRun run, IFreeSlot slot, CancellationToken cancellationToken)
     {
         // The interceptors of the application would not see the claim.
-        if (BatchTable.Find(context, typeof(WorkRow)) is not { IsPlain: true } table
+        if (BatchTable.Find(context, typeof(WorkRow)) is not { IsUnmodified: true } table
             || BatchedCommit.HasOtherInterceptors(context))
         {
             return null;
@@ -38,7 +38,7 @@ internal sealed class RunClaimer(
         {
             int? starts = null;
             Statement statement = CreateAddAndClaim(context, table, run, request);
-            if (!await group!.TrySendAsync([statement], ReadAsync, cancellationToken).ConfigureAwait(false)
+            if (!await batcher!.TrySendAsync([statement], ReadAsync, cancellationToken).ConfigureAwait(false)
                 || starts is null)
             {
                 return null;
@@ -107,23 +107,23 @@ internal sealed class RunClaimer(
     }
 
     private async Task<IReadOnlyList<JobRun>?> ClaimAsync(
-        DbContext context, RunQuery line, string worker, string node, CancellationToken cancellationToken)
+        DbContext context, RunQuery query, string worker, string node, CancellationToken cancellationToken)
     {
         if (BatchTable.Find(context, typeof(WorkRow)) is not { } table)
             return null;
 
         const string Time = nameof(WorkRow.StartAt);
         var dialect = (IBatchDialect)context.Dialect();
-        QueueCursor cursor = _cursors.GetOrAdd(line.Queue, static _ => new());
-        (DateTimeOffset from, string pause) = (cursor.Begin(), CoordinationRecord.PauseOf(line.Queue));
+        QueueCursor cursor = _cursors.GetOrAdd(query.Queue, static _ => new());
+        (DateTimeOffset from, string pause) = (cursor.Begin(), CoordinationRecord.PauseOf(query.Queue));
         (string?, object?)[] due =
-            [(null, line.Queue), (Time, line.Until!.Value.UtcDateTime), (null, line.Except.ToArray())];
+            [(null, query.Queue), (Time, query.Until!.Value.UtcDateTime), (null, query.Except.ToArray())];
         Statement[] statements =
         [
             table.Create(dialect.FindNext, due),
             table.Create(
                 dialect.Claim(BatchTable.Find(context, typeof(WorkMarkRow))!.Create(dialect.FindPause).Text),
-                [.. due, (null, line.Max), (null, worker), (null, node), (Time, from.UtcDateTime), (null, pause)]),
+                [.. due, (null, query.Max), (null, worker), (null, node), (Time, from.UtcDateTime), (null, pause)]),
         ];
         if (BatchedCommit.HasOtherInterceptors(context))
         {
@@ -131,18 +131,20 @@ internal sealed class RunClaimer(
             List<WorkRow> rows =
                 await statements[1].ToQuery<WorkRow>(context).ToListAsync(cancellationToken).ConfigureAwait(false);
             JobRun[] taken = [.. rows.OrderBy(row => row.StartAt).Select(row => row.ToRun())];
-            cursor.Advance(line, taken);
+            cursor.Advance(query, taken);
             return taken;
         }
 
         List<JobRun> runs = [];
         DateTime? next = null;
-        if (group is null || !await group.TrySendAsync(statements, ReadAsync, cancellationToken).ConfigureAwait(false))
+        bool isSent = batcher is not null
+            && await batcher.TrySendAsync(statements, ReadAsync, cancellationToken).ConfigureAwait(false);
+        if (!isSent)
             await Statement.SendAsync(context, statements, ReadAsync, cancellationToken).ConfigureAwait(false);
 
         runs.Sort(static (one, other) => one.StartAt.CompareTo(other.StartAt));
-        cursor.Advance(line, runs);
-        return runs.Count == line.Max || (runs.Count == 0 && from > DateTimeOffset.MinValue && cursor.MayPoll)
+        cursor.Advance(query, runs);
+        return runs.Count == query.Max || (runs.Count == 0 && from > DateTimeOffset.MinValue && cursor.MayPoll)
             ? runs
             : new QueueDrainedClaimBatch(runs, next is { } time ? new DateTimeOffset(time) : null);
 

@@ -11,8 +11,8 @@ namespace Catga.EntityFrameworkCore.Jobs;
 internal sealed class RunInsertion(
     ApplicationDatabase database,
     CurrentTransaction current,
-    PrimaryDatabaseCheck served,
-    EnqueueAndClaimBatcher? group,
+    PrimaryDatabaseCheck primary,
+    EnqueueAndClaimBatcher? batcher,
     RunClaimer claims)
 {
     // A large command would delay the other commands in its batch.
@@ -43,12 +43,13 @@ internal sealed class RunInsertion(
             cancellationToken).ConfigureAwait(false);
 
     // A generated ID conflicts with no other row, so its statement never waits, and can be repeated.
-    private bool CanShare(JobRun run) => group is not null && current.Transaction is null && Transaction.Current is null
+    private bool CanShare(JobRun run) => batcher is not null && current.Transaction is null
+        && Transaction.Current is null
         && run is { HasOwnId: false, IsDelivery: false, Content.Length: <= MaxBatchedLength };
 
     private async ValueTask<bool> CanShareAsync(DbContext context, CancellationToken cancellationToken) =>
-        SessionSetupComparison.IsPlain(context)
-        && !await served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false);
+        SessionSetupComparison.HasNoSetup(context)
+        && !await primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false);
 
     private async Task<bool> StoreAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
     {
@@ -60,7 +61,7 @@ internal sealed class RunInsertion(
         }
 
         string what = run.Queue is null ? "its delayed commands" : "its enqueued commands";
-        await served.RequireAsync(current.Transaction?.UsesOtherDatabase, what, cancellationToken)
+        await primary.RequireAsync(current.Transaction?.UsesOtherDatabase, what, cancellationToken)
             .ConfigureAwait(false);
         return await (current.Transaction is { } transaction
             ? transaction.WriteAsync(context => ChooseAsync(context, cancellationToken), cancellationToken)
@@ -90,13 +91,13 @@ internal sealed class RunInsertion(
     private async Task<bool> TryShareAsync(DbContext context, JobRun run, CancellationToken cancellationToken) =>
         await CanShareAsync(context, cancellationToken).ConfigureAwait(false)
         && CreateBatch(context, run, checksOtherTable: false) is { } batch
-        && await group!.TrySendAsync(batch, read: null, cancellationToken).ConfigureAwait(false);
+        && await batcher!.TrySendAsync(batch, read: null, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Creates a batch whose last statement inserts the run; null if it cannot be batched.</summary>
     private static Statement[]? CreateBatch(DbContext context, JobRun run, bool checksOtherTable)
     {
         (TableRow row, string? skip) = (JobChangeWriter.RowOf(run), context.Dialect().SkipDuplicate);
-        if (BatchTable.Find(context, row.GetType()) is not { IsPlain: true } table)
+        if (BatchTable.Find(context, row.GetType()) is not { IsUnmodified: true } table)
             return null;
         if (!checksOtherTable)
             return [table.Insert(row, skip)];
@@ -106,7 +107,7 @@ internal sealed class RunInsertion(
             return null;
 
         TableRow probe = JobChangeWriter.RowOf(ProbeOf(run) with { Message = "" });
-        return BatchTable.Find(context, probe.GetType()) is { IsPlain: true } other
+        return BatchTable.Find(context, probe.GetType()) is { IsUnmodified: true } other
             ? [other.Insert(probe, skip), table.Insert(row, probed: other)]
             : null;
     }

@@ -12,7 +12,7 @@ internal static class TransactionalRunCompletion
 {
     /// <inheritdoc cref="IQueueStore.TryEndAsync"/>
     internal static async ValueTask<bool> TryEndAsync(
-        UnitOfWork transaction, JobRun ended, NextRunClaimRequest? handover)
+        UnitOfWork transaction, JobRun ended, NextRunClaimRequest? nextClaim)
     {
         (Type type, (string, object?)[] values, (string, object?)[] where) =
             ended.Queue is null ? EndScheduled(ended) : EndQueued(ended);
@@ -24,7 +24,7 @@ internal static class TransactionalRunCompletion
 
         var dialect = (IBatchDialect)transaction.Context.Dialect();
         BatchTable table = BatchTable.Find(transaction.Context, type)!;
-        if (handover is null || !CanHandOver(transaction))
+        if (nextClaim is null || !CanHandOver(transaction))
         {
             Statement update = table.Update(values, where);
             batch.Condition = update with { Text = dialect.RequireOneRow(update.Text) };
@@ -40,14 +40,14 @@ internal static class TransactionalRunCompletion
                 .. where,
                 (null, ended.Queue),
                 (null, ended.Key),
-                (null, handover.Messages),
+                (null, nextClaim.Messages),
                 (null, (int)(ended with { HoldsKey = false }).Stage),
                 (null, CoordinationRecord.PauseOf(ended.Queue!)),
                 (null, ended.Node),
                 (nameof(WorkRow.BeganAt), ended.EndedAt!.Value.UtcDateTime),
                 .. others,
             ]);
-        batch.ReadCondition = row => handover.Successor = row.IsDBNull(0) ? null : WorkRow.Read(table, row).ToRun();
+        batch.ReadCondition = row => nextClaim.Successor = row.IsDBNull(0) ? null : WorkRow.Read(table, row).ToRun();
         return true;
     }
 

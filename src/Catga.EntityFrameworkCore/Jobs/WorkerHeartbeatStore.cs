@@ -73,15 +73,15 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
         return default;
     }
 
-    public void AddTo(HeartbeatBatch beat)
+    public void AddTo(HeartbeatBatch batch)
     {
         // A worker must not get claims that were read before it asked, because its newest runs would look lost.
         Request? request = _request is { Claims: null } open ? open : null;
         if (request is not null)
-            AddWorkerRecord(beat, request.Worker, request.Progress);
+            AddWorkerRecord(batch, request.Worker, request.Progress);
         long start = _clock.GetTimestamp();
-        IReadOnlyList<RunClaim> claims = beat.Read(RunQueries.Claims(beat.Context), RunQueries.ReadClaim);
-        beat.Then(_ =>
+        IReadOnlyList<RunClaim> claims = batch.Read(RunQueries.Claims(batch.Context), RunQueries.ReadClaim);
+        batch.Then(_ =>
         {
             _snapshot = new(claims, start);
             request?.Claims = claims;
@@ -91,17 +91,17 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
     }
 
     // Other processes also update the record when they count missed heartbeats, and remove it when the worker is idle.
-    private static void AddWorkerRecord(HeartbeatBatch beat, string worker, string? progress)
+    private static void AddWorkerRecord(HeartbeatBatch batch, string worker, string? progress)
     {
-        TableStatements marks = new(beat.Context, typeof(WorkMarkRow));
+        TableStatements marks = new(batch.Context, typeof(WorkMarkRow));
         (string, object?) name = (nameof(WorkMarkRow.Name), worker);
         (string, object?)[] values =
             [(nameof(WorkMarkRow.Progress), progress), (nameof(WorkMarkRow.SilentMilliseconds), 0)];
-        IReadOnlyList<bool> found = beat.Read(
-            beat.Context.Set<WorkMarkRow>().Where(mark => mark.Name == worker).Select(mark => mark.Version),
+        IReadOnlyList<bool> found = batch.Read(
+            batch.Context.Set<WorkMarkRow>().Where(mark => mark.Name == worker).Select(mark => mark.Version),
             static _ => true);
-        beat.Write(marks.Raise(nameof(WorkMarkRow.Version), values, name));
-        beat.Then(token => found.Count > 0
+        batch.Write(marks.Raise(nameof(WorkMarkRow.Version), values, name));
+        batch.Then(token => found.Count > 0
             ? Task.CompletedTask
             : marks.Insert([name, (nameof(WorkMarkRow.Version), 1L), .. values]).RunAsync(token));
     }

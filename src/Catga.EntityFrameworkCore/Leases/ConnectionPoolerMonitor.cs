@@ -32,17 +32,17 @@ internal sealed class ConnectionPoolerMonitor
     internal bool IsFound => _isFound == true;
 
     /// <summary>Makes the first heartbeat check for a pooler, and each one record that it has succeeded.</summary>
-    internal void AddTo(HeartbeatBatch beat)
+    internal void AddTo(HeartbeatBatch batch)
     {
-        DbConnection connection = beat.Context.Database.GetDbConnection();
-        if (_isFound is null && beat.Context.Dialect().IsBehindPooler(connection) is { } question)
+        DbConnection connection = batch.Context.Database.GetDbConnection();
+        if (_isFound is null && batch.Context.Dialect().IsBehindPooler(connection) is { } question)
         {
             DbCommand command = connection.CreateCommand();
             command.CommandText = question;
-            beat.Read(command, row => _isFound = row.GetBoolean(0));
+            batch.Read(command, row => _isFound = row.GetBoolean(0));
         }
 
-        beat.Then(_ =>
+        batch.Then(_ =>
         {
             _isWaiting = false;
             return Task.CompletedTask;

@@ -19,14 +19,14 @@ internal sealed record HeartbeatRow(string Name, long Token, DateTime? Time)
     internal string Work => Name.Split('/') is [_, _, _, var work] ? work : FenceName.Outbox;
 
     // Without the process rows, the query uses the index, and scans no row that a handler has locked.
-    internal static IReadOnlyList<HeartbeatRow> ReadAll(HeartbeatBatch beat, bool withProcesses)
+    internal static IReadOnlyList<HeartbeatRow> ReadAll(HeartbeatBatch batch, bool withProcesses)
     {
-        IQueryable<FenceRow> rows = beat.Context.Set<FenceRow>();
+        IQueryable<FenceRow> rows = batch.Context.Set<FenceRow>();
         rows = withProcesses
             ? rows.Where(row =>
                 row.Resource == FenceName.Outbox || row.Resource == FenceName.Jobs || row.Resource.StartsWith(Prefix))
             : rows.Where(row => row.Resource == FenceName.Outbox || row.Resource == FenceName.Jobs);
-        return beat.Read(
+        return batch.Read(
             rows.Select(row => new { row.Resource, row.Token, row.HeldUntil }),
             static row =>
                 new HeartbeatRow(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetDateTime(2)));

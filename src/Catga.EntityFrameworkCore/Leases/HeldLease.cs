@@ -31,10 +31,10 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
     }
 
     /// <summary>Makes a heartbeat renew the lease, or detect that another process has taken it.</summary>
-    internal void AddRenewal(HeartbeatBatch beat, IReadOnlyList<HeartbeatRow> rows, long start)
+    internal void AddRenewal(HeartbeatBatch batch, IReadOnlyList<HeartbeatRow> rows, long start)
     {
-        beat.Write(lease.CreateRenewal(beat.Context, token));
-        beat.Then(_ =>
+        batch.Write(lease.CreateRenewal(batch.Context, token));
+        batch.Then(_ =>
         {
             if (rows.Any(row => row.Name == Resource && row.Token == token.Value && row.Time is not null))
                 _confirmed = start;

@@ -6,5 +6,5 @@ internal interface IHeartbeatParticipant
     /// <summary>Whether the heartbeat must keep its connection, because handlers can take all others.</summary>
     bool NeedsConnection { get; }
 
-    void AddTo(HeartbeatBatch beat);
+    void AddTo(HeartbeatBatch batch);
 }

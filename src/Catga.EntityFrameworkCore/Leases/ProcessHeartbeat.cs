@@ -204,7 +204,7 @@ internal sealed class ProcessHeartbeat(
         DbContext context, bool isConnected, TimeSpan waited, CancellationToken cancellationToken)
     {
         (long start, HeldLease[] held) = (clock.GetTimestamp(), Held);
-        if (!SessionTag.IsPossible(context))
+        if (!SessionTag.IsSupported(context))
             _monitorsOthers = false;
         if (!KeepsConnection && held.Length == 0)
             return;
@@ -212,9 +212,9 @@ internal sealed class ProcessHeartbeat(
         if (!isConnected)
             await _connection.ConnectAsync(context, cancellationToken).ConfigureAwait(false);
         bool monitorsOthers = _monitorsOthers;
-        using HeartbeatBatch beat = new(context);
-        IReadOnlyList<HeartbeatRow> rows = HeartbeatRow.ReadAll(beat, monitorsOthers);
-        beat.Then(_ =>
+        using HeartbeatBatch batch = new(context);
+        IReadOnlyList<HeartbeatRow> rows = HeartbeatRow.ReadAll(batch, monitorsOthers);
+        batch.Then(_ =>
         {
             _connection.RecordResponse();
             foreach (HeartbeatRow row in rows)
@@ -222,16 +222,16 @@ internal sealed class ProcessHeartbeat(
             return Task.CompletedTask;
         });
         if (monitorsOthers)
-            processes.AddTo(beat, rows, Leases, waited);
+            processes.AddTo(batch, rows, Leases, waited);
 
         // After a failure, the statements run one by one, and those whose rows a transaction can lock come last. So a
         // lock cannot make this process look frozen.
-        Array.Find(held, lease => lease.Resource == FenceName.Jobs)?.AddRenewal(beat, rows, start);
+        Array.Find(held, lease => lease.Resource == FenceName.Jobs)?.AddRenewal(batch, rows, start);
         if (KeepsConnection)
-            Worker?.AddTo(beat);
-        Array.Find(held, lease => lease.Resource == FenceName.Outbox)?.AddRenewal(beat, rows, start);
-        pooler.AddTo(beat);
-        await beat.RunAsync(together: _failures == 0 && SessionTag.IsPossible(context), cancellationToken)
+            Worker?.AddTo(batch);
+        Array.Find(held, lease => lease.Resource == FenceName.Outbox)?.AddRenewal(batch, rows, start);
+        pooler.AddTo(batch);
+        await batch.RunAsync(together: _failures == 0 && SessionTag.IsSupported(context), cancellationToken)
             .ConfigureAwait(false);
         if (monitorsOthers)
             processes.RecordSuccess();

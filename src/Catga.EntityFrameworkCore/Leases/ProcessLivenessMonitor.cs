@@ -59,12 +59,12 @@ internal sealed class ProcessLivenessMonitor(
     internal void RecordSuccess() => Report(_refusal);
 
     /// <summary>Adds this process's rows to a heartbeat, and the check for unresponsive processes.</summary>
-    /// <param name="beat">The heartbeat.</param>
+    /// <param name="batch">The heartbeat.</param>
     /// <param name="rows">The rows that it reads.</param>
     /// <param name="leases">The leases that this process can take.</param>
     /// <param name="waited">The delay before the heartbeat. Only these delays count toward a timeout.</param>
     internal void AddTo(
-        HeartbeatBatch beat,
+        HeartbeatBatch batch,
         IReadOnlyList<HeartbeatRow> rows,
         IReadOnlyDictionary<string, WorkLease> leases,
         TimeSpan waited)
@@ -73,32 +73,32 @@ internal sealed class ProcessLivenessMonitor(
         DateTime until = clock.GetUtcNow().UtcDateTime + Lease;
         _shownUntil = until > _shownUntil.AddSeconds(1) ? until : _shownUntil.AddSeconds(1);
         string name = $"{HeartbeatRow.Prefix}{sessionTag.Id}/{(long)Lease.TotalMilliseconds}";
-        Show(beat, rows, name, leases.GetValueOrDefault(FenceName.Outbox)?.LastToken ?? 0);
+        Show(batch, rows, name, leases.GetValueOrDefault(FenceName.Outbox)?.LastToken ?? 0);
         if (leases.GetValueOrDefault(FenceName.Jobs)?.LastToken is { } jobs)
-            Show(beat, rows, $"{name}/{FenceName.Jobs}", jobs);
+            Show(batch, rows, $"{name}/{FenceName.Jobs}", jobs);
 
-        beat.Then(async token =>
+        batch.Then(async token =>
         {
             _refusal = null;
-            await KeepOwnSessionsAsync(beat.Context, token).ConfigureAwait(false);
+            await KeepOwnSessionsAsync(batch.Context, token).ConfigureAwait(false);
             Dictionary<HeartbeatRow, TimeSpan> silences = _silences = rows
                 .Where(row => row.Owner is { } owner && owner.Id != sessionTag.Id)
                 .ToDictionary(row => row, row => _silences.TryGetValue(row, out TimeSpan old) ? old + waited : default);
             foreach (HeartbeatRow[] owned in silences.Keys.GroupBy(row => row.Owner, (_, owned) => owned.ToArray()))
             {
-                await JudgeAsync(beat.Context, owned, owned.Min(row => silences[row]), leases, token)
+                await EvictIfDeadAsync(batch.Context, owned, owned.Min(row => silences[row]), leases, token)
                     .ConfigureAwait(false);
             }
         });
     }
 
-    private void Show(HeartbeatBatch beat, IReadOnlyList<HeartbeatRow> rows, string row, long token)
+    private void Show(HeartbeatBatch batch, IReadOnlyList<HeartbeatRow> rows, string row, long token)
     {
-        TableStatements fences = new(beat.Context, typeof(FenceRow));
+        TableStatements fences = new(batch.Context, typeof(FenceRow));
         (string, object?) name = (nameof(FenceRow.Resource), row);
         (string, object?)[] values = [(nameof(FenceRow.Token), token), (nameof(FenceRow.HeldUntil), _shownUntil)];
-        beat.Write(fences.Update(values, name));
-        beat.Then(cancelled => rows.Any(each => each.Name == row)
+        batch.Write(fences.Update(values, name));
+        batch.Then(cancelled => rows.Any(each => each.Name == row)
             ? Task.CompletedTask
             : fences.Insert([name, .. values]).RunAsync(cancelled));
     }
@@ -123,7 +123,7 @@ internal sealed class ProcessLivenessMonitor(
         }
     }
 
-    private async Task JudgeAsync(
+    private async Task EvictIfDeadAsync(
         DbContext context,
         HeartbeatRow[] owned,
         TimeSpan silence,

@@ -16,7 +16,7 @@ internal sealed class DatabaseOutbox(
     ApplicationDatabase database,
     RelayStatements relay,
     OutboxPoller poller,
-    PrimaryDatabaseCheck served,
+    PrimaryDatabaseCheck primary,
     CustomRelayMonitor customRelay,
     TimeProvider clock)
     : IOutboxStore, IOutboxOperations, IRelayedOutbox, IFairOutbox, IListedOutbox
@@ -43,9 +43,9 @@ internal sealed class DatabaseOutbox(
         if (messages.DistinctBy(message => message.Envelope.Id).Count() < messages.Count)
             throw new ArgumentException("The list contains two messages with the same ID.", nameof(messages));
 
-        if (served.HasRelay)
+        if (primary.HasRelay)
         {
-            await served.RequireAsync(current.Transaction?.UsesOtherDatabase, "its messages", cancellationToken)
+            await primary.RequireAsync(current.Transaction?.UsesOtherDatabase, "its messages", cancellationToken)
                 .ConfigureAwait(false);
         }
 

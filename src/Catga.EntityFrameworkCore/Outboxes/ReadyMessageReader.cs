@@ -8,10 +8,10 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>Reads messages without a transaction. The relay does this for almost every message with a key.</summary>
 internal sealed class ReadyMessageReader(
-    ApplicationDatabase database, PrimaryDatabaseCheck served, DatabaseDefaults defaults)
+    ApplicationDatabase database, PrimaryDatabaseCheck primary, DatabaseDefaults defaults)
 {
     // The queues have their own session, so that a read of large messages blocks no enqueue.
-    private readonly EnqueueAndClaimBatcher _session = new(database);
+    private readonly EnqueueAndClaimBatcher _batcher = new(database);
     private bool? _hasSession;
 
     /// <summary>Returns null if the messages must be claimed in a transaction, or the token is too old.</summary>
@@ -45,11 +45,11 @@ internal sealed class ReadyMessageReader(
         DbContext context, long token, int max, CancellationToken cancellationToken)
     {
         // The shared session has no ambient values, so it cannot serve a relay that the application runs for a tenant.
-        _hasSession ??= defaults.SharesRoundTrips && served.HasRelay
+        _hasSession ??= defaults.SharesRoundTrips && primary.HasRelay
             && EnqueueAndClaimBatcher.IsPossible(context) && !BatchedCommit.HasOtherInterceptors(context);
-        if (_hasSession == false || BatchTable.Find(context, typeof(OutboxRow)) is not { IsPlain: true } messages
-            || BatchTable.Find(context, typeof(FenceRow)) is not { IsPlain: true } fences
-            || await served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false))
+        if (_hasSession == false || BatchTable.Find(context, typeof(OutboxRow)) is not { IsUnmodified: true } messages
+            || BatchTable.Find(context, typeof(FenceRow)) is not { IsUnmodified: true } fences
+            || await primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false))
         {
             return null;
         }
@@ -62,7 +62,7 @@ internal sealed class ReadyMessageReader(
                 dialect.FindNewerToken, (nameof(FenceRow.Resource), FenceName.Outbox), (nameof(FenceRow.Token), token)),
         ];
         List<OutboxRow> rows = [];
-        return await _session.TrySendAsync(statements, ReadAsync, cancellationToken).ConfigureAwait(false)
+        return await _batcher.TrySendAsync(statements, ReadAsync, cancellationToken).ConfigureAwait(false)
             ? rows
             : null;
 

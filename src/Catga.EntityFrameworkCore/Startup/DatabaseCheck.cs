@@ -259,8 +259,8 @@ internal sealed class DatabaseCheck(
 
     private async Task CheckOwnerAsync(DbContext context, StartupReport report, CancellationToken cancellationToken)
     {
-        TableOwnership claims = new(context, ServiceName);
-        string? owner = await claims.ClaimTablesAsync(cancellationToken).ConfigureAwait(false);
+        TableOwnership ownership = new(context, ServiceName);
+        string? owner = await ownership.ClaimTablesAsync(cancellationToken).ConfigureAwait(false);
         records.AreChecked = owner is null;
         if (owner is not null)
         {
@@ -277,7 +277,8 @@ internal sealed class DatabaseCheck(
         foreach (IncomingMessage message in services.GetService<IMessageReceiver>()?.Messages ?? [])
         {
             if (!message.Type.IsAssignableTo(typeof(INotification))
-                && await claims.ClaimRepliesAsync(message.Name, cancellationToken).ConfigureAwait(false) is { } other)
+                && await ownership.ClaimRepliesAsync(message.Name, cancellationToken).ConfigureAwait(false)
+                    is { } other)
             {
                 // The other name may be a former name of this service, or the name of its second context.
                 report.Add(

@@ -13,8 +13,8 @@ namespace Catga.EntityFrameworkCore.Startup;
 
 /// <summary>Reports application code that conflicts with the transactions that Catga begins.</summary>
 internal sealed class TransactionUsageCheck(
-    RouteCatalog catalog, EventTargetResolver events, HandlerDatabaseAccessInspector dependencies,
-    ApplicationDatabase database, LostChangesPolicy rules, IServiceProvider root) : IStartupCheck
+    RouteCatalog catalog, EventTargetResolver events, HandlerDatabaseAccessInspector inspector,
+    ApplicationDatabase database, LostChangesPolicy policy, IServiceProvider root) : IStartupCheck
 {
     private const string Silence = "[Transactional] on a handler turns off this warning.";
     private const string Behavior = "IPipelineBehavior`2";
@@ -25,7 +25,7 @@ internal sealed class TransactionUsageCheck(
     public async ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         Part[] parts =
-            [.. FindTransactional().Distinct().Select(type => new Part(type, dependencies.Graph.Reach(type)))];
+            [.. FindTransactional().Distinct().Select(type => new Part(type, inspector.Graph.Reach(type)))];
         AsyncServiceScope scope = database.Open(out DbContext own);
         await using (scope.ConfigureAwait(false))
         {
@@ -34,7 +34,7 @@ internal sealed class TransactionUsageCheck(
             CheckKeyOwners(report, own);
             if (scope.ServiceProvider.GetType().Assembly.GetName().Name != "Microsoft.Extensions.DependencyInjection")
                 CheckOtherContainer(report, parts, scope.ServiceProvider, own);
-            if (rules.Options.SharesTransaction && own.Database.IsRelational())
+            if (policy.Options.SharesTransaction && own.Database.IsRelational())
                 CheckOtherContexts(report, parts, scope.ServiceProvider, own);
         }
 
@@ -144,7 +144,7 @@ internal sealed class TransactionUsageCheck(
             $"Call Database.OpenConnectionAsync and CloseConnectionAsync instead. {Silence}");
         Warn(
             report,
-            parts.Where(part => rules.Options.SharesTransaction
+            parts.Where(part => policy.Options.SharesTransaction
                 && part.Reached.Where(service => service.IsSubclassOf(typeof(DbContext))).Skip(1).Any()
                 && Calls(part, "WhenAll", "AsAsyncEnumerable")),
             WarningCode.ConcurrentContexts,
@@ -158,7 +158,7 @@ internal sealed class TransactionUsageCheck(
         where route.MessageType.IsAssignableTo(typeof(IIdentified)) && catalog.Has(route, typeof(InboxBehavior<,>))
         let handler = catalog.HandlersOf(route).First().Type
         where AttributeReader.Find<HandledOnceAttribute>(handler) is null
-        select new Part(handler, dependencies.Graph.Reach(handler)) into part
+        select new Part(handler, inspector.Graph.Reach(handler)) into part
         where Calls(part, name => name is not ("CanSignInAsync" or "CheckPasswordSignInAsync")
             && name.EndsWith("SignInAsync", StringComparison.Ordinal))
         select part,
@@ -173,8 +173,8 @@ internal sealed class TransactionUsageCheck(
     private bool Calls(Part part, Func<string, bool> isWanted)
     {
         IEnumerable<Type> services = part.Reached.Append(part.Type);
-        return services.SelectMany(dependencies.CallsOf).Any(isWanted)
-            && _calls.FindCalls(part.Type, [.. services.SelectMany(dependencies.ClassesOf)]).Any(isWanted);
+        return services.SelectMany(inspector.CallsOf).Any(isWanted)
+            && _calls.FindCalls(part.Type, [.. services.SelectMany(inspector.ClassesOf)]).Any(isWanted);
     }
 
     private void CheckBehaviors(StartupReport report, Part[] parts)
@@ -182,7 +182,7 @@ internal sealed class TransactionUsageCheck(
         Part[] behaviors =
             [.. parts.Where(part => Array.Exists(part.Type.GetInterfaces(), each => each.Name == Behavior))];
         if (behaviors.Length > 0)
-            rules.LogInnerBehaviors(StartupReport.List(behaviors.Select(part => TypeNames.Of(part.Type))));
+            policy.LogInnerBehaviors(StartupReport.List(behaviors.Select(part => TypeNames.Of(part.Type))));
         Warn(
             report,
             behaviors.Where(part => part.Type.GetConstructors().SelectMany(each => each.GetParameters())
@@ -248,7 +248,7 @@ internal sealed class TransactionUsageCheck(
         string remedy =
             $"Register it with AddDbContext<{name}>(options => …), and pass these options to its base class.";
         string cause = $"The options of {name} are built by hand";
-        if (rules.Options.DomainEvents.Count > 0)
+        if (policy.Options.DomainEvents.Count > 0)
             report.ErrorIfStrict(WarningCode.DomainEventsLost, $"{cause}, so its domain events are lost. {remedy}");
         else
             report.Warn(WarningCode.UnguardedContext, $"{cause}, so Catga cannot guard its transactions. {remedy}");
@@ -266,7 +266,7 @@ internal sealed class TransactionUsageCheck(
             try
             {
                 if (users.Length == 0 || scope.GetService(service.ServiceType) is not DbContext other
-                    || ReferenceEquals(other, own) || rules.CanShare(other, own))
+                    || ReferenceEquals(other, own) || policy.CanShare(other, own))
                 {
                     continue;
                 }
@@ -276,7 +276,7 @@ internal sealed class TransactionUsageCheck(
                     users,
                     WarningCode.ContextOutsideTransaction,
                     $"{other.GetType().Name} is not part of the transactions of these handlers",
-                    BorrowedConnection.IsPossible(other, own)
+                    BorrowedConnection.CanBorrow(other, own)
                         ? "It sets up its connections differently, so the handlers must save it. If that setup does "
                             + "not limit its privileges, set Catga:Database:SharesDespiteInterceptors to true."
                         : $"It has a different connection string. {SecondaryContextEnlistment.SharingRemedy}");

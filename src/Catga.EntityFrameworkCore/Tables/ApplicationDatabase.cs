@@ -115,14 +115,15 @@ internal sealed class ApplicationDatabase(
         CancellationToken cancellationToken)
     {
         state.Context.ChangeTracker.Clear();
-        IdleTransactionTimeout limit = new(state.Context);
-        await using ConfiguredAsyncDisposable limited = limit.ConfigureAwait(false);
+        IdleTransactionTimeout timeout = new(state.Context);
+        await using ConfiguredAsyncDisposable limited = timeout.ConfigureAwait(false);
         IDbContextTransaction transaction =
             await state.Context.Database.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
             // The limit alone is not enough, because a session that has received half a batch is not idle.
-            string limits = await limit.PrepareAsync(options.Value.RelayLease, cancellationToken).ConfigureAwait(false);
+            string limits =
+                await timeout.PrepareAsync(options.Value.RelayLease, cancellationToken).ConfigureAwait(false);
             await sessionTag.TagAsync(state.Context, limits, mayWait: false, cancellationToken).ConfigureAwait(false);
 
             T result = await state.Work(state.Context, cancellationToken).ConfigureAwait(false);

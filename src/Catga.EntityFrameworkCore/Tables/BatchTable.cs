@@ -30,11 +30,12 @@ internal sealed partial class BatchTable
         _dialect = (IBatchDialect)context.Dialect();
         _columns = [.. table.GetProperties().Where(column => !IsNumberedByDatabase(context, column))];
         _ordinals = _columns.Index().ToDictionary(each => each.Item.Name, each => each.Index, StringComparer.Ordinal);
-        IsPlain = !_columns.Any(column => column.IsShadowProperty() || column.ValueGenerated != ValueGenerated.Never);
+        IsUnmodified =
+            !_columns.Any(column => column.IsShadowProperty() || column.ValueGenerated != ValueGenerated.Never);
     }
 
     /// <summary>False if the application has added columns, or lets Entity Framework generate values.</summary>
-    internal bool IsPlain { get; }
+    internal bool IsUnmodified { get; }
 
     [GeneratedRegex(@"\[[\w*]*\]", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Names { get; }
@@ -52,7 +53,7 @@ internal sealed partial class BatchTable
         _texts.GetOrAdd(text, static (text, self) => self.Write(text), this),
         Array.ConvertAll(values, each => (each.Column is null ? null : TypeOf(each.Column), each.Value)));
 
-    /// <summary>Inserts a row into a table that <see cref="IsPlain"/>.</summary>
+    /// <summary>Inserts a row into a table that <see cref="IsUnmodified"/>.</summary>
     /// <param name="row">The row.</param>
     /// <param name="end">The SQL that follows the values.</param>
     /// <param name="probed">The table for <see cref="IBatchDialect.ReplaceProbe"/>; null for a plain insertion.</param>
@@ -79,7 +80,7 @@ internal sealed partial class BatchTable
 
     /// <summary>Inserts many rows with one statement; null if the table has unusual columns.</summary>
     internal Statement? InsertAll(TableRow[] rows) =>
-        IsPlain && _dialect.InsertAll([.. _columns.Select(column => column.GetColumnType())]) is { } text
+        IsUnmodified && _dialect.InsertAll([.. _columns.Select(column => column.GetColumnType())]) is { } text
             ? Create(text, [.. _columns.Select(column => ((string?)null, (object?)ReadColumn(column, rows)))])
             : null;
 

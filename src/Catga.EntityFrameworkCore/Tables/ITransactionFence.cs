@@ -11,16 +11,16 @@ internal interface ITransactionFence
     /// <summary>Checks whether a Catga transaction may commit. The commit must be the next statement.</summary>
     /// <param name="context">The context of the transaction.</param>
     /// <param name="term">The term in which the work began.</param>
-    /// <param name="limit">Ends the transaction if this process freezes before the commit.</param>
+    /// <param name="timeout">Ends the transaction if this process freezes before the commit.</param>
     /// <returns>False when another term has begun, so that the transaction must be undone.</returns>
-    ValueTask<bool> IsOpenAsync(DbContext context, long term, IdleTransactionTimeout limit);
+    ValueTask<bool> IsOpenAsync(DbContext context, long term, IdleTransactionTimeout timeout);
 
     /// <summary>
     /// Finds out whether another node has led since a term. The transaction can be any that the application began, such
     /// as a read-only one, or one in a database without the tables of Catga.
     /// </summary>
     /// <inheritdoc cref="IsOpenAsync" path="/param"/>
-    ValueTask<LeadershipChange> FindLeadershipChangeAsync(DbContext context, long term, IdleTransactionTimeout limit);
+    ValueTask<LeadershipChange> FindLeadershipChangeAsync(DbContext context, long term, IdleTransactionTimeout timeout);
 }
 
 /// <summary>What happened to the leadership after a term of this node.</summary>

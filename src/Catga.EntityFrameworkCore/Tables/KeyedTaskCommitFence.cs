@@ -9,7 +9,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// and all later ones see its token.
 /// </remarks>
 internal sealed class KeyedTaskCommitFence(
-    CommandScope commands, ApplicationDatabase database, PrimaryDatabaseCheck served)
+    CommandScope commands, ApplicationDatabase database, PrimaryDatabaseCheck primary)
     : IKeyFences
 {
     // A node that freezes between the check and the commit keeps the next holder waiting for this long.
@@ -50,8 +50,8 @@ internal sealed class KeyedTaskCommitFence(
 
     /// <summary>Checks the key of the running task, if there is one, as the last statement before a commit.</summary>
     /// <returns>Null if the transaction can be committed.</returns>
-    public ValueTask<CatgaError?> PassAsync(DbContext context, IdleTransactionTimeout limit) =>
-        FindFence(context) is { } fence ? new(PassAsync(fence, context, limit)) : default;
+    public ValueTask<CatgaError?> PassAsync(DbContext context, IdleTransactionTimeout timeout) =>
+        FindFence(context) is { } fence ? new(PassAsync(fence, context, timeout)) : default;
 
     /// <summary>Whether the commits of a context must pass the fence of a key.</summary>
     public bool Guards(DbContext? context) => FindFence(context) is not null;
@@ -65,21 +65,21 @@ internal sealed class KeyedTaskCommitFence(
     private KeyFence? FindFence(DbContext? context) =>
         commands.Context.Fence is { } fence && database.IsUsedByApplication(context) ? fence : null;
 
-    private async Task<CatgaError?> PassAsync(KeyFence fence, DbContext context, IdleTransactionTimeout limit) =>
-        await PassOneAsync(fence, context, limit).ConfigureAwait(false)
-        ?? (fence.Sender is { } sender ? await PassAsync(sender, context, limit).ConfigureAwait(false) : null);
+    private async Task<CatgaError?> PassAsync(KeyFence fence, DbContext context, IdleTransactionTimeout timeout) =>
+        await PassOneAsync(fence, context, timeout).ConfigureAwait(false)
+        ?? (fence.Sender is { } sender ? await PassAsync(sender, context, timeout).ConfigureAwait(false) : null);
 
-    private async Task<CatgaError?> PassOneAsync(KeyFence fence, DbContext context, IdleTransactionTimeout limit)
+    private async Task<CatgaError?> PassOneAsync(KeyFence fence, DbContext context, IdleTransactionTimeout timeout)
     {
         bool isCurrent;
-        if (!served.IsEnabled)
+        if (!primary.IsEnabled)
         {
             isCurrent = await FenceTable.TryCheckAsync(context, HoldsAsync, CancellationToken.None)
                 .ConfigureAwait(false) || await IsNewestAsync().ConfigureAwait(false);
         }
         else
         {
-            bool isTenant = await served.IsOtherDatabaseAtCommitAsync(context).ConfigureAwait(false);
+            bool isTenant = await primary.IsOtherDatabaseAtCommitAsync(context).ConfigureAwait(false);
             isCurrent = await (isTenant ? IsNewestAsync() : HoldsAsync()).ConfigureAwait(false);
         }
 
@@ -93,7 +93,7 @@ internal sealed class KeyedTaskCommitFence(
 
         async Task<bool> HoldsAsync()
         {
-            string idleLimit = await limit.PrepareAsync(MaxIdleTime, CancellationToken.None).ConfigureAwait(false);
+            string idleLimit = await timeout.PrepareAsync(MaxIdleTime, CancellationToken.None).ConfigureAwait(false);
             return await FenceTable
                 .HoldsAsync(context, RowOf(fence), new(fence.Token), idleLimit, CancellationToken.None)
                 .ConfigureAwait(false);

@@ -17,7 +17,7 @@ internal sealed record ReplyKey(Guid Id, string MessageName, Guid MessageId, byt
     internal static ReplyKey Of(InboxKey key) => Create("inbox", key);
 
     /// <summary>The key of a command that another node has forwarded.</summary>
-    internal static ReplyKey Of(DeduplicationContext recording) => OfCommand(recording.Key);
+    internal static ReplyKey Of(DeduplicationContext deduplication) => OfCommand(deduplication.Key);
 
     /// <inheritdoc cref="Of(DeduplicationContext)"/>
     internal static ReplyKey OfCommand(InboxKey key) => Create("command", key);

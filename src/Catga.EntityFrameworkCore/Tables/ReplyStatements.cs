@@ -98,7 +98,7 @@ internal sealed class ReplyStatements(
             return false;
         }
 
-        if (BatchTable.Find(context, typeof(ReplyRow)) is { IsPlain: true } table)
+        if (BatchTable.Find(context, typeof(ReplyRow)) is { IsUnmodified: true } table)
         {
             using DbBatch batch =
                 Statement.CreateBatch(context, [table.Insert(reply, context.Dialect().SkipDuplicate)]);

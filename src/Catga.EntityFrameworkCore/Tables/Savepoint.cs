@@ -17,7 +17,7 @@ internal sealed class Savepoint(DbContext context, string name)
     private ISqlGenerationHelper Sql => context.GetService<ISqlGenerationHelper>();
 
     /// <summary>Whether savepoints work. SQL Server has none with <c>MultipleActiveResultSets</c>.</summary>
-    internal static bool IsPossible(DbContext context) =>
+    internal static bool IsSupported(DbContext context) =>
         context.Database.CurrentTransaction?.SupportsSavepoints != false;
 
     internal static Task<Savepoint> CreateAsync(DbContext context, string name, CancellationToken cancellationToken) =>

@@ -29,7 +29,7 @@ internal sealed class SessionTag(TimeProvider clock)
         Volatile.Read(ref _validUntil) is not long.MinValue and var until && clock.GetElapsedTime(0).Ticks < until;
 
     /// <summary>Whether the database has named locks.</summary>
-    internal static bool IsPossible(DbContext context) => context.Dialect() is INamedLockDialect;
+    internal static bool IsSupported(DbContext context) => context.Dialect() is INamedLockDialect;
 
     /// <summary>Enables tagging for a while, because other processes know that this one is alive.</summary>
     internal void UseFor(TimeSpan duration) =>
@@ -46,7 +46,7 @@ internal sealed class SessionTag(TimeProvider clock)
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     internal async Task TagAsync(DbContext context, string limits, bool mayWait, CancellationToken cancellationToken)
     {
-        if (!IsInUse || !IsPossible(context))
+        if (!IsInUse || !IsSupported(context))
         {
             if (limits.Length > 0)
                 await context.ExecuteInSessionAsync(limits.TrimEnd(), cancellationToken).ConfigureAwait(false);
@@ -127,9 +127,9 @@ internal sealed class SessionTag(TimeProvider clock)
 
         var connection = (DbConnection)sender;
         connection.StateChange -= OnStateChanged;
-        if (_open.TryRemove(connection, out TaggedTransaction? marked)
-            && marked.Owner.CurrentTransaction == marked.Transaction)
-            _givenUp[marked.Name] = true;
+        if (_open.TryRemove(connection, out TaggedTransaction? tagged)
+            && tagged.Owner.CurrentTransaction == tagged.Transaction)
+            _givenUp[tagged.Name] = true;
     }
 
     private static INamedLockDialect LocksOf(DbContext context) => (INamedLockDialect)context.Dialect();

@@ -8,13 +8,13 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Registers an after-commit action with the current transaction of a scope.</summary>
-internal sealed class AfterCommit(TransactionServices parts, IServiceProvider scope) : IAfterCommit
+internal sealed class AfterCommit(TransactionServices shared, IServiceProvider scope) : IAfterCommit
 {
     public ValueTask RunAsync(Func<Task> action)
     {
         ArgumentNullException.ThrowIfNull(action);
-        if (parts.Current.Transaction is not { } transaction)
-            return new(parts.Actions.RunOrPassOnAsync(parts.Callers.Find(scope), [action]));
+        if (shared.Current.Transaction is not { } transaction)
+            return new(shared.Actions.RunOrPassOnAsync(shared.Callers.Find(scope), [action]));
 
         lock (transaction.Actions)
             transaction.Actions.Add(action);
@@ -23,7 +23,7 @@ internal sealed class AfterCommit(TransactionServices parts, IServiceProvider sc
 }
 
 /// <summary>Runs the actions of successful commands, after the caller's transaction, if any, has committed.</summary>
-internal sealed class AfterCommitActionRunner(LostChangesPolicy rules, CommandScope commands)
+internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandScope commands)
 {
     private readonly ConditionalWeakTable<IDbContextTransaction, List<Func<Task>>> _waiting = [];
 
@@ -70,11 +70,11 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy rules, CommandSc
             catch (Exception failure)
             {
                 // The error is only logged, because a sender that got an exception would retry a committed command.
-                rules.ReportFailedAction(failure);
+                policy.ReportFailedAction(failure);
             }
         }
 
         if (!hadChanges && ContextInspection.HasChanges(context!))
-            ContextLog.ActionLeftChanges(rules.Warnings, context!.GetType().Name);
+            ContextLog.ActionLeftChanges(policy.Warnings, context!.GetType().Name);
     }
 }

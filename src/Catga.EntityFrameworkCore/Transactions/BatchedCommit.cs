@@ -15,7 +15,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// If one is rejected, the server skips the rest of the batch, and so commits nothing. A run's completion is sent the
 /// same way, so a frozen process never keeps the lock on that row.
 /// </remarks>
-internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows, IEnumerable<ReplyRow> begun)
+internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> rows, IEnumerable<ReplyRow> begun)
 {
     /// <summary>The last statement before the commit. Fails like <see cref="IBatchDialect.RequireOneRow"/>.</summary>
     internal Statement? Condition { get; set; }
@@ -31,20 +31,20 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
         context.Dialect() is IBatchDialect
         && context.Database.GetDbConnection() is { State: ConnectionState.Open }
         && !HasOtherInterceptors(context)
-        && BatchTable.Find(context, typeof(OutboxRow)) is { IsPlain: true }
-        && BatchTable.Find(context, typeof(ReplyRow)) is { IsPlain: true };
+        && BatchTable.Find(context, typeof(OutboxRow)) is { IsUnmodified: true }
+        && BatchTable.Find(context, typeof(ReplyRow)) is { IsUnmodified: true };
 
     /// <summary>Throws an exception if the transaction is aborted, so that a commit would roll it back.</summary>
-    internal static async Task RequireNoErrorAsync(UnitOfWork own, CancellationToken cancellationToken)
+    internal static async Task RequireNoErrorAsync(UnitOfWork work, CancellationToken cancellationToken)
     {
         try
         {
-            if (own.Context.Dialect().CheckTransaction is { } check)
-                await own.Context.ExecuteQuietlyAsync(check, cancellationToken).ConfigureAwait(false);
+            if (work.Context.Dialect().CheckTransaction is { } check)
+                await work.Context.ExecuteQuietlyAsync(check, cancellationToken).ConfigureAwait(false);
         }
-        catch (DbException refusal) when (own.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
+        catch (DbException refusal) when (work.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
-            if (!own.ToleratesRollback())
+            if (!work.ToleratesRollback())
                 throw CaughtError(refusal);
         }
     }
@@ -53,7 +53,7 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
     internal async ValueTask<InterceptionResult> CommitAsync(
         DbTransaction transaction, CancellationToken cancellationToken)
     {
-        DbContext context = own.Context;
+        DbContext context = work.Context;
 
         // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
         TableRow? checkedRow = FindRowToCheck(transaction.IsolationLevel);
@@ -66,9 +66,9 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
                 : (Task)Statement.RunAsync(batch, ReadAsync, cancellationToken)).ConfigureAwait(false);
             return InterceptionResult.Suppress();
         }
-        catch (DbException refusal) when (own.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
+        catch (DbException refusal) when (work.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
-            return rows.Count == 0 && Condition is null && own.ToleratesRollback()
+            return rows.Count == 0 && Condition is null && work.ToleratesRollback()
                 ? default
                 : throw CaughtError(refusal);
         }
@@ -91,7 +91,7 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
         {
             if (checkedRow is not null)
             {
-                own.Messages.Check!.IsFirst =
+                work.Messages.Check!.IsFirst =
                     await result.ReadAsync(cancellationToken).ConfigureAwait(false) && result.IsDBNull(0);
                 await result.NextResultAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -116,30 +116,30 @@ internal sealed class BatchedCommit(UnitOfWork own, IReadOnlyList<TableRow> rows
 
     // A stricter isolation level would hide recent messages, and a session that the application sets up could too.
     private OutboxRow? FindRowToCheck(IsolationLevel level) =>
-        own.Messages.Check is { } check && level == IsolationLevel.ReadCommitted
-        && SessionSetupComparison.IsPlain(own.Context)
+        work.Messages.Check is { } check && level == IsolationLevel.ReadCommitted
+        && SessionSetupComparison.HasNoSetup(work.Context)
             ? rows.OfType<OutboxRow>().FirstOrDefault(row => row.MessageId == check.Message.Envelope.Id)
             : null;
 
     private List<Statement> ListStatements(TableRow? checkedRow)
     {
-        var dialect = (IBatchDialect)own.Context.Dialect();
+        var dialect = (IBatchDialect)work.Context.Dialect();
         List<Statement> statements = [];
         foreach (TableRow row in rows)
         {
-            BatchTable table = BatchTable.Find(own.Context, row.GetType())!;
+            BatchTable table = BatchTable.Find(work.Context, row.GetType())!;
             statements.Add(table.Insert(row, row == checkedRow ? table.Create(dialect.ReturnPredecessor).Text : null));
         }
 
         foreach (ReplyRow reply in begun)
         {
-            statements.Add(BatchTable.Find(own.Context, typeof(ReplyRow))!
+            statements.Add(BatchTable.Find(work.Context, typeof(ReplyRow))!
                 .Update([(nameof(ReplyRow.Response), reply.Response)], (nameof(ReplyRow.Id), reply.Id)));
         }
 
         if (Condition is { } condition)
             statements.Add(condition);
-        if (statements.Count == 0 && own.Context.Dialect().CheckTransaction is { } check)
+        if (statements.Count == 0 && work.Context.Dialect().CheckTransaction is { } check)
             statements.Add(new(check));
         statements.Add(new(dialect.Commit));
         return statements;

@@ -6,15 +6,15 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Lets a caller with a transaction wait for its key in the database, and not in this process.</summary>
 /// <remarks>The key's holder may be waiting for the caller's locks, and only the database detects that.</remarks>
-internal sealed class CallerLocksBehavior<TRequest, TResponse>(TransactionServices parts, IServiceProvider scope)
+internal sealed class CallerLocksBehavior<TRequest, TResponse>(TransactionServices shared, IServiceProvider scope)
     : IPipelineBehavior<TRequest, TResponse>
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        if (parts.Callers.Find(scope) is { } context)
-            parts.Commands.Context = parts.Commands.Context with { Transaction = context };
+        if (shared.Callers.Find(scope) is { } context)
+            shared.Commands.Context = shared.Commands.Context with { Transaction = context };
         return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }

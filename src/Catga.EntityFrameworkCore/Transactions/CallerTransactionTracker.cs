@@ -41,11 +41,11 @@ internal sealed class CallerTransactionTracker(CurrentTransaction current, Appli
         if (Find(scope) is not { } context)
             return await call().ConfigureAwait(false);
 
-        TransactionServices parts = scope.GetRequiredService<TransactionServices>();
-        UnitOfWork joined = new(new EnlistedBoundary(context, outer: null), parts, scope, context.GetType())
+        TransactionServices shared = scope.GetRequiredService<TransactionServices>();
+        UnitOfWork joined = new(new EnlistedBoundary(context, outer: null), shared, scope, context.GetType())
         {
             UsesOtherDatabase =
-                await parts.Served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
+                await shared.Primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };
         joined.Attach();
         current.Enter(joined);

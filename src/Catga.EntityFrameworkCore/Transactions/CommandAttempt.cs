@@ -9,12 +9,12 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Calls a handler once, and commits its changes together with its reply, or rolls them back.</summary>
 /// <param name="work">The unit of work, which has not begun yet.</param>
-/// <param name="parts">The services that all transactions share.</param>
+/// <param name="shared">The services that all transactions share.</param>
 /// <param name="command">The command that the handler runs; null when it runs for another reason.</param>
 /// <param name="caller">The entities of the caller.</param>
 /// <param name="canRepeat">Whether the execution strategy repeats the attempt after a transient error.</param>
 internal sealed class CommandAttempt<TResponse>(
-    UnitOfWork work, TransactionServices parts, RunningCommand? command, CallerEntitySnapshot caller, bool canRepeat)
+    UnitOfWork work, TransactionServices shared, RunningCommand? command, CallerEntitySnapshot caller, bool canRepeat)
 {
     private const string Explained = "Catga.Explained";
 
@@ -25,7 +25,7 @@ internal sealed class CommandAttempt<TResponse>(
 
     internal required bool IsRepeat { get; init; }
 
-    internal CommitPipeline Commit { get; } = new(work, parts, command, canRepeat);
+    internal CommitPipeline Commit { get; } = new(work, shared, command, canRepeat);
 
     /// <summary>The result of the handler. It counts only if the commit succeeds.</summary>
     internal CatgaResult<TResponse> Result { get; private set; }
@@ -34,27 +34,27 @@ internal sealed class CommandAttempt<TResponse>(
     internal List<Func<Task>> Actions => work.Actions;
 
     /// <summary>Whether the ID is new, so that no lookup of an earlier reply precedes the handler.</summary>
-    private bool IsFirst => command?.Recording is { IsFirst: true };
+    private bool IsFirst => command?.Deduplication is { IsFirst: true };
 
     /// <summary>Whether all successes are equal, so that their reply can be stored before the handler runs.</summary>
     private static bool HasNoResponse => typeof(TResponse) == typeof(Unit);
 
     /// <summary>Whether a transaction that has not begun can be left out.</summary>
     private bool HasNothingToStore => work is { State: UnitOfWorkState.NotStarted, Messages.Count: 0 }
-        && command is null && parts.Commands.Leadership is null && !work.Others.HaveChanges;
+        && command is null && shared.Commands.Leadership is null && !work.Secondaries.HaveChanges;
 
     internal async Task<CatgaResult<TResponse>> RunAsync(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
-        parts.Current.Enter(work);
+        shared.Current.Enter(work);
         _key = command?.FindRecording(endsRun: Commit.EndRun is not null) is { } recording
             ? ReplyKey.Of(recording)
             : null;
         CatgaResult<TResponse> result = default;
         try
         {
-            using SecondaryContextEnlistment others = work.Others;
-            others.Joined = caller.Keep;
+            using SecondaryContextEnlistment secondaries = work.Secondaries;
+            secondaries.Joined = caller.Keep;
             await using (work.ConfigureAwait(false))
                 result = await HandleAndCommitAsync(handler, cancellationToken).ConfigureAwait(false);
         }
@@ -81,7 +81,7 @@ internal sealed class CommandAttempt<TResponse>(
         catch (Exception failure) when (Commit.ExplainIdleEnd(failure) is { } remedy)
         {
             // Applications catch these types. The message of the driver's own exception cannot be changed.
-            parts.RuntimeWarnings?.Warn(WarningCode.IdleTransactionEnded, remedy);
+            shared.RuntimeWarnings?.Warn(WarningCode.IdleTransactionEnded, remedy);
             if (failure is DbUpdateException)
                 throw new DbUpdateException(remedy, failure.InnerException);
             if (failure is InvalidOperationException)
@@ -103,7 +103,7 @@ internal sealed class CommandAttempt<TResponse>(
     /// <summary>Throws an exception if a retry would be unsafe because of effects that were not rolled back.</summary>
     internal void RequireRepeatable()
     {
-        if (parts.Defaults.RefusesUnsafeRepeats
+        if (shared.Defaults.RefusesUnsafeRepeats
             && _request.GetProperties().Any(member => member.PropertyType.IsAssignableTo(typeof(Stream))))
         {
             throw new InvalidOperationException(
@@ -114,7 +114,7 @@ internal sealed class CommandAttempt<TResponse>(
 
         // Earlier releases retried a handler that also uses the transaction, and existing handlers may rely on that.
         if (work.WrittenOutside is { } other
-            && (parts.Defaults.RefusesUnsafeRepeats || parts.Reach.BeginsLate(_request)))
+            && (shared.Defaults.RefusesUnsafeRepeats || shared.Inspector.BeginsLate(_request)))
         {
             throw new InvalidOperationException(
                 $"{_request.Name} failed with a transient error and is not retried, because its handler saved a "
@@ -129,12 +129,12 @@ internal sealed class CommandAttempt<TResponse>(
     {
         try
         {
-            if (work.IsEnlisted || (IsRepeat && !caller.IsEmpty) || !parts.Reach.BeginsLate(_request))
+            if (work.IsEnlisted || (IsRepeat && !caller.IsEmpty) || !shared.Inspector.BeginsLate(_request))
                 await work.RequireAsync(cancellationToken).ConfigureAwait(false);
 
             // The attempt before may have failed because another transaction has changed a row of the caller.
             if (IsRepeat)
-                await work.Others.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
+                await work.Secondaries.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 
             Result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
             if (Result.FindError(_request) is not null || HasNothingToStore)
@@ -152,7 +152,7 @@ internal sealed class CommandAttempt<TResponse>(
     private async Task<CatgaResult<TResponse>> FindOrHandleAsync(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
-        await KeyLock.TakeAsync(work, parts.Commands, _request, cancellationToken).ConfigureAwait(false);
+        await KeyLock.TakeAsync(work, shared.Commands, _request, cancellationToken).ConfigureAwait(false);
         if (_key is null)
             return await handler(cancellationToken).ConfigureAwait(false);
 
@@ -161,11 +161,12 @@ internal sealed class CommandAttempt<TResponse>(
             // If an earlier attempt still runs on the former leader, this waits for the end of its transaction.
             await work.RequireAsync(cancellationToken).ConfigureAwait(false);
             ReplyRow begun =
-                HasNoResponse ? parts.Replies.Write(_key, CatgaResult.Success()) : parts.Replies.CreateRow(_key);
-            if (await parts.Replies.BeginAsync(_context, begun, cancellationToken).ConfigureAwait(false) is { } earlier)
+                HasNoResponse ? shared.Replies.Write(_key, CatgaResult.Success()) : shared.Replies.CreateRow(_key);
+            if (await shared.Replies.BeginAsync(_context, begun, cancellationToken).ConfigureAwait(false)
+                is { } earlier)
             {
                 command!.Reach(CommandProgress.Answered);
-                return parts.Replies.Read<TResponse>(earlier, _key);
+                return shared.Replies.Read<TResponse>(earlier, _key);
             }
         }
 
@@ -188,9 +189,9 @@ internal sealed class CommandAttempt<TResponse>(
             return result;
 
         // An earlier attempt may still run on the former leader. It must find this reply, unless it was faster.
-        ReplyRow? earlier = await parts.Replies
-            .AddAsync(_context, parts.Replies.Write(_key, result), cancellationToken).ConfigureAwait(false);
+        ReplyRow? earlier = await shared.Replies
+            .AddAsync(_context, shared.Replies.Write(_key, result), cancellationToken).ConfigureAwait(false);
         command.Reach(CommandProgress.Answered);
-        return earlier is null ? result : parts.Replies.Read<TResponse>(earlier, _key);
+        return earlier is null ? result : shared.Replies.Read<TResponse>(earlier, _key);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class CommitFenceInterceptor(
     CommandScope commands,
     CurrentTransaction current,
     ApplicationDatabase database,
-    KeyedTaskCommitFence keys,
+    KeyedTaskCommitFence keyFence,
     IServiceProvider services,
     RuntimeWarnings? runtimeWarnings = null) : SaveChangesInterceptor
 {
@@ -31,15 +31,15 @@ internal sealed class CommitFenceInterceptor(
     public async ValueTask<InterceptionResult> RequireAsync(
         DbContext? context, DbTransaction transaction, InterceptionResult result)
     {
-        if (result.IsSuppressed || (!keys.Guards(context) && FindWork(context) is null))
+        if (result.IsSuppressed || (!keyFence.Guards(context) && FindWork(context) is null))
             return result;
 
-        IdleTransactionTimeout limit = new(context!);
-        _limits.AddOrUpdate(context!, limit);
+        IdleTransactionTimeout timeout = new(context!);
+        _limits.AddOrUpdate(context!, timeout);
         try
         {
-            CatgaError? refusal = await keys.PassAsync(context!, limit).ConfigureAwait(false)
-                ?? await PassLeaderAsync(context!, limit).ConfigureAwait(false);
+            CatgaError? refusal = await keyFence.PassAsync(context!, timeout).ConfigureAwait(false)
+                ?? await PassLeaderAsync(context!, timeout).ConfigureAwait(false);
             return refusal is null ? result : throw new CatgaException(refusal);
         }
         catch (Exception failure) when (failure is not DbException)
@@ -52,21 +52,21 @@ internal sealed class CommitFenceInterceptor(
 
     /// <summary>Resets the session settings that <see cref="RequireAsync"/> has changed.</summary>
     public Task ResetSessionAsync(DbContext? context) =>
-        context is not null && _limits.TryGetValue(context, out IdleTransactionTimeout? limit)
+        context is not null && _limits.TryGetValue(context, out IdleTransactionTimeout? timeout)
         && _limits.Remove(context)
-            ? limit.DisposeAsync().AsTask()
+            ? timeout.DisposeAsync().AsTask()
             : Task.CompletedTask;
 
     /// <summary>Checks the term of the running code, if it has one, as the last statement before a commit.</summary>
     /// <returns>Null if the transaction can be committed.</returns>
     /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
-    public async ValueTask<CatgaError?> PassLeaderAsync(DbContext context, IdleTransactionTimeout limit)
+    public async ValueTask<CatgaError?> PassLeaderAsync(DbContext context, IdleTransactionTimeout timeout)
     {
         if (FindWork(context) is not { } work)
             return null;
 
         LeadershipChange change = _leader.Value is { KnowsLeader: true } leader
-            ? await leader.FindLeadershipChangeAsync(context, work.Term.Term, limit).ConfigureAwait(false)
+            ? await leader.FindLeadershipChangeAsync(context, work.Term.Term, timeout).ConfigureAwait(false)
             : await IsLateAsync(work).ConfigureAwait(false) ? LeadershipChange.Unknown : LeadershipChange.None;
         if (change == LeadershipChange.Takeover && !work.HasEnded)
             return work.Refuse();
@@ -86,7 +86,7 @@ internal sealed class CommitFenceInterceptor(
         if (eventData.Context is not { } context)
             return result;
 
-        if (keys.Guards(context))
+        if (keyFence.Guards(context))
             context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
         if (current.Transaction?.Contains(context) == true || FindWork(context) is not { } work
             || context.Database.CurrentTransaction is not null)

@@ -10,7 +10,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Commits a unit of work after its handler has succeeded.</summary>
 internal sealed class CommitPipeline(
-    UnitOfWork work, TransactionServices parts, RunningCommand? command, bool canRepeat)
+    UnitOfWork work, TransactionServices shared, RunningCommand? command, bool canRepeat)
 {
     /// <summary>
     /// The steps of the commit after the entities are saved, in order. An error in one rolls everything back.
@@ -44,46 +44,46 @@ internal sealed class CommitPipeline(
     internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
     {
         _response = EndRun is null ? null : response;
-        work.BeginEnd();
+        work.RecordCommandReturn();
         work.RecordSuccess(work.Request, cancellationToken);
-        using CommitGracePeriod finished = parts.Finish(work.MayBeIncomplete, cancellationToken);
+        using CommitGracePeriod grace = shared.StartGracePeriod(work.MayBeIncomplete, cancellationToken);
         try
         {
             // The last save would notice the cancellation, but Catga has already saved nested commands' changes.
             if (work is { MayBeIncomplete: true, Nested.Exist: true })
                 cancellationToken.ThrowIfCancellationRequested();
-            await SaveEntitiesAsync(finished.Token).ConfigureAwait(false);
-            if (work.Others.Saves.Keys is { Exist: true } keys)
+            await SaveEntitiesAsync(grace.Token).ConfigureAwait(false);
+            if (work.Secondaries.Saves.Keys is { Exist: true } keys)
                 keys.RecordResponse(work.Request, response);
             foreach (var participant in Participants)
             {
-                if (await participant(this, finished.Token).ConfigureAwait(false) is { } refusal)
+                if (await participant(this, grace.Token).ConfigureAwait(false) is { } refusal)
                     return refusal;
             }
 
             // A correct program can continue in these cases, so only the application can make them errors.
             if (work.KeptAttempt is { } kept)
-                parts.Contexts.ReportKeptAttempt(kept);
+                shared.LostChanges.ReportKeptAttempt(kept);
             if (work.EventFailure is { } caught)
-                parts.Contexts.ReportIgnoredEventFailure(work.Request, caught);
+                shared.LostChanges.ReportIgnoredEventFailure(work.Request, caught);
             return await CommitAsync().ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (finished.Token.IsCancellationRequested
-            && parts.Commands.Leadership?.Lost.IsCancellationRequested != true)
+        catch (OperationCanceledException) when (grace.Token.IsCancellationRequested
+            && shared.Commands.Leadership?.Lost.IsCancellationRequested != true)
         {
-            ContextLog.IsBrokenOff(parts.Warnings, work.Request.Name);
+            ContextLog.IsBrokenOff(shared.Warnings, work.Request.Name);
             cancellationToken.ThrowIfCancellationRequested();
             throw;
         }
     }
 
     internal CatgaError OutcomeUnknown(Guid transactionId, Exception failure) => ClusterErrors.OutcomeUnknown(
-        parts.Commands.Current?.CommandId ?? transactionId,
+        shared.Commands.Current?.CommandId ?? transactionId,
         $"The database did not confirm the commit: {failure.Message} {ExplainIdleEnd(failure)}".TrimEnd());
 
     internal string? ExplainIdleEnd(Exception failure) => _context.Dialect()
         .ExplainIdleEnd(
-            failure, work.Request, Stopwatch.GetElapsedTime(_start) > parts.Database.IdleTransactionTimeout);
+            failure, work.Request, Stopwatch.GetElapsedTime(_start) > shared.Database.IdleTransactionTimeout);
 
     private async Task SaveEntitiesAsync(CancellationToken cancellationToken)
     {
@@ -120,8 +120,8 @@ internal sealed class CommitPipeline(
     {
         using AutoSavepointSettingScope savepoints = new(_context, isEnabled: false);
         OutboxRow[] messages = await work.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
-        work.Others.Saves.Keys.Check(work.Request, messages);
-        ReplyRow? marker = canRepeat ? parts.Replies.CreateMarker(work.Request.Name) : null;
+        work.Secondaries.Saves.Keys.Check(work.Request, messages);
+        ReplyRow? marker = canRepeat ? shared.Replies.CreateMarker(work.Request.Name) : null;
         (ReplyRow[] added, ReplyRow[] begun) = work.Replies.Take();
         TableRow[] rows = [.. marker is null ? added : [marker, .. added], .. messages];
         if (_isBatched)
@@ -136,7 +136,7 @@ internal sealed class CommitPipeline(
             await _context.InsertAsync(rows, cancellationToken).ConfigureAwait(false);
         }
 
-        work.Others.RequireNoChangesOutside();
+        work.Secondaries.RequireNoChangesOutside();
         Marker = marker;
         return null;
     }
@@ -144,24 +144,25 @@ internal sealed class CommitPipeline(
     // An older relay may wait for this transaction. If no other process would end it after a freeze, the database must.
     private async Task LimitIdleTimeAsync(CancellationToken cancellationToken)
     {
-        if (work.IsEnlisted || !_context.Dialect().LocksScannedRows || parts.Options.EndsFrozenTransactions)
+        if (work.IsEnlisted || !_context.Dialect().LocksScannedRows || shared.Options.EndsFrozenTransactions)
             return;
 
         string set =
-            await work.Boundary.Limit.PrepareAsync(parts.Options.RelayLease, cancellationToken).ConfigureAwait(false);
+            await work.Boundary.IdleTimeout.PrepareAsync(shared.Options.RelayLease, cancellationToken)
+                .ConfigureAwait(false);
         await _context.ExecuteInSessionAsync(set.TrimEnd(), cancellationToken).ConfigureAwait(false);
     }
 
     private ValueTask<CatgaError?> PassKeyFenceAsync() =>
-        CallerCommits ? default : parts.Keys.PassAsync(_context, work.Boundary.Limit);
+        CallerCommits ? default : shared.KeyFence.PassAsync(_context, work.Boundary.IdleTimeout);
 
     private async ValueTask<CatgaError?> PassLeaderFenceAsync()
     {
-        IdleTransactionTimeout limit = work.Boundary.Limit;
-        if (parts is not { Fence: { KnowsLeader: true } fence, Commands.Leadership: { } leadership })
-            return CallerCommits ? null : await parts.Commits.PassLeaderAsync(_context, limit).ConfigureAwait(false);
+        IdleTransactionTimeout timeout = work.Boundary.IdleTimeout;
+        if (shared is not { Fence: { KnowsLeader: true } fence, Commands.Leadership: { } leadership })
+            return CallerCommits ? null : await shared.Commits.PassLeaderAsync(_context, timeout).ConfigureAwait(false);
 
-        return await fence.IsOpenAsync(_context, leadership.Term, limit).ConfigureAwait(false)
+        return await fence.IsOpenAsync(_context, leadership.Term, timeout).ConfigureAwait(false)
             ? null
             : command?.Withdraw() ?? RunningCommand.LeaderChanged;
     }
@@ -186,11 +187,11 @@ internal sealed class CommitPipeline(
 
         // A correct program can continue in these cases, so none is rolled back.
         if (work.UndoneWriter is { } undone)
-            parts.Undo?.WarnOfUndoneWrites(undone);
-        if (work is { MayBeIncomplete: true, Others.Saves.Count: > 0 })
-            ContextLog.CommitsBrokenOffWork(parts.Warnings, work.Request.Name);
+            shared.Undo?.WarnOfUndoneWrites(undone);
+        if (work is { MayBeIncomplete: true, Secondaries.Saves.Count: > 0 })
+            ContextLog.CommitsBrokenOffWork(shared.Warnings, work.Request.Name);
         if (work is { MayBeIncomplete: false, CanceledRequest: { } canceled })
-            ContextLog.AssumesFinished(parts.Warnings, canceled.Name);
+            ContextLog.AssumesFinished(shared.Warnings, canceled.Name);
         return null;
     }
 }

@@ -60,7 +60,7 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
             }
 
             await transaction.PublishAsync(events, depth, cancellationToken).ConfigureAwait(false);
-            transaction.Others.Saves.WatchKeys(context);
+            transaction.Secondaries.Saves.WatchKeys(context);
         }
     }
 

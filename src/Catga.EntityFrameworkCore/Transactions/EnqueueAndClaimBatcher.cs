@@ -36,7 +36,7 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
 
     /// <summary>Whether any connection can serve any caller, and the pool can spare one.</summary>
     internal static bool IsPossible(DbContext context) =>
-        context.Dialect() is IBatchDialect && SessionSetupComparison.IsPlain(context)
+        context.Dialect() is IBatchDialect && SessionSetupComparison.HasNoSetup(context)
         && TransactionLimiter.FindPoolSize(context) is null or >= SmallestPool;
 
     /// <summary>

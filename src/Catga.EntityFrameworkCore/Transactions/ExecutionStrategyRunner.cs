@@ -19,7 +19,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </summary>
 internal sealed class ExecutionStrategyRunner<TState, TResponse>(
     DbContext context,
-    TransactionServices parts,
+    TransactionServices shared,
     IServiceProvider services,
     Type requestType,
     RunningCommand? command,
@@ -29,7 +29,8 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
     private const int MaxRepeats = 2;
 
     private readonly CallerEntitySnapshot _caller = new(
-        parts.Options.KeepsEntitiesOfCaller, requestType, services.GetRequiredService<ScopeContexts>(), parts.Contexts);
+        shared.Options.KeepsEntitiesOfCaller, requestType, services.GetRequiredService<ScopeContexts>(),
+        shared.LostChanges);
 
     private CommandAttempt<TResponse>? _attempt;
     private (AggregateException Failure, Exception Cause)? _wrapped;
@@ -41,7 +42,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         bool isEnlisted = CallerTransactionTracker.ExistsIn(context);
         command?.Reach(isEnlisted ? CommandProgress.MayHaveChangedData : CommandProgress.InTransaction);
         if (isEnlisted)
-            parts.Contexts.WatchScope(requestType);
+            shared.LostChanges.WatchScope(requestType);
         else if (context.Database.CreateExecutionStrategy().RetriesOnFailure)
             _caller.Request = FindRequest();
 
@@ -68,7 +69,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
 
         if (!isEnlisted)
             command?.Reach(CommandProgress.Answered);
-        await parts.Actions.RunOrPassOnAsync(context, _attempt!.Actions).ConfigureAwait(false);
+        await shared.Actions.RunOrPassOnAsync(context, _attempt!.Actions).ConfigureAwait(false);
         return result;
     }
 
@@ -133,7 +134,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
     private async Task<CatgaResult<TResponse>> AttemptAsync(
         bool isEnlisted, bool canRepeat, CancellationToken cancellationToken)
     {
-        if (isEnlisted && !Savepoint.IsPossible(context))
+        if (isEnlisted && !Savepoint.IsSupported(context))
         {
             throw new InvalidOperationException(
                 $"{requestType.Name} cannot run in its caller's transaction, because this connection has no "
@@ -146,14 +147,14 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
             _caller.Restore(isRetry: true);
 
         TransactionBoundary boundary = isEnlisted
-            ? new EnlistedBoundary(context, parts.Current.Transaction)
-            : new OwnedBoundary(context, parts);
-        UnitOfWork work = new(boundary, parts, services, requestType)
+            ? new EnlistedBoundary(context, shared.Current.Transaction)
+            : new OwnedBoundary(context, shared);
+        UnitOfWork work = new(boundary, shared, services, requestType)
         {
             UsesOtherDatabase =
-                await parts.Served.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
+                await shared.Primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };
-        _attempt = new(work, parts, command, _caller, canRepeat) { IsRepeat = isRepeat };
+        _attempt = new(work, shared, command, _caller, canRepeat) { IsRepeat = isRepeat };
         return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }
 
@@ -191,7 +192,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         if (_attempt?.Commit.Marker is not { } marker)
             return new(successful: false, default);
 
-        bool isCommitted = await parts.Database.RunAsync(
+        bool isCommitted = await shared.Database.RunAsync(
             (other, token) => ReplyStatements.IsCommittedAsync(other, marker, token), cancellationToken)
             .ConfigureAwait(false);
         _attempt.Commit.Marker = null;

@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Describes the requests that another node can handle.</summary>
 internal sealed class ForwardedRoutes(
-    RouteCatalog catalog, HandlerDatabaseAccessInspector dependencies, IServiceProvider root)
+    RouteCatalog catalog, HandlerDatabaseAccessInspector inspector, IServiceProvider root)
 {
     private readonly ConcurrentDictionary<Type, ForwardedRoute> _routes = new();
 
@@ -49,10 +49,10 @@ internal sealed class ForwardedRoutes(
         bool isTransactional = Array.Exists(chain, part => part.Is(typeof(TransactionalBehavior<,>)));
         return new(
             Array.Exists(chain, IsForOwner),
-            isTransactional || dependencies.UsesContext(request)
+            isTransactional || inspector.UsesContext(request)
                 || Array.Exists(chain, part => part.Is(typeof(InboxBehavior<,>)) || part.Is(typeof(OutboxBehavior<,>))),
             isTransactional,
-            dependencies.ScopedServicesOf(request));
+            inspector.ScopedServicesOf(request));
     }
 }
 

@@ -12,7 +12,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// the request, the handler gets new ones. Every node reports this, so that a single node already shows it.
 /// </remarks>
 internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
-    TransactionServices parts, ForwardedRoutes routes, ScopeContexts contexts, IServiceProvider scope)
+    TransactionServices shared, ForwardedRoutes routes, ScopeContexts contexts, IServiceProvider scope)
     : IPipelineBehavior<TRequest, TResponse>
 {
     private static string Name => TypeNames.Of(typeof(TRequest));
@@ -32,11 +32,11 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         if (route.IsForOwner)
         {
             if (sender.HasTransaction)
-                parts.Commands.Context = parts.Commands.Context with { SenderHasTransaction = true };
+                shared.Commands.Context = shared.Commands.Context with { SenderHasTransaction = true };
         }
         else if (sender.HasTransaction)
         {
-            parts.RuntimeWarnings?.Warn(
+            shared.RuntimeWarnings?.Warn(
                 WarningCode.LeaderCommandInTransaction,
                 $"A transaction sends {Name}, which joins that transaction only on the leader. If a follower forwards "
                 + "it, it commits separately, misses the sender's changes and waits for the sender's locks. Add "
@@ -44,7 +44,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         }
         else if (sender.HasUnsavedChanges)
         {
-            parts.RuntimeWarnings?.Warn(
+            shared.RuntimeWarnings?.Warn(
                 WarningCode.LeaderCommandWithUnsavedChanges,
                 $"The sender of {Name} has unsaved changes or domain events, which its handler can save only on the "
                 + "leader. If a follower forwards the command, they are not saved with it. Save them first, or make "
@@ -71,7 +71,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
     // Requests that leader-only work sends are never forwarded to the leader.
     private bool CanWarn(ForwardedRoute route) => route.IsForOwner
         ? Allows(WarningCode.OwnerCommitsSeparately)
-        : route.UsesDatabase && parts.Commands.Leadership is null
+        : route.UsesDatabase && shared.Commands.Leadership is null
             && (Allows(WarningCode.LeaderCommandInTransaction) || ReadsEntities);
 
     private SenderContextSnapshot Inspect(ForwardedRoute route, bool isAfterSend)
@@ -79,10 +79,10 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         SenderContextSnapshot sender = new();
         try
         {
-            sender.HasTransaction = Transaction.Current is not null || parts.Current.Transaction?.Scope == contexts;
+            sender.HasTransaction = Transaction.Current is not null || shared.Current.Transaction?.Scope == contexts;
 
             // After the send, this code runs beside whatever else the sender has started.
-            if (sender.HasTransaction || !contexts.All.Any(parts.Database.ContextType.IsInstanceOfType)
+            if (sender.HasTransaction || !contexts.All.Any(shared.Database.ContextType.IsInstanceOfType)
                 || (isAfterSend && !contexts.All.Any(route.Shares)))
             {
                 return sender;
@@ -90,7 +90,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
 
             scope.GetRequiredService<TransactionRunner>().Inspect(() =>
             {
-                sender.HasTransaction = parts.Callers.Find(scope) is not null;
+                sender.HasTransaction = shared.Callers.Find(scope) is not null;
                 if (!route.IsForOwner && !sender.HasTransaction && ReadsEntities)
                     sender.Read(contexts.All.Where(route.Shares), HasEvents);
             });
@@ -103,21 +103,21 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         return sender;
     }
 
-    private bool HasEvents(DbContext context) => parts.Options.DomainEvents.Exists(each => each.HasEvents(context));
+    private bool HasEvents(DbContext context) => shared.Options.DomainEvents.Exists(each => each.HasEvents(context));
 
     private void WarnOfRemainingChanges(ForwardedRoute route)
     {
         using SenderContextSnapshot sender = Inspect(route, isAfterSend: true);
         if (sender.HasUnsavedChanges)
         {
-            parts.RuntimeWarnings?.Warn(
+            shared.RuntimeWarnings?.Warn(
                 WarningCode.LeaderCommandChangesSenderContext,
                 $"{Name} leaves unsaved changes in its sender's context. If a follower forwards the command, they are "
                 + "lost. Save them in the handler or behavior that makes them.");
         }
     }
 
-    private void WarnOfChangedEntity(Type entity) => parts.RuntimeWarnings?.Warn(
+    private void WarnOfChangedEntity(Type entity) => shared.RuntimeWarnings?.Warn(
         WarningCode.LeaderCommandChangesSenderContext,
         $"{Name} changes a {entity.Name} that its sender's context already tracks. If a follower forwards the command, "
         + "the sender keeps the old values. Use AsNoTracking() in the sender, or send each command in a new scope.");

@@ -29,12 +29,12 @@ internal static class KeyLock
         string name = $"{FenceName.KeyLock}{row}";
         await transaction.WriteAsync(each => LockAsync(each, name, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        await transaction.Others.ReloadAsync(keepsVersioned: false, cancellationToken).ConfigureAwait(false);
+        await transaction.Secondaries.ReloadAsync(keepsVersioned: false, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<bool> LockAsync(DbContext context, string row, CancellationToken cancellationToken)
     {
-        if (BatchTable.Find(context, typeof(FenceRow)) is not { IsPlain: true } fences
+        if (BatchTable.Find(context, typeof(FenceRow)) is not { IsUnmodified: true } fences
             || BatchedCommit.HasOtherInterceptors(context))
         {
             return await FenceTable.EnterAsync(context, row, new(1), cancellationToken).ConfigureAwait(false) is null;

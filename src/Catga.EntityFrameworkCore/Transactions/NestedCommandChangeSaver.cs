@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// A save also writes the sender's entities, which may be incomplete. So if there are any, the save waits until another
 /// command begins, and if the database rejects it, the commit tries again.
 /// </remarks>
-internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, TransactionServices parts)
+internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, TransactionServices shared)
 {
     private const int ManySaves = 100;
 
@@ -28,7 +28,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     internal async Task<EntryValueSnapshot[]> BeginAsync(Type request, CancellationToken cancellationToken)
     {
         if (AreLeft() && !await TrySaveAsync(hasOthers: true, cancellationToken).ConfigureAwait(false))
-            ContextLog.HidesChanges(parts.Warnings, _refusal, transaction.Request.Name, request.Name);
+            ContextLog.HidesChanges(shared.Warnings, _refusal, transaction.Request.Name, request.Name);
         return [.. FindChanged().SelectMany(EntryValueSnapshot.OfUnsaved)];
     }
 
@@ -51,7 +51,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         Exist = true;
         if (savesNow)
             await TrySaveAsync(hasOthers: before.Length > 0, cancellationToken).ConfigureAwait(false);
-        transaction.Others.Saves.Keys.RecordResponse(request, response);
+        transaction.Secondaries.Saves.Keys.RecordResponse(request, response);
     }
 
     /// <summary>Lists the unsaved entries that differ from those that <see cref="BeginAsync"/> returned.</summary>
@@ -69,7 +69,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     /// <summary>Called after a save by the application that had nothing to write.</summary>
     internal void RecordEmptySave()
     {
-        if (_saved is var (sender, _) && sender == transaction.Request && !transaction.Others.Saves.IsAutomatic)
+        if (_saved is var (sender, _) && sender == transaction.Request && !transaction.Secondaries.Saves.IsAutomatic)
             Warn(sender, "its own SaveChanges then returns 0");
     }
 
@@ -106,25 +106,26 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
             _left.AddRange(left);
             foreach (EntryValueSnapshot[] entries in contexts)
             {
-                TrackedEntries now = new(entries[0].Entry.Context);
-                Array.ForEach(entries, each => each.Follow(now));
+                TrackedEntries current = new(entries[0].Entry.Context);
+                Array.ForEach(entries, each => each.Follow(current));
             }
         };
 
-        static Func<EntryValueSnapshot, bool> IsTrackedIn(TrackedEntries now) => each => each.IsTracked(now);
+        static Func<EntryValueSnapshot, bool> IsTrackedIn(TrackedEntries current) => each => each.IsTracked(current);
     }
 
     private void Warn(Type sender, string effect)
     {
-        if (parts.Options.SavesNestedCommands is null)
-            ContextLog.SavesNestedCommands(parts.Warnings, sender.Name, effect);
+        if (shared.Options.SavesNestedCommands is null)
+            ContextLog.SavesNestedCommands(shared.Warnings, sender.Name, effect);
     }
 
-    private IEnumerable<DbContext> FindChanged() => transaction.Others.Members.Where(UnsavedChangesReporter.HasChanges);
+    private IEnumerable<DbContext> FindChanged() =>
+        transaction.Secondaries.Members.Where(UnsavedChangesReporter.HasChanges);
 
     private bool AreLeft()
     {
-        TrackedEntries[] now = [.. transaction.Others.Members.Select(context => new TrackedEntries(context))];
+        TrackedEntries[] now = [.. transaction.Secondaries.Members.Select(context => new TrackedEntries(context))];
         _left.RemoveAll(entry => !Array.Exists(now, each => TrackedEntries.IsUnsaved(each.FindNewest(entry))));
         return _left.Count > 0;
     }
@@ -135,8 +136,8 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
 
         // An interceptor that publishes events would do so again. And a rollback to a savepoint of the application
         // would also undo the sender's earlier changes.
-        if ((transaction.Others.Saves.IsRunning && transaction.EventDepth == 0)
-            || (hasOthers && transaction.Messages.Savepoints > 0) || !Savepoint.IsPossible(transaction.Context))
+        if ((transaction.Secondaries.Saves.IsRunning && transaction.EventDepth == 0)
+            || (hasOthers && transaction.Messages.Savepoints > 0) || !Savepoint.IsSupported(transaction.Context))
         {
             return false;
         }
@@ -144,8 +145,8 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         try
         {
             using AutoSavepointSettingScope savepoints = new(transaction.Context, isEnabled: true);
-            using CommitGracePeriod work = parts.Finish(wasCancelled: false, cancellationToken);
-            await transaction.SaveChangesAsync(isLast: false, work.Token).ConfigureAwait(false);
+            using CommitGracePeriod grace = shared.StartGracePeriod(wasCancelled: false, cancellationToken);
+            await transaction.SaveChangesAsync(isLast: false, grace.Token).ConfigureAwait(false);
             _saved = (transaction.Request, _left.LastOrDefault());
             _left.Clear();
             if (_hasUnfinished)
@@ -158,7 +159,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
             when (transaction.State != UnitOfWorkState.Doomed && failure != transaction.EventFailure)
         {
             // The handler has not seen this error, so these changes do not count as abandoned.
-            transaction.Others.Saves.Forget();
+            transaction.Secondaries.Saves.Forget();
             _refusal = failure;
             return false;
         }

@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Keeps the statements of a handler inside its transaction, and records where it has changed rows.</summary>
 internal sealed class StatementEnlistmentInterceptor(
-    CurrentTransaction current, ApplicationDatabase database, LostChangesPolicy rules)
+    CurrentTransaction current, ApplicationDatabase database, LostChangesPolicy policy)
     : DbCommandInterceptor, ISaveChangesInterceptor
 {
     // This blocks only if a handler uses a context that its constructors do not show.
@@ -41,11 +41,11 @@ internal sealed class StatementEnlistmentInterceptor(
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         // The provider for SQL Server tells no interceptor that the savepoint of a save has ended.
-        if (result > 0 && Find(eventData) is { Messages.Savepoints: > 0 } own
+        if (result > 0 && Find(eventData) is { Messages.Savepoints: > 0 } work
             && eventData.Context is { } context && context.Dialect() is SqlServerDialect
             && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })
         {
-            own.Messages.Savepoints--;
+            work.Messages.Savepoints--;
         }
 
         if (result == 0)
@@ -77,14 +77,14 @@ internal sealed class StatementEnlistmentInterceptor(
 
     public override void CommandFailed(DbCommand command, CommandErrorEventData eventData)
     {
-        if (Find(eventData) is not { } own)
+        if (Find(eventData) is not { } work)
             return;
 
-        own.RecordError(eventData.Exception);
+        work.RecordError(eventData.Exception);
         if (eventData.Exception is NotSupportedException or InvalidCastException
-            && own.Others.Contains(eventData.Context))
+            && work.Secondaries.Contains(eventData.Context))
         {
-            ContextLog.LacksMapping(rules.Warnings, eventData.Context!.GetType().Name, own.Context.GetType().Name);
+            ContextLog.LacksMapping(policy.Warnings, eventData.Context!.GetType().Name, work.Context.GetType().Name);
         }
     }
 
@@ -105,27 +105,27 @@ internal sealed class StatementEnlistmentInterceptor(
     }
 
     private UnitOfWork? Find(DbContextEventData source) =>
-        current.Transaction is { } own && own.Contains(source.Context) ? own : null;
+        current.Transaction is { } work && work.Contains(source.Context) ? work : null;
 
     private Task RequireAsync(DbContextEventData source, CancellationToken cancellationToken) =>
         Find(source)?.RequireAsync(cancellationToken) ?? Task.CompletedTask;
 
     private int RecordRows(DbContextEventData source, int rows)
     {
-        if (rows <= 0 || current.Transaction is not { State: not UnitOfWorkState.Committing } own
+        if (rows <= 0 || current.Transaction is not { State: not UnitOfWorkState.Committing } work
             || source.Context is not { } context)
         {
             return rows;
         }
 
-        if (own.Contains(context) || own.Others.IsJoinedByHand(context))
+        if (work.Contains(context) || work.Secondaries.IsJoinedByHand(context))
         {
-            own.RecordWrite();
+            work.RecordWrite();
         }
         else if (!database.IsRunningOwnWork)
         {
-            own.RecordWriteOutside(context.GetType());
-            ContextLog.SavesOutside(rules.Warnings, own.Request.Name, context.GetType().Name);
+            work.RecordWriteOutside(context.GetType());
+            ContextLog.SavesOutside(policy.Warnings, work.Request.Name, context.GetType().Name);
         }
 
         return rows;

@@ -25,7 +25,7 @@ internal abstract class TransactionBoundary(DbContext context, UnitOfWork? outer
 
     internal DbContext Context => context;
 
-    internal IdleTransactionTimeout Limit { get; } = new(context);
+    internal IdleTransactionTimeout IdleTimeout { get; } = new(context);
 
     /// <summary>The number of units of work around this one. It is part of the names of its savepoints.</summary>
     internal int Depth { get; } = outer is null ? 0 : outer.Boundary.Depth + 1;
@@ -105,8 +105,8 @@ internal abstract class TransactionBoundary(DbContext context, UnitOfWork? outer
 }
 
 /// <summary>A transaction that Catga begins and commits on the context of the handler.</summary>
-internal sealed class OwnedBoundary(DbContext context, TransactionServices parts)
-    : TransactionBoundary(context, parts.Current.Transaction)
+internal sealed class OwnedBoundary(DbContext context, TransactionServices shared)
+    : TransactionBoundary(context, shared.Current.Transaction)
 {
     private SemaphoreSlim? _slot;
     private IDbContextTransaction? _transaction;
@@ -145,7 +145,7 @@ internal sealed class OwnedBoundary(DbContext context, TransactionServices parts
         finally
         {
             _slot?.Release();
-            await Limit.DisposeAsync().ConfigureAwait(false);
+            await IdleTimeout.DisposeAsync().ConfigureAwait(false);
         }
     }
 
@@ -153,17 +153,17 @@ internal sealed class OwnedBoundary(DbContext context, TransactionServices parts
     {
         // An outer handler with a transaction in another scope already holds a slot, and is waiting for this handler.
         if (Depth == 0)
-            _slot = await parts.Slots.TakeAsync(Context, cancellationToken).ConfigureAwait(false);
-        _transaction = await Context.Database.BeginTransactionAsync(parts.Options.IsolationLevel, cancellationToken)
+            _slot = await shared.Slots.TakeAsync(Context, cancellationToken).ConfigureAwait(false);
+        _transaction = await Context.Database.BeginTransactionAsync(shared.Options.IsolationLevel, cancellationToken)
             .ConfigureAwait(false);
         HasBegun = true;
 
         // With the version 1 defaults, the tag is sent now, so a dead connection fails before the handler runs.
-        await parts.Database.TagAsync(Context, mayWait: parts.Defaults.DefersMark, cancellationToken)
+        await shared.Database.TagAsync(Context, mayWait: shared.Defaults.DefersMark, cancellationToken)
             .ConfigureAwait(false);
 
         // A savepoint ends with its transaction. Nothing else reveals a deadlock in a Dapper call on MariaDB.
-        if (parts.Defaults.NoticesLostTransactions && Context.Dialect().LosesTransactions)
+        if (shared.Defaults.NoticesLostTransactions && Context.Dialect().LosesTransactions)
             _probe = await Savepoint.CreateAsync(Context, "catga_begin", cancellationToken).ConfigureAwait(false);
     }
 }
@@ -200,7 +200,7 @@ internal sealed class EnlistedBoundary(DbContext context, UnitOfWork? outer) : T
         }
         finally
         {
-            await Limit.DisposeAsync().ConfigureAwait(false);
+            await IdleTimeout.DisposeAsync().ConfigureAwait(false);
             if (HasBegun)
                 await Context.Database.CloseConnectionAsync().ConfigureAwait(false);
         }

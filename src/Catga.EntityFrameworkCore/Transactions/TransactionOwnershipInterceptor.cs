@@ -9,7 +9,7 @@ internal sealed class TransactionOwnershipInterceptor(
     CurrentTransaction current,
     CallerTransactionTracker callers,
     AfterCommitActionRunner actions,
-    LostChangesPolicy rules,
+    LostChangesPolicy policy,
     CommitFenceInterceptor fences) : DbTransactionInterceptor
 {
     public override InterceptionResult TransactionCommitting(
@@ -17,11 +17,11 @@ internal sealed class TransactionOwnershipInterceptor(
     {
         if (Find(eventData) is null)
             return fences.RequireAsync(eventData.Context, transaction, result).AsTask().GetAwaiter().GetResult();
-        if (Find(eventData) is not { State: not UnitOfWorkState.Committing } own)
+        if (Find(eventData) is not { State: not UnitOfWorkState.Committing } work)
             return result;
 
-        throw own.Doom(new InvalidOperationException(
-            $"The {own.Request.Name} handler has tried to commit the transaction that Catga manages, so nothing is "
+        throw work.Doom(new InvalidOperationException(
+            $"The {work.Request.Name} handler has tried to commit the transaction that Catga manages, so nothing is "
             + "saved. Make your unit of work save without committing when it does not own the transaction, or add "
             + "[NotTransactional] to the handler and remove any [Transactional]."));
     }
@@ -50,10 +50,10 @@ internal sealed class TransactionOwnershipInterceptor(
     public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData)
     {
         callers.RecordRollback(eventData.TransactionId);
-        if (Find(eventData) is { } own)
+        if (Find(eventData) is { } work)
         {
-            own.Doom(new InvalidOperationException(
-                $"The {own.Request.Name} handler rolled back its transaction and then continued, so nothing is saved. "
+            work.Doom(new InvalidOperationException(
+                $"The {work.Request.Name} handler rolled back its transaction and then continued, so nothing is saved. "
                 + "Return an error instead, or roll back to a savepoint."));
         }
     }
@@ -75,10 +75,10 @@ internal sealed class TransactionOwnershipInterceptor(
         InterceptionResult result,
         CancellationToken cancellationToken = default)
     {
-        if (Find(eventData) is { } own)
+        if (Find(eventData) is { } work)
         {
-            await own.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
-            own.Messages.Savepoints++;
+            await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
+            work.Messages.Savepoints++;
         }
 
         return result;
@@ -96,9 +96,9 @@ internal sealed class TransactionOwnershipInterceptor(
 
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
-        Find(eventData)?.Others.Saves.Forget();
-        if (Find(eventData) is { } own && own.Messages.MayLoseSome && rules.DiscardsAtSavepoint(own.Request))
-            own.Messages.RollBack();
+        Find(eventData)?.Secondaries.Saves.Forget();
+        if (Find(eventData) is { } work && work.Messages.MayLoseSome && policy.DiscardsAtSavepoint(work.Request))
+            work.Messages.RollBack();
     }
 
     public override Task RolledBackToSavepointAsync(
@@ -109,5 +109,5 @@ internal sealed class TransactionOwnershipInterceptor(
     }
 
     private UnitOfWork? Find(DbContextEventData source) =>
-        current.Transaction is { Boundary.HasBegun: true } own && own.Contains(source.Context) ? own : null;
+        current.Transaction is { Boundary.HasBegun: true } work && work.Contains(source.Context) ? work : null;
 }

@@ -7,7 +7,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>The replies of a transaction. They wait for the save, which generates keys and versions.</summary>
-internal sealed class TransactionReplies(DbContext context, TransactionServices parts)
+internal sealed class TransactionReplies(DbContext context, TransactionServices shared)
 {
     private readonly List<Reply> _waiting = [];
     private (object Result, ReplyRow Row)? _refusal;
@@ -20,19 +20,19 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
     /// </summary>
     internal void Add<TResponse>(ReplyKey key, CatgaResult<TResponse> result, bool isNew = false)
     {
-        ReplyRow before = parts.Replies.Write(key, result);
+        ReplyRow before = shared.Replies.Write(key, result);
         _waiting.Add(new(before, isNew, RuntimeHelpers.IsReferenceOrContainsReferences<TResponse>() ? Again : null));
 
         ReplyRow Again()
         {
             try
             {
-                return parts.Replies.Write(key, result);
+                return shared.Replies.Write(key, result);
             }
             catch (Exception failure) when (failure is JsonException or NotSupportedException)
             {
                 // The save has set navigations, which can form a cycle.
-                ContextLog.RecordsEarlyReply(parts.Warnings, failure, typeof(TResponse).Name);
+                ContextLog.RecordsEarlyReply(shared.Warnings, failure, typeof(TResponse).Name);
                 return before;
             }
         }
@@ -63,7 +63,7 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
     {
         ReplyRow[] own = [.. _waiting.Where(each => each.Row.Id == key.Id && !each.IsNew).Select(each => each.Current)];
         await CompleteAsync(own, cancellationToken).ConfigureAwait(false);
-        ReplyRow? earlier = await parts.Replies.BeginAsync(context, parts.Replies.CreateRow(key), cancellationToken)
+        ReplyRow? earlier = await shared.Replies.BeginAsync(context, shared.Replies.CreateRow(key), cancellationToken)
             .ConfigureAwait(false);
 
         // A behavior has rolled back to a savepoint, and is retrying.
@@ -74,14 +74,14 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
 
     /// <summary>Remembers a failed result that must be stored although the transaction is rolled back.</summary>
     internal void Remember<TResponse>(ReplyKey key, CatgaResult<TResponse> refusal) =>
-        _refusal = (refusal.Error ?? (object)refusal, parts.Replies.Write(key, refusal));
+        _refusal = (refusal.Error ?? (object)refusal, shared.Replies.Write(key, refusal));
 
     /// <summary>Stores the failed result after the rollback, if it is what the handler has returned.</summary>
     internal Task StoreFailedResultAsync<TResponse>(
         CatgaResult<TResponse> result, CancellationToken cancellationToken) =>
         _refusal is var (refusal, row)
         && (result.IsSuccess ? result.Equals(refusal) : ReferenceEquals(result.Error, refusal))
-            ? parts.Replies.AddAsync(context, row, cancellationToken)
+            ? shared.Replies.AddAsync(context, row, cancellationToken)
             : Task.CompletedTask;
 
     private sealed record Reply(ReplyRow Row, bool IsNew, Func<ReplyRow>? WriteAgain)

@@ -15,9 +15,9 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// savepoint in that of its caller, or a savepoint in that of the handler that has sent it.
 /// </remarks>
 /// <param name="context">The context of the scope, which the handler also gets.</param>
-/// <param name="parts">The services that all scopes share.</param>
+/// <param name="shared">The services that all scopes share.</param>
 /// <param name="services">The services of the scope.</param>
-internal sealed class TransactionRunner(DbContext context, TransactionServices parts, IServiceProvider services)
+internal sealed class TransactionRunner(DbContext context, TransactionServices shared, IServiceProvider services)
     : ITransactionRunner, IAttemptRunner
 {
     private readonly SendSequence _scope = new(outer: null);
@@ -26,9 +26,9 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     private readonly ScopeContexts _contexts = services.GetRequiredService<ScopeContexts>();
     private int _joined;
 
-    private bool HasSavepoints => parts.Defaults.NestsWithSavepoints && Savepoint.IsPossible(context);
+    private bool HasSavepoints => shared.Defaults.NestsWithSavepoints && Savepoint.IsSupported(context);
 
-    private bool SavesNested => parts.Options.SavesNestedCommands != false;
+    private bool SavesNested => shared.Options.SavesNestedCommands != false;
 
     /// <summary>Whether no command without a savepoint runs beside this one and its senders.</summary>
     private bool IsAlone => Volatile.Read(ref _joined) == _joinedAround.Value;
@@ -41,8 +41,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     {
         if (FindOuter() is { } sending && RequestOf(state) is { } request)
             sending.CheckForEmptyKeys($"the command {requestType.Name}", request);
-        if (FindOuter() is { Nested.Exist: false } shared && !HasSavepoints)
-            return await JoinAsync(shared, requestType, handler, state, cancellationToken).ConfigureAwait(false);
+        if (FindOuter() is { Nested.Exist: false } enclosing && !HasSavepoints)
+            return await JoinAsync(enclosing, requestType, handler, state, cancellationToken).ConfigureAwait(false);
 
         // A context is not thread-safe, so the commands that one sender starts in parallel run one at a time.
         SendSequence sender = (_sender.Value ?? _scope).Running;
@@ -61,10 +61,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
             }
 
             RunningCommand? command =
-                parts.Commands.FindOwn(requestType, isNested: parts.Current.Transaction is not null);
-            using ExecutionStrategyRunner<TState, TResponse> run =
-                new(context, parts, services, requestType, command, handler, state);
-            return await run.RunAsync(cancellationToken).ConfigureAwait(false);
+                shared.Commands.FindOwn(requestType, isNested: shared.Current.Transaction is not null);
+            using ExecutionStrategyRunner<TState, TResponse> runner =
+                new(context, shared, services, requestType, command, handler, state);
+            return await runner.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateConcurrencyException)
         {
@@ -78,7 +78,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     }
 
     public async ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
-        Attempt attempt,
+        HandlerAttempt attempt,
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         CancellationToken cancellationToken)
     {
@@ -133,7 +133,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
     private static object? RequestOf<TState>(TState state) => state is ITuple { Length: 2 } items ? items[0] : null;
 
     private UnitOfWork? FindOuter() =>
-        parts.Current.Transaction is { } outer && ReferenceEquals(outer.Context, context) ? outer : null;
+        shared.Current.Transaction is { } outer && ReferenceEquals(outer.Context, context) ? outer : null;
 
     // If the request fails, its changes can only be undone together with those of the handler that has sent it.
     private async ValueTask<CatgaResult<TResponse>> JoinAsync<TState, TResponse>(
@@ -152,18 +152,18 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
 
             // A failure in a result type prevents the sender's commit only if the command changed data.
             bool compares = SavesNested || ResultType.For<TResponse>.Type is not null;
-            EntryValueSnapshot[]? before = compares && IsAlone && parts.Reach.UsesContext(requestType)
+            EntryValueSnapshot[]? before = compares && IsAlone && shared.Inspector.UsesContext(requestType)
                 ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
                 : null;
-            await KeyLock.TakeAsync(outer, parts.Commands, requestType, cancellationToken).ConfigureAwait(false);
-            int saved = outer.Others.Saves.Count;
+            await KeyLock.TakeAsync(outer, shared.Commands, requestType, cancellationToken).ConfigureAwait(false);
+            int saved = outer.Secondaries.Saves.Count;
             CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
             before = IsAlone ? before : null;
             if (result.FindError(requestType) is not null)
             {
                 // A sender has always been able to go on after a failure in a result type, so only changes count.
                 hasFailed = !result.IsSuccess || (before is not null
-                    && (outer.Others.Saves.Count > saved || outer.Nested.FindChangedSince(before).Length > 0));
+                    && (outer.Secondaries.Saves.Count > saved || outer.Nested.FindChangedSince(before).Length > 0));
                 return result;
             }
 
@@ -193,7 +193,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         TState state,
         CancellationToken cancellationToken)
     {
-        EntryValueSnapshot[]? before = SavesNested && parts.Reach.UsesContext(requestType)
+        EntryValueSnapshot[]? before = SavesNested && shared.Inspector.UsesContext(requestType)
             ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
         _sender.Value!.Before = before ?? [];
@@ -201,7 +201,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
         CatgaResult<TResponse> result = await new UnitOfWorkCheckpoint(outer, requestType, attempt: null).RunAsync(
             async token =>
             {
-                await KeyLock.TakeAsync(outer, parts.Commands, requestType, token).ConfigureAwait(false);
+                await KeyLock.TakeAsync(outer, shared.Commands, requestType, token).ConfigureAwait(false);
                 CatgaResult<TResponse> handled = await handler(state, token).ConfigureAwait(false);
                 if (handled.FindError(requestType) is null)
                     _contexts.Conflicts?.RequireNoneResolved(conflicts);
@@ -216,7 +216,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices p
 
         outer.RecordSuccess(requestType, cancellationToken);
         if (!SavesNested)
-            outer.Others.Saves.Keys.RecordResponse(requestType, result.Value);
+            outer.Secondaries.Saves.Keys.RecordResponse(requestType, result.Value);
         if (before is not null)
         {
             bool savesNow = before.Length == 0 || outer.Replies.Count > replies;

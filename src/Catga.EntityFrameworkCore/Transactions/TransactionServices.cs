@@ -14,13 +14,13 @@ internal sealed record TransactionServices(
     CommandScope Commands,
     ApplicationDatabase Database,
     ReplyStatements Replies,
-    LostChangesPolicy Contexts,
-    PrimaryDatabaseCheck Served,
+    LostChangesPolicy LostChanges,
+    PrimaryDatabaseCheck Primary,
     CallerTransactionTracker Callers,
     AfterCommitActionRunner Actions,
-    HandlerDatabaseAccessInspector Reach,
+    HandlerDatabaseAccessInspector Inspector,
     SuccessAfterCancellationPolicy Cancellations,
-    KeyedTaskCommitFence Keys,
+    KeyedTaskCommitFence KeyFence,
     CommitFenceInterceptor Commits,
     DatabaseDefaults Defaults,
     ITransactionFence? Fence = null,
@@ -29,11 +29,11 @@ internal sealed record TransactionServices(
 {
     internal TransactionLimiter Slots { get; } = new();
 
-    internal EntityFrameworkOptions Options => Contexts.Options;
+    internal EntityFrameworkOptions Options => LostChanges.Options;
 
-    internal LogOnceLogger Warnings => Contexts.Warnings;
+    internal LogOnceLogger Warnings => LostChanges.Warnings;
 
     /// <summary>Protects the work that follows a handler's success from the handler's cancellation.</summary>
-    internal CommitGracePeriod Finish(bool wasCancelled, CancellationToken cancellationToken) =>
+    internal CommitGracePeriod StartGracePeriod(bool wasCancelled, CancellationToken cancellationToken) =>
         new(wasCancelled, Commands.Leadership?.Lost, cancellationToken);
 }

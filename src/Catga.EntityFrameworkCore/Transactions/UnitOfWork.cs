@@ -14,11 +14,11 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// this class changes the state. Disposing it rolls back whatever is not committed.
 /// </summary>
 /// <param name="boundary">The transaction or savepoint in the database.</param>
-/// <param name="parts">The services that all transactions share.</param>
+/// <param name="shared">The services that all transactions share.</param>
 /// <param name="services">The services of the handler's scope.</param>
 /// <param name="request">The type of the message.</param>
 internal sealed class UnitOfWork(
-    TransactionBoundary boundary, TransactionServices parts, IServiceProvider services, Type request)
+    TransactionBoundary boundary, TransactionServices shared, IServiceProvider services, Type request)
     : IEnqueueObserver, IAsyncDisposable
 {
     private volatile UnitOfWorkState _state;
@@ -38,7 +38,7 @@ internal sealed class UnitOfWork(
 
     internal ScopeContexts Scope { get; } = services.GetRequiredService<ScopeContexts>();
 
-    internal SecondaryContextEnlistment Others => field ??= new(Context, Scope, parts.Contexts, Request);
+    internal SecondaryContextEnlistment Secondaries => field ??= new(Context, Scope, shared.LostChanges, Request);
 
     internal SavepointNumbers SavepointNumbers => field ?? LazyInitializer.EnsureInitialized(ref field);
 
@@ -53,15 +53,15 @@ internal sealed class UnitOfWork(
 
     internal TransactionMessages Messages { get; } = new();
 
-    internal TransactionReplies Replies { get; } = new(boundary.Context, parts);
+    internal TransactionReplies Replies { get; } = new(boundary.Context, shared);
 
-    internal NestedCommandChangeSaver Nested => field ??= new(this, parts);
+    internal NestedCommandChangeSaver Nested => field ??= new(this, shared);
 
     /// <summary>The actions that the handlers have passed to <see cref="IAfterCommit"/>.</summary>
     internal List<Func<Task>> Actions { get; } = [];
 
     /// <summary>Whether the handler and its behaviors have returned, and the commit is being prepared.</summary>
-    internal bool IsEnding { get; private set; }
+    internal bool HasCommandReturned { get; private set; }
 
     /// <summary>A request whose handler uses its token, and has succeeded after a cancellation.</summary>
     internal Type? CanceledRequest { get; private set; }
@@ -98,14 +98,14 @@ internal sealed class UnitOfWork(
 
     /// <summary>Checks a new event, job or nested command for a key that has not been generated yet.</summary>
     internal void CheckForEmptyKeys(string place, object message) =>
-        Others.Saves.Keys.CheckMessage(Request, place, message);
+        Secondaries.Saves.Keys.CheckMessage(Request, place, message);
 
     /// <summary>Whether a context takes part in the transaction.</summary>
-    internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Others.Contains(other);
+    internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Secondaries.Contains(other);
 
     /// <summary>Whether the handler can succeed although the database has rolled its transaction back.</summary>
     internal bool ToleratesRollback() => _writes == 0 && Messages.Count == 0 && !Context.ChangeTracker.HasChanges()
-        && parts.Contexts.ToleratesRollback(Request);
+        && shared.LostChanges.ToleratesRollback(Request);
 
     /// <summary>Begins the transaction if necessary, and makes sure that the next statement belongs to it.</summary>
     internal async Task RequireAsync(CancellationToken cancellationToken)
@@ -124,7 +124,7 @@ internal sealed class UnitOfWork(
 
         MoveTo(UnitOfWorkState.Active);
         await boundary.BeginAsync(Request, cancellationToken).ConfigureAwait(false);
-        Others.Begin();
+        Secondaries.Begin();
         await (_onStarted?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
@@ -168,7 +168,7 @@ internal sealed class UnitOfWork(
     internal void NotifyEnded(bool isCommitted)
     {
         if (IsEnlisted && _onEnded is { } wake)
-            parts.Callers.AfterEnd(Context, services, () => wake(false));
+            shared.Callers.AfterEnd(Context, services, () => wake(false));
         else
             _onEnded?.Invoke(isCommitted);
     }
@@ -176,14 +176,14 @@ internal sealed class UnitOfWork(
     internal void RecordSuccess(Type handled, CancellationToken cancellationToken)
     {
         RecordCancellation(handled, cancellationToken);
-        MayBeIncomplete |= parts.Cancellations.MayBeIncomplete(handled, cancellationToken);
+        MayBeIncomplete |= shared.Cancellations.MayBeIncomplete(handled, cancellationToken);
     }
 
     internal void RecordCancellation(Type handled, CancellationToken cancellationToken) =>
-        CanceledRequest ??= parts.Cancellations.MayHaveNoticed(handled, cancellationToken) ? handled : null;
+        CanceledRequest ??= shared.Cancellations.MayHaveNoticed(handled, cancellationToken) ? handled : null;
 
     /// <summary>Called after the command succeeds. An attempt that a behavior left running is not undone.</summary>
-    internal void BeginEnd() => (IsEnding, KeptAttempt) = (true, KeptAttempt ?? _runningAttempt);
+    internal void RecordCommandReturn() => (HasCommandReturned, KeptAttempt) = (true, KeptAttempt ?? _runningAttempt);
 
     internal void RecordFailure(Type nested) => FailedRequest ??= nested;
 
@@ -193,7 +193,7 @@ internal sealed class UnitOfWork(
     internal void RecordError(Exception failure)
     {
         if (TransactionBoundary.IsBusy(failure))
-            ContextLog.ConnectionIsBusy(parts.Warnings, Request.Name);
+            ContextLog.ConnectionIsBusy(shared.Warnings, Request.Name);
         if (Context.Dialect().EndsTransactionSilently(failure))
             Doom(failure);
         else if (failure is DbException or { InnerException: DbException })
@@ -205,7 +205,7 @@ internal sealed class UnitOfWork(
 
     internal void RecordWriteOutside(Type context) => WrittenOutside = context;
 
-    internal void RecordIdCheck(string name) => parts.Contexts.CheckIsolation(Context, name);
+    internal void RecordIdCheck(string name) => shared.LostChanges.CheckIsolation(Context, name);
 
     /// <summary>Writes rows of Catga while the handler runs.</summary>
     internal async Task<T> WriteAsync<T>(Func<DbContext, Task<T>> write, CancellationToken cancellationToken)
@@ -247,33 +247,33 @@ internal sealed class UnitOfWork(
     /// <summary>Makes a nested request the innermost one, and returns what its checkpoint must restore.</summary>
     internal CheckpointState Enter(Type nested, bool isAttempt)
     {
-        CheckpointState position = new(
+        CheckpointState saved = new(
             Request, _runningAttempt, Messages.Count, Replies.Count, Actions.Count, EventFailure, FailedRequest,
             KeptAttempt, UndoneWriter, _writes);
         if (isAttempt && UndoneWriter == nested)
             UndoneWriter = null;
         (Request, _runningAttempt) = (nested, isAttempt ? nested : _runningAttempt);
-        return position;
+        return saved;
     }
 
     /// <summary>Returns to the outer request. If the inner one is undone, forgets what it has added.</summary>
-    internal void Leave(CheckpointState position, bool isUndone, bool isAttempt)
+    internal void Leave(CheckpointState saved, bool isUndone, bool isAttempt)
     {
         if (isUndone)
-            UndoneWriter = isAttempt && _writes > position.Writes ? Request : position.UndoneWriter;
-        (Request, _runningAttempt, _onStarted) = (position.Request, position.Attempt, null);
+            UndoneWriter = isAttempt && _writes > saved.Writes ? Request : saved.UndoneWriter;
+        (Request, _runningAttempt, _onStarted) = (saved.Request, saved.Attempt, null);
         if (!isUndone)
             return;
 
         Nested.Forget();
-        Messages.DiscardAfter(position.Messages);
-        Replies.DiscardAfter(position.Replies);
-        Actions.RemoveRange(position.Actions, Actions.Count - position.Actions);
-        (EventFailure, FailedRequest, KeptAttempt) = (position.EventFailure, position.FailedRequest, position.Kept);
+        Messages.DiscardAfter(saved.Messages);
+        Replies.DiscardAfter(saved.Replies);
+        Actions.RemoveRange(saved.Actions, Actions.Count - saved.Actions);
+        (EventFailure, FailedRequest, KeptAttempt) = (saved.EventFailure, saved.FailedRequest, saved.Kept);
     }
 
     internal CallerEntitySnapshot CreateSnapshot(Type nested, object? retried) =>
-        new(isKept: true, nested, Scope, parts.Contexts)
+        new(isKept: true, nested, Scope, shared.LostChanges)
         {
             IsInner = true,
             Request = retried,
@@ -282,7 +282,7 @@ internal sealed class UnitOfWork(
     /// <summary>Protects the messages so far from a rollback to the savepoint that is created next.</summary>
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
     {
-        if (Messages.Seal(parts.Defaults.DiscardsAtSavepoint ? () => parts.Replies.CreateMarker(Request.Name) : null)
+        if (Messages.Seal(shared.Defaults.DiscardsAtSavepoint ? () => shared.Replies.CreateMarker(Request.Name) : null)
             is { } marker)
         {
             // The savepoint can be that of a running save, so the context itself cannot be used.
@@ -303,11 +303,11 @@ internal sealed class UnitOfWork(
     internal async Task SaveChangesAsync(bool isLast, CancellationToken cancellationToken)
     {
         await RequireAsync(cancellationToken).ConfigureAwait(false);
-        Others.Saves.HasEvents = Messages.Count > 0 || _hasEvents;
+        Secondaries.Saves.HasEvents = Messages.Count > 0 || _hasEvents;
         OutboxSession session = services.GetRequiredService<OutboxBuffer>().StartSession();
         try
         {
-            await Others.SaveAsync(isLast, cancellationToken).ConfigureAwait(false);
+            await Secondaries.SaveAsync(isLast, cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateException) when (Context.Database.AutoSavepointsEnabled && _rollbackCause is null)
         {

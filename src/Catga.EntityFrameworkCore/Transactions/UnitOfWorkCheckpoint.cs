@@ -10,9 +10,9 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <paramref name="attempt"/> is the attempt inside a command's behaviors, whose savepoint ends with that command. It
 /// is null for a nested command.
 /// </summary>
-internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Attempt? attempt)
+internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, HandlerAttempt? attempt)
 {
-    private readonly bool _isPartOfCommit = work.IsEnding;
+    private readonly bool _isPartOfCommit = work.HasCommandReturned;
     private Savepoint? _savepoint;
     private int _number;
 
@@ -29,11 +29,11 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Attemp
     {
         if (!IsAttempt)
             await work.RequireAsync(cancellationToken).ConfigureAwait(false);
-        foreach (DbContext context in work.Others.Members)
+        foreach (DbContext context in work.Secondaries.Members)
             Entities.Keep(context);
-        work.Others.Joined += Entities.Keep;
-        OnUndone += work.Scope.Dropped?.CreateSavepoint();
-        UnitOfWork.CheckpointState position = work.Enter(request, IsAttempt);
+        work.Secondaries.Joined += Entities.Keep;
+        OnUndone += work.Scope.Detached?.CreateSavepoint();
+        UnitOfWork.CheckpointState saved = work.Enter(request, IsAttempt);
         _number = work.SavepointNumbers.Take();
         (bool hasFailed, Exception? failure) = (false, null);
         try
@@ -70,9 +70,9 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Attemp
         finally
         {
             Entities.Dispose();
-            work.Others.Joined -= Entities.Keep;
+            work.Secondaries.Joined -= Entities.Keep;
             bool isUndone = hasFailed && CanUndo();
-            work.Leave(position, isUndone, IsAttempt);
+            work.Leave(saved, isUndone, IsAttempt);
             if (isUndone)
                 await UndoAsync(failure).ConfigureAwait(false);
             work.SavepointNumbers.Return(_number);
@@ -81,7 +81,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Attemp
 
     private async Task SetAsync(CancellationToken cancellationToken)
     {
-        if (!Savepoint.IsPossible(work.Context))
+        if (!Savepoint.IsSupported(work.Context))
             return;
 
         await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
@@ -94,7 +94,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Attemp
     {
         // A behavior can stop waiting for its handler, and the context then belongs to the caller again.
         if (work.State is UnitOfWorkState.Committing or UnitOfWorkState.Ended
-            || (IsAttempt && work.IsEnding && !_isPartOfCommit))
+            || (IsAttempt && work.HasCommandReturned && !_isPartOfCommit))
         {
             return false;
         }

@@ -2,12 +2,12 @@ namespace Catga.FromMediatR.Conversion;
 
 /// <summary>Converts one <c>AddMediatR</c> call. Code that has no exact equivalent becomes a flagged comment.</summary>
 internal sealed class AddMediatRConverter(
-    FileConversion move, InvocationExpressionSyntax call, IInvocationOperation setup)
+    FileConversion file, InvocationExpressionSyntax call, IInvocationOperation setup)
 {
     private readonly List<(string Contract, string Type)> _processors = [];
     private readonly List<string> _behaviors = [];
     private readonly List<string> _unknown = [];
-    private readonly AssemblyScanComparison _assemblies = new(move.Project.Solution);
+    private readonly AssemblyScanComparison _assemblies = new(file.Project.Solution);
     private readonly List<INamedTypeSymbol> _processorTypes = [];
     private INamedTypeSymbol? _firstBehavior;
     private string _publisher = "StopAtFirstFailurePublisher";
@@ -19,11 +19,11 @@ internal sealed class AddMediatRConverter(
     internal void Convert()
     {
         ExpressionSyntax[] arguments = [.. call.ArgumentList.Arguments.Select(argument => argument.Expression)];
-        if (move.SymbolOf(call) is IMethodSymbol { ReducedFrom: null } || call.ArgumentList.ContainsDirectives
+        if (file.SymbolOf(call) is IMethodSymbol { ReducedFrom: null } || call.ArgumentList.ContainsDirectives
             || arguments.Any(value => value is not LambdaExpressionSyntax
-                && move.Model.GetTypeInfo(value).ConvertedType?.Name is "Action" or "MediatRServiceConfiguration"))
+                && file.Model.GetTypeInfo(value).ConvertedType?.Name is "Action" or "MediatRServiceConfiguration"))
         {
-            move.Flag(Name, "Replace this call with AddCatga(), and register each behavior with AddPipelineBehavior.");
+            file.Flag(Name, "Replace this call with AddCatga(), and register each behavior with AddPipelineBehavior.");
             return;
         }
 
@@ -34,20 +34,20 @@ internal sealed class AddMediatRConverter(
         }
 
         foreach (string advice in _assemblies.Compare(setup))
-            move.Flag(Name, advice);
+            file.Flag(Name, advice);
         CheckProcessors();
         if (_unknown.Count > 0)
         {
-            move.Flag(Name, "The code in the comments below has no exact equivalent. If you need it, use "
+            file.Flag(Name, "The code in the comments below has no exact equivalent. If you need it, use "
                 + "AddPipelineBehavior for a behavior or processor, and [NotRegistered] to exclude a handler."
                 + (_skipsCalls ? " The calls that its return skipped now always run. Restore the condition." : ""));
         }
 
         bool hasBoundary = _hasProcessorStep
-            && AsyncBoundaryBehaviorWriter.IsNeeded(move.Project.Solution, _processorTypes, _firstBehavior);
+            && AsyncBoundaryBehaviorWriter.IsNeeded(file.Project.Solution, _processorTypes, _firstBehavior);
         if (hasBoundary)
-            AsyncBoundaryBehaviorWriter.Declare(move, call);
-        ServiceRegistrationConverter.Replace(move, call, Write(hasBoundary));
+            AsyncBoundaryBehaviorWriter.Declare(file, call);
+        ServiceRegistrationConverter.Replace(file, call, Write(hasBoundary));
     }
 
     private string Write(bool hasBoundary)
@@ -78,23 +78,23 @@ internal sealed class AddMediatRConverter(
                 }),
             .. _behaviors,
         ];
-        return "AddCatga().WithRecommendedDefaults()" + (comments.Length > 0 ? move.NewLine : "")
-            + string.Concat(lines.Select(line => move.Break(Name.SpanStart, 1) + line));
+        return "AddCatga().WithRecommendedDefaults()" + (comments.Length > 0 ? file.NewLine : "")
+            + string.Concat(lines.Select(line => file.Break(Name.SpanStart, 1) + line));
     }
 
     private void Read(SyntaxNode step)
     {
         switch (step)
         {
-            case AssignmentExpressionSyntax assignment when move.SymbolOf(assignment.Left) is { } setting
+            case AssignmentExpressionSyntax assignment when file.SymbolOf(assignment.Left) is { } setting
                 && setting.IsOfMediatR() && TryAssign(setting.Name, assignment.Right):
             case IdentifierNameSyntax:
                 break;
             case LocalDeclarationStatementSyntax { Declaration.Type: var type }
-                when move.SymbolOf(type)?.Name == "Assembly":
+                when file.SymbolOf(type)?.Name == "Assembly":
                 break;
             case InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax access } link
-                when move.SymbolOf(link) is IMethodSymbol method && method.IsOfMediatR():
+                when file.SymbolOf(link) is IMethodSymbol method && method.IsOfMediatR():
                 Read(access.Expression);
                 if (!AssemblyScanComparison.IsScan(method) && !TryAdd(method.Name, link))
                     _unknown.Add($"{access.Name}{link.ArgumentList}");
@@ -109,7 +109,7 @@ internal sealed class AddMediatRConverter(
 
     private bool TryAssign(string setting, ExpressionSyntax value)
     {
-        string? named = move.Model.GetOperation(value) switch
+        string? named = file.Model.GetOperation(value) switch
         {
             ITypeOfOperation type => type.TypeOperand.Name,
             IObjectCreationOperation creation => creation.Type?.Name,
@@ -119,7 +119,7 @@ internal sealed class AddMediatRConverter(
         if (setting is "NotificationPublisher" or "NotificationPublisherType" && named == "TaskWhenAllPublisher")
         {
             _publisher = "ParallelPublisher";
-            move.Flag(Name, "ParallelPublisher throws an AggregateException with the exceptions of all handlers. "
+            file.Flag(Name, "ParallelPublisher throws an AggregateException with the exceptions of all handlers. "
                 + "MediatR threw only the first one. Check your catch blocks.");
             return true;
         }
@@ -133,8 +133,8 @@ internal sealed class AddMediatRConverter(
     private bool TryAdd(string setting, InvocationExpressionSyntax adding)
     {
         ExpressionSyntax? lifetime = adding.ArgumentList.Arguments.Select(argument => argument.Expression)
-            .FirstOrDefault(value => move.Model.GetTypeInfo(value).Type?.Name == "ServiceLifetime");
-        if (ServiceRegistrationConverter.TypesOf(move.Model, adding, except: lifetime)
+            .FirstOrDefault(value => file.Model.GetTypeInfo(value).Type?.Name == "ServiceLifetime");
+        if (ServiceRegistrationConverter.TypesOf(file.Model, adding, except: lifetime)
             is not [.., var (type, text)] named)
             return false;
 
@@ -164,7 +164,7 @@ internal sealed class AddMediatRConverter(
             return false;
         }
 
-        NewlyActiveHandlerCheck.CheckBehavior(move, Name, type);
+        NewlyActiveHandlerCheck.CheckBehavior(file, Name, type);
         _firstBehavior ??= kind == HandlerKind.Behavior ? type : null;
         _behaviors.Add($".AddPipelineBehavior(typeof({text}){(lifetime is null ? "" : $", lifetime: {lifetime}")})");
         return true;
@@ -172,15 +172,15 @@ internal sealed class AddMediatRConverter(
 
     private void CheckProcessors()
     {
-        if (_processors.Count > 0 && move.Project.Solution.CallsBeside(call, "AddMediatR")
+        if (_processors.Count > 0 && file.Project.Solution.CallsBeside(call, "AddMediatR")
             .Any(other => other.Syntax.ToString().Contains("Processor")))
         {
-            move.Flag(Name, "Another AddMediatR call also has processors, and MediatR ran them together. Catga runs "
+            file.Flag(Name, "Another AddMediatR call also has processors, and MediatR ran them together. Catga runs "
                 + "them in registration order among the behaviors. Reorder the AddPipelineBehavior calls.");
         }
 
         // Before version 12.1, MediatR always scanned for processors.
-        if (move.Model.Compilation
+        if (file.Model.Compilation
             .GetTypeByMetadataName("Microsoft.Extensions.DependencyInjection.MediatRServiceConfiguration")?
             .GetMembers("AddRequestPreProcessor").IsEmpty == false)
         {
@@ -188,16 +188,16 @@ internal sealed class AddMediatRConverter(
         }
 
         string?[] scanned = _assemblies.Of(setup);
-        _processorTypes.AddRange(move.Project.Solution.Types.Where(type => ProcessorConverter.HasBehavior(type)
+        _processorTypes.AddRange(file.Project.Solution.Types.Where(type => ProcessorConverter.HasBehavior(type)
             && scanned.Any(name => name is null || name == type.ContainingAssembly.Name)));
         _processors.AddRange(
             from type in _processorTypes
             from contract in type.Interfaces
             where ProcessorConverter.IsContract(contract)
-            let name = move.Display(type.IsGenericType ? type.ConstructUnboundGenericType() : type, call)
+            let name = file.Display(type.IsGenericType ? type.ConstructUnboundGenericType() : type, call)
             select (contract.Name, name));
         if (_processors.Count > 0)
-            move.Flag(Name, "MediatR found the processors below by scanning. Check their order among the behaviors.");
+            file.Flag(Name, "MediatR found the processors below by scanning. Check their order among the behaviors.");
 
         // Before version 12, AddMediatR was in a separate package, and always added the behaviors for processors.
         _hasProcessorStep = _processors.Count > 0 || setup.TargetMethod.ContainingAssembly.Name != "MediatR";

@@ -41,24 +41,24 @@ internal static class AsyncBoundaryBehaviorWriter
     }
 
     /// <summary>Declares the behavior in the class of a call, or after the top-level statements.</summary>
-    internal static void Declare(FileConversion move, InvocationExpressionSyntax call)
+    internal static void Declare(FileConversion file, InvocationExpressionSyntax call)
     {
         TypeDeclarationSyntax? owner = call.Ancestors().OfType<TypeDeclarationSyntax>()
             .LastOrDefault(type => type is { Arity: 0, CloseBraceToken.RawKind: > 0 });
-        if (!move.BoundaryOwners.Add(owner))
+        if (!file.BoundaryOwners.Add(owner))
             return;
 
-        move.Named("System.Threading", "CancellationToken", call);
-        move.Named("System.Threading.Tasks", "ValueTask", call);
+        file.Named("System.Threading", "CancellationToken", call);
+        file.Named("System.Threading.Tasks", "ValueTask", call);
         if (owner is null)
         {
-            string code = string.Join(move.NewLine, Lines).Replace("private ", "file ").Replace("\t", "    ");
-            move.Edits.Before(move.Text.Length, move.NewLine + code + move.NewLine);
+            string code = string.Join(file.NewLine, Lines).Replace("private ", "file ").Replace("\t", "    ");
+            file.Edits.Before(file.Text.Length, file.NewLine + code + file.NewLine);
         }
         else
         {
             int end = owner.CloseBraceToken.GetPreviousToken().FullSpan.End;
-            move.Edits.Before(end, move.Indent(owner.SpanStart, Lines) + move.NewLine);
+            file.Edits.Before(end, file.Indent(owner.SpanStart, Lines) + file.NewLine);
         }
     }
 

@@ -11,14 +11,14 @@ internal static class CallConverter
         _ => "HandleAsync",
     };
 
-    internal static void Convert(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    internal static void Convert(FileConversion file, InvocationExpressionSyntax call, IMethodSymbol method)
     {
         SeparatedSyntaxList<ArgumentSyntax> arguments = call.ArgumentList.Arguments;
         if (method.ContainingType.IsNext())
         {
             // The Func that replaces the delegate has no optional parameter.
-            if (method.Parameters.Length > arguments.Count && !move.Done.Contains(call.Expression))
-                move.Edits.Before(call.ArgumentList.CloseParenToken.SpanStart, "default");
+            if (method.Parameters.Length > arguments.Count && !file.Done.Contains(call.Expression))
+                file.Edits.Before(call.ArgumentList.CloseParenToken.SpanStart, "default");
             return;
         }
 
@@ -29,106 +29,106 @@ internal static class CallConverter
 
         if (method.Name != "Publish" && isOfMediator && !method.IsGenericMethod)
         {
-            move.Renamed.Add(name);
-            move.Flag(name, $"Cast the request to its interface, and call {NewNameOf(method)}.");
+            file.Renamed.Add(name);
+            file.Flag(name, $"Cast the request to its interface, and call {NewNameOf(method)}.");
             return;
         }
 
-        if (IsInExpressionTree(move, call) && MockConverter.FindSetup(move, call) is null)
+        if (IsInExpressionTree(file, call) && MockConverter.FindSetup(file, call) is null)
         {
             // The call stays as it is, so that the build fails until the user has changed it.
-            move.Renamed.Add(name);
-            move.Flag(name, "This call is in an expression tree, which a library such as Hangfire reads instead of "
+            file.Renamed.Add(name);
+            file.Flag(name, "This call is in an expression tree, which a library such as Hangfire reads instead of "
                 + $"running it. Call {NewNameOf(method)} in your own method, and call that method here.");
             return;
         }
 
         bool isEvent = method.Name == "Publish" || kind == HandlerKind.Notification;
         ITypeSymbol? response = MediatRSymbols.ResponseOf(method);
-        move.Edits.Replace(response is null && !isEvent ? name.Span : name.Identifier.Span, NewNameOf(method));
-        move.Renamed.Add(name);
-        if (!MockConverter.TryConvert(move, call, method, isEvent) && method.ReturnType.Name == "Task")
-            KeepTask(move, call, response, isEvent);
+        file.Edits.Replace(response is null && !isEvent ? name.Span : name.Identifier.Span, NewNameOf(method));
+        file.Renamed.Add(name);
+        if (!MockConverter.TryConvert(file, call, method, isEvent) && method.ReturnType.Name == "Task")
+            KeepTask(file, call, response, isEvent);
         if (method.Name == "Publish" && !method.IsGenericMethod)
-            CastEvent(move, call, arguments[0].Expression);
+            CastEvent(file, call, arguments[0].Expression);
         if (kind is HandlerKind.Behavior or HandlerKind.StreamBehavior)
-            ConvertNext(move, call, method);
+            ConvertNext(file, call, method);
     }
 
     /// <summary>Flags the calls that compile after the conversion, but can behave differently.</summary>
-    internal static void Check(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    internal static void Check(FileConversion file, InvocationExpressionSyntax call, IMethodSymbol method)
     {
         if (method is { Name: "GetMethod" or "InvokeMember", ContainingType.Name: "Type" }
-            && move.Model.GetConstantValue(call.ArgumentList.Arguments[0].Expression).Value
+            && file.Model.GetConstantValue(call.ArgumentList.Arguments[0].Expression).Value
                 is "Handle" or "Send" or "Publish")
         {
-            move.Flag(call, "If this method belongs to a handler or the mediator, its name and return type change.");
+            file.Flag(call, "If this method belongs to a handler or the mediator, its name and return type change.");
         }
 
         if (method.Is("CreateStream") && method.IsGenericMethod && call.Parent is not CommonForEachStatementSyntax
-            && MockConverter.FindSetup(move, call) is null)
+            && MockConverter.FindSetup(file, call) is null)
         {
-            move.Flag(call, "StreamAsync calls the handler immediately, with this token. MediatR called it at each "
+            file.Flag(call, "StreamAsync calls the handler immediately, with this token. MediatR called it at each "
                 + "enumeration, with the enumerator's token too. Check how this stream is enumerated.");
         }
 
         if (method.Is("Send"))
-            ForwardedTaskCheck.Check(move, call);
+            ForwardedTaskCheck.Check(file, call);
     }
 
-    private static bool IsInExpressionTree(FileConversion move, SyntaxNode call) => call.Ancestors().Any(each =>
+    private static bool IsInExpressionTree(FileConversion file, SyntaxNode call) => call.Ancestors().Any(each =>
         each is LambdaExpressionSyntax or QueryExpressionSyntax
-        && move.Model.GetTypeInfo(each).ConvertedType?.Name
+        && file.Model.GetTypeInfo(each).ConvertedType?.Name
             is "Expression" or "LambdaExpression" or "IQueryable" or "IOrderedQueryable");
 
     private static void KeepTask(
-        FileConversion move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
+        FileConversion file, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
     {
-        move.Edits.After(call.Span.End, isEvent
+        file.Edits.After(call.Span.End, isEvent
             ? call.IsAwaited() ? "" : ".AsTask()"
-            : move.OfCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
+            : file.OfCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
     }
 
-    private static void CastEvent(FileConversion move, InvocationExpressionSyntax call, ExpressionSyntax notification)
+    private static void CastEvent(FileConversion file, InvocationExpressionSyntax call, ExpressionSyntax notification)
     {
-        ITypeSymbol? type = move.Model.GetTypeInfo((notification as CastExpressionSyntax)?.Expression ?? notification)
+        ITypeSymbol? type = file.Model.GetTypeInfo((notification as CastExpressionSyntax)?.Expression ?? notification)
             .Type;
-        if (MockConverter.FindSetup(move, call) is null && !type.Is("INotification")
+        if (MockConverter.FindSetup(file, call) is null && !type.Is("INotification")
             && type?.AllInterfaces.Any(each => each.Is("INotification")) != true)
         {
-            move.Flag(call, "If this object is not a notification, the cast throws InvalidCastException. MediatR "
+            file.Flag(call, "If this object is not a notification, the cast throws InvalidCastException. MediatR "
                 + "threw ArgumentException. Check your catch blocks.");
         }
 
         bool isTight = ResponseExpressionConverter.IsPrimary(notification);
-        move.Edits.Wrap(notification, move.OfCatga("(INotification)") + (isTight ? "" : "("), isTight ? "" : ")");
+        file.Edits.Wrap(notification, file.OfCatga("(INotification)") + (isTight ? "" : "("), isTight ? "" : ")");
     }
 
     // A test calls a behavior with a delegate in place of the handler.
-    private static void ConvertNext(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    private static void ConvertNext(FileConversion file, InvocationExpressionSyntax call, IMethodSymbol method)
     {
         if (call.ArgumentList.Arguments is not [_, { NameColon: null, Expression: var next }, { NameColon: null }]
             || !method.Parameters[1].Type.Is("RequestHandlerDelegate"))
         {
-            move.Flag(call, "Pass the request, a DelegateNext and the token to this behavior.");
+            file.Flag(call, "Pass the request, a DelegateNext and the token to this behavior.");
             return;
         }
 
-        if (move.SymbolOf(next) is IParameterSymbol { ContainingSymbol: IMethodSymbol caller }
+        if (file.SymbolOf(next) is IParameterSymbol { ContainingSymbol: IMethodSymbol caller }
             && MediatRSymbols.KindOf(caller) == HandlerKind.Behavior)
         {
-            move.Flag(call, "Pass next to this behavior unchanged.");
+            file.Flag(call, "Pass next to this behavior unchanged.");
             return;
         }
 
-        string response = move.Display(MediatRSymbols.ResponseOf(method)!, call);
+        string response = file.Display(MediatRSymbols.ResponseOf(method)!, call);
         (string open, string close) = next is SimpleNameSyntax or MemberAccessExpressionSyntax
             ? ("", "")
-            : ($"new {RemainingTypeNameConverter.FuncOf(move, call)}Task<{response}>>(", ")");
-        move.Edits.Wrap(
+            : ($"new {RemainingTypeNameConverter.FuncOf(file, call)}Task<{response}>>(", ")");
+        file.Edits.Wrap(
             next,
-            $"new DelegateNext<{move.Display(method.Parameters[0].Type, call)}, {response}>(async (_, token) => "
+            $"new DelegateNext<{file.Display(method.Parameters[0].Type, call)}, {response}>(async (_, token) => "
                 + $"CatgaResult.Success(await {open}",
-            $"{close}({(move.Project.NextTakesToken ? "token" : "")})))");
+            $"{close}({(file.Project.NextTakesToken ? "token" : "")})))");
     }
 }

@@ -5,43 +5,43 @@ internal static class ConversionPlanner
 {
     internal static FileConversion Plan(SemanticModel model, ProjectFacts project, CancellationToken cancellationToken)
     {
-        FileConversion move = new(model, project);
+        FileConversion file = new(model, project);
         var root = (CompilationUnitSyntax)model.SyntaxTree.GetRoot(cancellationToken);
-        foreach (SyntaxNode node in root.DescendantNodes(each => !move.Done.Contains(each), descendIntoTrivia: true))
+        foreach (SyntaxNode node in root.DescendantNodes(each => !file.Done.Contains(each), descendIntoTrivia: true))
         {
             switch (node)
             {
-                case var _ when move.Done.Contains(node):
+                case var _ when file.Done.Contains(node):
                     break;
                 case TypeDeclarationSyntax type:
-                    TypeDeclarationConverter.Convert(move, type);
+                    TypeDeclarationConverter.Convert(file, type);
                     break;
                 case MethodDeclarationSyntax method:
-                    HandleMethodConverter.Convert(move, method);
+                    HandleMethodConverter.Convert(file, method);
                     break;
-                case InvocationExpressionSyntax call when move.SymbolOf(call) is IMethodSymbol method:
-                    ServiceRegistrationConverter.Convert(move, call, method);
-                    CallConverter.Check(move, call, method);
-                    CallConverter.Convert(move, call, method);
+                case InvocationExpressionSyntax call when file.SymbolOf(call) is IMethodSymbol method:
+                    ServiceRegistrationConverter.Convert(file, call, method);
+                    CallConverter.Check(file, call, method);
+                    CallConverter.Convert(file, call, method);
                     break;
-                case BaseObjectCreationExpressionSyntax creation when move.SymbolOf(creation) is IMethodSymbol method:
-                    ServiceRegistrationConverter.CheckUnknownService(move, creation, method);
+                case BaseObjectCreationExpressionSyntax creation when file.SymbolOf(creation) is IMethodSymbol method:
+                    ServiceRegistrationConverter.CheckUnknownService(file, creation, method);
                     if (MockDefaultWriter.IsMock(method.ContainingType))
-                        MockDefaultWriter.ConvertCreation(move, creation);
+                        MockDefaultWriter.ConvertCreation(file, creation);
                     break;
                 case BranchingDirectiveTriviaSyntax { BranchTaken: false } branch:
-                    RemainingTypeNameConverter.CheckExcludedCode(move, branch);
+                    RemainingTypeNameConverter.CheckExcludedCode(file, branch);
                     break;
                 case SimpleNameSyntax name:
-                    RemainingTypeNameConverter.Convert(move, name);
+                    RemainingTypeNameConverter.Convert(file, name);
                     break;
             }
         }
 
-        MockDefaultWriter.Write(move);
-        Imports.Convert(move, root);
+        MockDefaultWriter.Write(file);
+        Imports.Convert(file, root);
         if (model.SyntaxTree == project.LifetimeFile)
-            TransientLifetimeWriter.Add(move, root);
-        return move;
+            TransientLifetimeWriter.Add(file, root);
+        return file;
     }
 }

@@ -7,19 +7,19 @@ namespace Catga.FromMediatR.Conversion;
 /// </remarks>
 internal static class ForwardedTaskCheck
 {
-    internal static void Check(FileConversion move, InvocationExpressionSyntax call)
+    internal static void Check(FileConversion file, InvocationExpressionSyntax call)
     {
-        SolutionFacts solution = move.Project.Solution;
+        SolutionFacts solution = file.Project.Solution;
         if (!call.IsAwaited() && call.Parent is not (ReturnStatementSyntax or ArrowExpressionClauseSyntax)
             && call.ArgumentList.Arguments is [var request, ..]
-            && MockConverter.FindSetup(move, call) is null
-            && move.Model.GetTypeInfo(request.Expression).Type is { } type
+            && MockConverter.FindSetup(file, call) is null
+            && file.Model.GetTypeInfo(request.Expression).Type is { } type
             && solution.HandlersOf(type)
                 .SelectMany(handler => MediatRSymbols.HandleMethodsOf(handler, HandlerKind.Request))
                 .Any(handle => handle.Parameters[0].Type.Name == type.Name && ReturnsOtherTask(solution, handle, []))
-            && move.Model.GetOperation(call) is { } operation && ReadsState(solution, BodyOf(operation), []))
+            && file.Model.GetOperation(call) is { } operation && ReadsState(solution, BodyOf(operation), []))
         {
-            move.Flag(call, "This is no longer the task that the handler returned. It has only its first exception, "
+            file.Flag(call, "This is no longer the task that the handler returned. It has only its first exception, "
                 + "and an OperationCanceledException makes it Canceled instead of Faulted. Check code that reads "
                 + "Exception or Status, or catches AggregateException.");
         }

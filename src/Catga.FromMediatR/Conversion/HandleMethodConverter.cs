@@ -3,14 +3,14 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>Converts the method <c>Handle</c> of a handler or a behavior.</summary>
 internal static class HandleMethodConverter
 {
-    internal static void Convert(FileConversion move, MethodDeclarationSyntax declaration)
+    internal static void Convert(FileConversion file, MethodDeclarationSyntax declaration)
     {
-        IMethodSymbol? method = move.Model.GetDeclaredSymbol(declaration);
+        IMethodSymbol? method = file.Model.GetDeclaredSymbol(declaration);
         HandlerKind kind = MediatRSymbols.KindOf(method);
         if (method is { IsExtensionMethod: true, Name: "SendAsync" or "PublishAsync" or "StreamAsync" }
             && method.Parameters[0].Type.IsMediator())
         {
-            move.Flag(declaration, $"Catga's own {method.Name} hides this extension method. Rename it and its calls.");
+            file.Flag(declaration, $"Catga's own {method.Name} hides this extension method. Rename it and its calls.");
         }
 
         if (kind == HandlerKind.None)
@@ -19,36 +19,36 @@ internal static class HandleMethodConverter
         if (MediatRSymbols.BasesOf(method!.ContainingType).Append(method.ContainingType)
             .Any(type => !type.GetMembers("HandleAsync").IsEmpty))
         {
-            move.Flag(declaration, "This class already has a HandleAsync. Rename the other method and its calls.");
+            file.Flag(declaration, "This class already has a HandleAsync. Rename the other method and its calls.");
         }
 
         bool isBehavior = kind is HandlerKind.Behavior or HandlerKind.StreamBehavior;
-        move.Edits.Replace(declaration.Identifier.Span, move.OfCatga("HandleAsync") + (isBehavior ? "<TNext>" : ""));
+        file.Edits.Replace(declaration.Identifier.Span, file.OfCatga("HandleAsync") + (isBehavior ? "<TNext>" : ""));
 
         // In Catga, the interface for requests without a response inherits its method.
         if (kind == HandlerKind.VoidRequest && declaration.ExplicitInterfaceSpecifier?.Name is { } contract)
-            move.Edits.Before(contract.Span.End - 1, $", {move.Unit(contract)}");
+            file.Edits.Before(contract.Span.End - 1, $", {file.Unit(contract)}");
 
-        NextDelegateConverter? next = isBehavior ? new(move, declaration, method) : null;
+        NextDelegateConverter? next = isBehavior ? new(file, declaration, method) : null;
         if (kind is HandlerKind.Stream or HandlerKind.StreamBehavior)
         {
-            StreamConverter.Convert(move, declaration, method, next);
+            StreamConverter.Convert(file, declaration, method, next);
         }
         else
         {
-            new ReturnConverter(move, declaration, method, kind, next).Convert();
-            ConvertReturnType(move, declaration, kind);
+            new ReturnConverter(file, declaration, method, kind, next).Convert();
+            ConvertReturnType(file, declaration, kind);
         }
 
         next?.Convert(kind);
-        KeepCallerName(move, declaration);
+        KeepCallerName(file, declaration);
     }
 
     // The compiler would pass the new name to each [CallerMemberName] parameter.
-    private static void KeepCallerName(FileConversion move, MethodDeclarationSyntax declaration)
+    private static void KeepCallerName(FileConversion file, MethodDeclarationSyntax declaration)
     {
         IEnumerable<IGrouping<SyntaxNode, string>> calls =
-            from argument in move.Model.GetOperation(declaration)?.Descendants().OfType<IArgumentOperation>() ?? []
+            from argument in file.Model.GetOperation(declaration)?.Descendants().OfType<IArgumentOperation>() ?? []
             where argument.ArgumentKind == ArgumentKind.DefaultValue
                 && argument.Value.DescendantsAndSelf().Any(value => value.ConstantValue.Value is "Handle")
             group $"{argument.Parameter!.Name}: \"Handle\"" by argument.Parent!.Syntax;
@@ -57,27 +57,27 @@ internal static class HandleMethodConverter
             if (call.Key.ChildNodes().OfType<ArgumentListSyntax>().FirstOrDefault() is { } list)
             {
                 string comma = list.Arguments.Count > 0 ? ", " : "";
-                move.Edits.Before(list.CloseParenToken.SpanStart, comma + string.Join(", ", call));
+                file.Edits.Before(list.CloseParenToken.SpanStart, comma + string.Join(", ", call));
             }
             else
             {
-                move.Flag(call.Key, "The caller's name is now HandleAsync. Pass \"Handle\" to keep the old name.");
+                file.Flag(call.Key, "The caller's name is now HandleAsync. Pass \"Handle\" to keep the old name.");
             }
         }
     }
 
-    private static void ConvertReturnType(FileConversion move, MethodDeclarationSyntax declaration, HandlerKind kind)
+    private static void ConvertReturnType(FileConversion file, MethodDeclarationSyntax declaration, HandlerKind kind)
     {
         TypeSyntax type = declaration.ReturnType;
         if (type.DescendantNodesAndSelf().OfType<TypeArgumentListSyntax>().FirstOrDefault() is { } response)
         {
-            move.Edits.Replace(type.SpanStart, response.SpanStart, "ValueTask<CatgaResult");
-            move.Edits.After(type.Span.End, ">");
+            file.Edits.Replace(type.SpanStart, response.SpanStart, "ValueTask<CatgaResult");
+            file.Edits.After(type.Span.End, ">");
         }
         else
         {
-            string result = kind == HandlerKind.Notification ? "" : $"<CatgaResult<{move.Unit(type)}>>";
-            move.Edits.Replace(type.Span, $"ValueTask{result}");
+            string result = kind == HandlerKind.Notification ? "" : $"<CatgaResult<{file.Unit(type)}>>";
+            file.Edits.Replace(type.Span, $"ValueTask{result}");
         }
     }
 }

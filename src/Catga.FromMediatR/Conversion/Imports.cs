@@ -3,47 +3,47 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>Converts the using directives, after all other conversions have recorded their imports.</summary>
 internal static class Imports
 {
-    internal static void Convert(FileConversion move, CompilationUnitSyntax root)
+    internal static void Convert(FileConversion file, CompilationUnitSyntax root)
     {
         UsingDirectiveSyntax[] all = [.. root.DescendantNodes(IsAroundUsings).OfType<UsingDirectiveSyntax>()];
-        ProjectFacts project = move.Project;
-        if (move.IsRazor)
+        ProjectFacts project = file.Project;
+        if (file.IsRazor)
         {
             // RazorFileConverter changes the directives.
             // One in _Imports.razor also applies to files that do not need it.
             bool isImported = all.Any(each => NameOf(each) is "MediatR" or "Catga");
-            if (isImported || move.Imports.Contains("Catga"))
-                Qualify(move);
+            if (isImported || file.Imports.Contains("Catga"))
+                Qualify(file);
             if (isImported || project.ImportsCatga)
-                move.Imports.Remove("Catga");
+                file.Imports.Remove("Catga");
             return;
         }
 
         if (project.Import is { } global && ProjectFacts.IsOfBuild(global.SyntaxTree)
-            && move.Imports.Contains("Catga") && IsFirstFile(move))
+            && file.Imports.Contains("Catga") && IsFirstFile(file))
         {
-            move.Flag(root.Members.FirstOrDefault() ?? (SyntaxNode)root, project.ImportsCatga
+            file.Flag(root.Members.FirstOrDefault() ?? (SyntaxNode)root, project.ImportsCatga
                 ? "The project file imports MediatR with <Using>. Import Catga there instead."
                 : "The project file imports MediatR with <Using>. Remove that line.");
         }
 
         if (project.ImportsCatga || all.Any(each => each.Alias is null && NameOf(each) == "Catga"))
-            move.Imports.Remove("Catga");
-        else if (move.Imports.Contains("Catga"))
-            Qualify(move);
+            file.Imports.Remove("Catga");
+        else if (file.Imports.Contains("Catga"))
+            Qualify(file);
 
         UsingDirectiveSyntax[] old = Array.FindAll(all, each => each.Alias is null && IsOfMediatR(NameOf(each)));
         HashSet<int> added = [];
         if (project.ImportsCatga && old.Contains(project.Import))
-            added.Add(Add(move, root, Array.FindAll(all, each => each.GlobalKeyword.RawKind > 0), "Catga"));
+            added.Add(Add(file, root, Array.FindAll(all, each => each.GlobalKeyword.RawKind > 0), "Catga"));
 
         UsingDirectiveSyntax[] local = Array.FindAll(all, each => each.GlobalKeyword.RawKind == 0);
-        added.UnionWith(move.Imports.Select(space => Add(move, root, local, space)));
-        if (local.Length == 0 && move.Imports.Count > 0)
-            move.Edits.Before(StartOfCode(root), move.NewLine);
+        added.UnionWith(file.Imports.Select(space => Add(file, root, local, space)));
+        if (local.Length == 0 && file.Imports.Count > 0)
+            file.Edits.Before(StartOfCode(root), file.NewLine);
 
         foreach (UsingDirectiveSyntax directive in old)
-            Remove(move, directive, old, added);
+            Remove(file, directive, old, added);
     }
 
     // A comment at the top of a file stays there, but that of a type stays with the type.
@@ -66,18 +66,18 @@ internal static class Imports
         space is "MediatR" or "MediatR.Pipeline" or "MediatR.NotificationPublishers";
 
     // One warning is enough for a project, so the first file that names a type of MediatR gets it.
-    private static bool IsFirstFile(FileConversion move) => move.Model.SyntaxTree == move.Model.Compilation.SyntaxTrees
-        .FirstOrDefault(file => !ProjectFacts.IsOfBuild(file) && file.GetRoot().DescendantTokens().Any(token =>
+    private static bool IsFirstFile(FileConversion file) => file.Model.SyntaxTree == file.Model.Compilation.SyntaxTrees
+        .FirstOrDefault(tree => !ProjectFacts.IsOfBuild(tree) && tree.GetRoot().DescendantTokens().Any(token =>
             token.ValueText is "IRequest" or "IRequestHandler" or "INotification" or "ISender" or "IMediator"));
 
-    private static void Qualify(FileConversion move)
+    private static void Qualify(FileConversion file)
     {
-        foreach ((SimpleNameSyntax name, INamedTypeSymbol type) in move.Project.FindClashes(move.Model))
-            move.Edits.Before(name.SpanStart, $"{type.ContainingNamespace.ToDisplayString()}.");
+        foreach ((SimpleNameSyntax name, INamedTypeSymbol type) in file.Project.FindClashes(file.Model))
+            file.Edits.Before(name.SpanStart, $"{type.ContainingNamespace.ToDisplayString()}.");
     }
 
     // Returns the position of the new line.
-    private static int Add(FileConversion move, CompilationUnitSyntax root, UsingDirectiveSyntax[] others, string space)
+    private static int Add(FileConversion file, CompilationUnitSyntax root, UsingDirectiveSyntax[] others, string space)
     {
         bool isSystem = space.StartsWith("System", StringComparison.Ordinal);
         UsingDirectiveSyntax? next = Array.Find(others, each => each.Alias is not null || each.StaticKeyword.RawKind > 0
@@ -86,27 +86,27 @@ internal static class Imports
                 : isSystem));
         if (others.Length == 0)
         {
-            move.Edits.Before(StartOfCode(root), $"using {space};{move.NewLine}");
+            file.Edits.Before(StartOfCode(root), $"using {space};{file.NewLine}");
             return StartOfCode(root);
         }
 
-        TextLine line = move.Text.Lines.GetLineFromPosition((next ?? others[others.Length - 1]).SpanStart);
-        string indent = move.Break(line.Start).Substring(move.NewLine.Length);
+        TextLine line = file.Text.Lines.GetLineFromPosition((next ?? others[others.Length - 1]).SpanStart);
+        string indent = file.Break(line.Start).Substring(file.NewLine.Length);
         string global = others[0].GlobalKeyword.RawKind > 0 ? "global " : "";
         int position = next is null ? line.EndIncludingLineBreak : line.Start;
-        string end = position == line.End ? move.NewLine : "";
-        move.Edits.Before(position, $"{end}{indent}{global}using {space};{move.NewLine}");
+        string end = position == line.End ? file.NewLine : "";
+        file.Edits.Before(position, $"{end}{indent}{global}using {space};{file.NewLine}");
         return position;
     }
 
     private static void Remove(
-        FileConversion move, UsingDirectiveSyntax directive, UsingDirectiveSyntax[] removed, HashSet<int> added)
+        FileConversion file, UsingDirectiveSyntax directive, UsingDirectiveSyntax[] removed, HashSet<int> added)
     {
-        TextLineCollection lines = move.Text.Lines;
+        TextLineCollection lines = file.Text.Lines;
         TextLine line = lines.GetLineFromPosition(directive.SpanStart);
         if (line.ToString().Trim() != directive.ToString())
         {
-            move.Edits.Replace(directive.Span, "");
+            file.Edits.Replace(directive.Span, "");
             return;
         }
 
@@ -118,6 +118,6 @@ internal static class Imports
         bool leavesGap = following.Span.IsEmpty
             && (first.LineNumber == 0 || lines[first.LineNumber - 1].ToString().Trim() is "" or "{")
             && !added.Any(position => position >= first.Start && position <= following.Start);
-        move.Edits.Replace(line.Start, (leavesGap ? following : line).EndIncludingLineBreak, "");
+        file.Edits.Replace(line.Start, (leavesGap ? following : line).EndIncludingLineBreak, "");
     }
 }

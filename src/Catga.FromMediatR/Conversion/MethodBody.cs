@@ -1,7 +1,7 @@
 namespace Catga.FromMediatR.Conversion;
 
 /// <summary>Finds what a method returns, and adds code to the end of its body.</summary>
-internal sealed class MethodBody(FileConversion move, MethodDeclarationSyntax declaration)
+internal sealed class MethodBody(FileConversion file, MethodDeclarationSyntax declaration)
 {
     internal ReturnStatementSyntax[] Statements { get; } = [.. ReturnsOf(declaration.Body)];
 
@@ -19,7 +19,7 @@ internal sealed class MethodBody(FileConversion move, MethodDeclarationSyntax de
             .OfType<ReturnStatementSyntax>() ?? [];
 
     internal bool Assigns(IParameterSymbol parameter) =>
-        move.Model.AnalyzeDataFlow(declaration.Body ?? (SyntaxNode)declaration.ExpressionBody!.Expression)?
+        file.Model.AnalyzeDataFlow(declaration.Body ?? (SyntaxNode)declaration.ExpressionBody!.Expression)?
             .WrittenInside.Contains(parameter, SymbolEqualityComparer.Default) == true;
 
     /// <summary>Returns a name for a local function that hides nothing that the method uses.</summary>
@@ -31,21 +31,21 @@ internal sealed class MethodBody(FileConversion move, MethodDeclarationSyntax de
     /// <param name="lines">The new lines.</param>
     internal void Append(bool isReturned, params string[] lines)
     {
-        string code = move.Indent(declaration.SpanStart, lines);
+        string code = file.Indent(declaration.SpanStart, lines);
         if (declaration.ExpressionBody is not { } arrow)
         {
             SyntaxToken last = declaration.Body!.CloseBraceToken.GetPreviousToken();
             bool needsGap = last.IsKind(SyntaxKind.CloseBraceToken) && lines[0].Length > 0;
-            move.Edits.Before(move.EndOfLine(last), (needsGap ? move.NewLine : "") + code);
+            file.Edits.Before(file.EndOfLine(last), (needsGap ? file.NewLine : "") + code);
             return;
         }
 
-        (string outer, string inner) = (move.Break(declaration.SpanStart), move.Break(declaration.SpanStart, 1));
+        (string outer, string inner) = (file.Break(declaration.SpanStart), file.Break(declaration.SpanStart, 1));
         var gap = TextSpan.FromBounds(declaration.ParameterList.Span.End, arrow.Expression.SpanStart);
-        bool hasComment = move.Text.ToString(gap).Trim() != "=>";
-        move.Edits.Replace(hasComment ? arrow.ArrowToken.Span : gap, hasComment ? "{" : $"{outer}{{{inner}");
-        move.Edits.Before(arrow.Expression.SpanStart, isReturned ? "return " : "");
-        move.Edits.After(declaration.Span.End, $"{code}{outer}}}");
+        bool hasComment = file.Text.ToString(gap).Trim() != "=>";
+        file.Edits.Replace(hasComment ? arrow.ArrowToken.Span : gap, hasComment ? "{" : $"{outer}{{{inner}");
+        file.Edits.Before(arrow.Expression.SpanStart, isReturned ? "return " : "");
+        file.Edits.After(declaration.Span.End, $"{code}{outer}}}");
     }
 
     private static IEnumerable<ExpressionSyntax> ChoicesOf(ExpressionSyntax value) =>

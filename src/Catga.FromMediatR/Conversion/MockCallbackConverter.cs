@@ -7,10 +7,10 @@ namespace Catga.FromMediatR.Conversion;
 /// </remarks>
 internal static class MockCallbackConverter
 {
-    internal static void Convert(FileConversion move, InvocationExpressionSyntax call)
+    internal static void Convert(FileConversion file, InvocationExpressionSyntax call)
     {
         if (call.ArgumentList.Arguments is not [{ Expression: var callback }]
-            || move.Model.GetOperation(call) is not IInvocationOperation { Arguments: [.., var argument] }
+            || file.Model.GetOperation(call) is not IInvocationOperation { Arguments: [.., var argument] }
             || ((argument.Value as IConversionOperation)?.Operand ?? argument.Value).Type is not INamedTypeSymbol
             {
                 DelegateInvokeMethod.Parameters: [{ Type: var request }, ..],
@@ -21,26 +21,26 @@ internal static class MockCallbackConverter
         }
 
         if (callback is not ParenthesizedLambdaExpressionSyntax { ParameterList.Parameters: [var first, ..] } lambda
-            || move.Model.GetDeclaredSymbol(first) is not { } parameter
-            || move.Model.AnalyzeDataFlow(lambda.Body)
+            || file.Model.GetDeclaredSymbol(first) is not { } parameter
+            || file.Model.AnalyzeDataFlow(lambda.Body)
                 .WrittenInside.Contains(parameter, SymbolEqualityComparer.Default))
         {
-            move.Flag(callback, "The mock now passes an IRequest<Unit> to this delegate. Change the type of its first "
+            file.Flag(callback, "The mock now passes an IRequest<Unit> to this delegate. Change the type of its first "
                 + "parameter, and cast the request.");
             return;
         }
 
         TypeSyntax?[] types = [(call.NameOf() as GenericNameSyntax)?.TypeArgumentList.Arguments[0], first.Type];
         foreach (TypeSyntax type in types.OfType<TypeSyntax>())
-            move.Edits.Replace(type.Span, move.OfCatga($"IRequest<{move.Unit(type)}>"));
+            file.Edits.Replace(type.Span, file.OfCatga($"IRequest<{file.Unit(type)}>"));
 
         foreach (IdentifierNameSyntax use in lambda.Body.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
-            .Where(name => SymbolEqualityComparer.Default.Equals(move.SymbolOf(name), parameter)))
+            .Where(name => SymbolEqualityComparer.Default.Equals(file.SymbolOf(name), parameter)))
         {
             bool isOperand =
                 use.Parent is not (ArgumentSyntax or AssignmentExpressionSyntax or EqualsValueClauseSyntax);
-            string cast = $"({move.Display(request, use)})";
-            move.Edits.Replace(use.Span, isOperand ? $"({cast}{use})" : $"{cast}{use}");
+            string cast = $"({file.Display(request, use)})";
+            file.Edits.Replace(use.Span, isOperand ? $"({cast}{use})" : $"{cast}{use}");
         }
     }
 }

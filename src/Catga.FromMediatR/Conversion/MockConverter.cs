@@ -7,7 +7,7 @@ internal static class MockConverter
         "An unconfigured mock returns a failure from SendAsync. Set it up to return CatgaResult.Success(…).";
 
     /// <summary>Returns the call that sets up or verifies a mock; null if the call is a real one.</summary>
-    internal static InvocationExpressionSyntax? FindSetup(FileConversion move, InvocationExpressionSyntax call)
+    internal static InvocationExpressionSyntax? FindSetup(FileConversion file, InvocationExpressionSyntax call)
     {
         // These libraries take the call in a lambda, or chain their own call before or after it.
         SyntaxNode body = call.Parent is MemberAccessExpressionSyntax { Name.Identifier.Text: "Result" } result
@@ -17,26 +17,26 @@ internal static class MockConverter
             ? argument.Parent!.Parent as InvocationExpressionSyntax
             : null;
         ExpressionSyntax? receiver = (call.Expression as MemberAccessExpressionSyntax)?.Expression;
-        return IsOfLibrary(move, around) && !IsAnswer(around!) ? around
-            : IsOfLibrary(move, call.NextCall()) || IsOfLibrary(move, receiver as InvocationExpressionSyntax) ? call
+        return IsOfLibrary(file, around) && !IsAnswer(around!) ? around
+            : IsOfLibrary(file, call.NextCall()) || IsOfLibrary(file, receiver as InvocationExpressionSyntax) ? call
             : null;
     }
 
     /// <summary>Flags the creation of a mediator mock whose file never sets up or verifies a call.</summary>
-    internal static void CheckCreation(FileConversion move, ExpressionSyntax creation)
+    internal static void CheckCreation(FileConversion file, ExpressionSyntax creation)
     {
-        if (IsOfLibrary(move, creation)
+        if (IsOfLibrary(file, creation)
             && !creation.SyntaxTree.GetRoot().DescendantTokens().Any(token => token.Text is "Send" or "Publish"))
         {
-            move.Flag(creation, Unconfigured);
+            file.Flag(creation, Unconfigured);
         }
     }
 
     /// <summary>Returns false if the call is a real one.</summary>
     internal static bool TryConvert(
-        FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method, bool isEvent)
+        FileConversion file, InvocationExpressionSyntax call, IMethodSymbol method, bool isEvent)
     {
-        if (FindSetup(move, call) is not { } setup)
+        if (FindSetup(file, call) is not { } setup)
             return false;
 
         // A mock returns a stream in the same way in both libraries.
@@ -44,15 +44,15 @@ internal static class MockConverter
             return true;
 
         ITypeSymbol? response = MediatRSymbols.ResponseOf(method);
-        InvocationExpressionSyntax[] chain = ChainOf(move, setup);
+        InvocationExpressionSyntax[] chain = ChainOf(file, setup);
         foreach (InvocationExpressionSyntax then in chain)
         {
             if (method.Is("Send") && response is null)
-                MockCallbackConverter.Convert(move, then);
+                MockCallbackConverter.Convert(file, then);
             if (then.NameOf()!.Identifier.Text.StartsWith("Returns", StringComparison.Ordinal))
-                ConvertAnswers(move, then, response, isEvent);
+                ConvertAnswers(file, then, response, isEvent);
             else if (then.NameOf()!.Identifier.Text == "PassAsync" && !isEvent)
-                move.Edits.Replace(then.NameOf()!.SpanStart, then.Span.End, $"ReturnsAsync({Success(move)})");
+                file.Edits.Replace(then.NameOf()!.SpanStart, then.Span.End, $"ReturnsAsync({Success(file)})");
         }
 
         if (chain.Any(EndsCall))
@@ -62,18 +62,18 @@ internal static class MockConverter
         if ((chain.LastOrDefault() ?? setup).Parent is EqualsValueClauseSyntax or AssignmentExpressionSyntax
             && setup != call)
         {
-            move.Flag(call, AdviceForAnswer(isEvent));
+            file.Flag(call, AdviceForAnswer(isEvent));
         }
         else if (!isEvent && IsMoqSetup(setup) && call.Parent is LambdaExpressionSyntax
             && (response is null || response.Is("Unit")))
         {
             InvocationExpressionSyntax last = chain.TakeWhile(IsAnswer).LastOrDefault() ?? setup;
-            move.Edits.After(last.Span.End, $".ReturnsAsync({Success(move)})");
+            file.Edits.After(last.Span.End, $".ReturnsAsync({Success(file)})");
         }
-        else if (!isEvent && !IsDenied(move, setup, chain) && !HasSetup(move, call)
-            && !MockDefaultWriter.TryAdd(move, setup, response))
+        else if (!isEvent && !IsDenied(file, setup, chain) && !HasSetup(file, call)
+            && !MockDefaultWriter.TryAdd(file, setup, response))
         {
-            move.Flag(call, Unconfigured);
+            file.Flag(call, Unconfigured);
         }
 
         return true;
@@ -82,13 +82,13 @@ internal static class MockConverter
     private static string AdviceForAnswer(bool isEvent) =>
         $"Change this mock to return a {(isEvent ? "ValueTask" : "CatgaResult")}.";
 
-    private static string Success(FileConversion move) => move.OfCatga("CatgaResult.Success()");
+    private static string Success(FileConversion file) => file.OfCatga("CatgaResult.Success()");
 
-    private static bool IsOfLibrary(FileConversion move, SyntaxNode? call) =>
-        call is not null && move.SymbolOf(call)?.ContainingAssembly?.Name is "Moq" or "NSubstitute" or "FakeItEasy";
+    private static bool IsOfLibrary(FileConversion file, SyntaxNode? call) =>
+        call is not null && file.SymbolOf(call)?.ContainingAssembly?.Name is "Moq" or "NSubstitute" or "FakeItEasy";
 
-    private static InvocationExpressionSyntax[] ChainOf(FileConversion move, InvocationExpressionSyntax setup) =>
-        setup.NextCall() is { } then && IsOfLibrary(move, then) ? [then, .. ChainOf(move, then)] : [];
+    private static InvocationExpressionSyntax[] ChainOf(FileConversion file, InvocationExpressionSyntax setup) =>
+        setup.NextCall() is { } then && IsOfLibrary(file, then) ? [then, .. ChainOf(file, then)] : [];
 
     private static bool IsMoqSetup(InvocationExpressionSyntax call) => call.NameOf()?.Identifier.Text == "Setup";
 
@@ -100,49 +100,49 @@ internal static class MockConverter
             || name is "PassAsync" or "CallBase");
 
     // Verifying that a call did not happen needs no return value.
-    private static bool IsDenied(FileConversion move, SyntaxNode setup, InvocationExpressionSyntax[] chain) =>
+    private static bool IsDenied(FileConversion file, SyntaxNode setup, InvocationExpressionSyntax[] chain) =>
         (chain.LastOrDefault() ?? setup).DescendantNodes().OfType<MemberAccessExpressionSyntax>().Any(access =>
-            IsOfLibrary(move, access) && access.Name.Identifier.Text switch
+            IsOfLibrary(file, access) && access.Name.Identifier.Text switch
             {
                 "Never" or "DidNotReceive" or "DidNotReceiveWithAnyArgs" or "MustNotHaveHappened" => true,
                 "Received" or "Exactly" =>
                     access.Parent is InvocationExpressionSyntax { ArgumentList.Arguments: [var count] }
-                    && move.Model.GetConstantValue(count.Expression).Value is 0,
+                    && file.Model.GetConstantValue(count.Expression).Value is 0,
                 _ => false,
             });
 
     // Only a setup for the same request counts, earlier in the same test or in code that runs before each test.
-    private static bool HasSetup(FileConversion move, InvocationExpressionSyntax call)
+    private static bool HasSetup(FileConversion file, InvocationExpressionSyntax call)
     {
         MemberDeclarationSyntax? test = call.FirstAncestorOrSelf<MemberDeclarationSyntax>();
-        ITypeSymbol? request = RequestOf(move, call);
+        ITypeSymbol? request = RequestOf(file, call);
         return request is not null && test?.Parent?.ChildNodes().OfType<MemberDeclarationSyntax>()
             .Where(member => member == test || RunsBeforeTests(member))
             .SelectMany(member => member.DescendantNodes().OfType<InvocationExpressionSyntax>())
             .Where(other => other.SpanStart < call.SpanStart || !test.Span.Contains(other.Span))
             .Any(other => other.NameOf()?.Identifier.Text == call.NameOf()!.Identifier.Text
-                && RequestOf(move, other) is { } type
+                && RequestOf(file, other) is { } type
                 && (SymbolEqualityComparer.Default.Equals(request, type) || request.IsDerivedFrom(type))
-                && FindSetup(move, other) is { } setup
-                && (IsMoqSetup(setup) || ChainOf(move, setup).Any(EndsCall))) == true;
+                && FindSetup(file, other) is { } setup
+                && (IsMoqSetup(setup) || ChainOf(file, setup).Any(EndsCall))) == true;
     }
 
     private static bool RunsBeforeTests(MemberDeclarationSyntax member) => member is ConstructorDeclarationSyntax
         || member.AttributeLists.SelectMany(list => list.Attributes)
             .Any(each => each.Name.GetLastToken().Text is "SetUp" or "OneTimeSetUp" or "TestInitialize");
 
-    private static ITypeSymbol? RequestOf(FileConversion move, InvocationExpressionSyntax call) =>
-        call.ArgumentList.Arguments is [var first, ..] ? move.Model.GetTypeInfo(first.Expression).Type : null;
+    private static ITypeSymbol? RequestOf(FileConversion file, InvocationExpressionSyntax call) =>
+        call.ArgumentList.Arguments is [var first, ..] ? file.Model.GetTypeInfo(first.Expression).Type : null;
 
     private static void ConvertAnswers(
-        FileConversion move, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
+        FileConversion file, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
     {
         if (call.NameOf() is GenericNameSyntax { Identifier.Text: "ReturnsAsync", TypeArgumentList: var types })
-            move.Edits.Wrap(types.Arguments.Last(), "CatgaResult<", ">");
+            file.Edits.Wrap(types.Arguments.Last(), "CatgaResult<", ">");
 
         // In Moq, the other arguments are delays.
         foreach (ExpressionSyntax given in call.ArgumentList.Arguments.Select(argument => argument.Expression)
-            .Take(move.SymbolOf(call)!.ContainingAssembly.Name == "Moq" ? 1 : int.MaxValue))
+            .Take(file.SymbolOf(call)!.ContainingAssembly.Name == "Moq" ? 1 : int.MaxValue))
         {
             IEnumerable<ExpressionSyntax?> answers = given switch
             {
@@ -152,38 +152,38 @@ internal static class MockConverter
                 _ => [given],
             };
             if (given is LambdaExpressionSyntax { AsyncKeyword.RawKind: > 0 }
-                || !answers.All(answer => TryConvertAnswer(move, answer!, response, isEvent)))
+                || !answers.All(answer => TryConvertAnswer(file, answer!, response, isEvent)))
             {
-                move.Flag(given, AdviceForAnswer(isEvent));
+                file.Flag(given, AdviceForAnswer(isEvent));
             }
         }
     }
 
     private static bool TryConvertAnswer(
-        FileConversion move, ExpressionSyntax answer, ITypeSymbol? response, bool isEvent)
+        FileConversion file, ExpressionSyntax answer, ITypeSymbol? response, bool isEvent)
     {
-        ITypeSymbol? type = move.Model.GetTypeInfo(answer).ConvertedType;
-        ExpressionSyntax? value = ResponseExpressionConverter.ResultOf(move, answer);
+        ITypeSymbol? type = file.Model.GetTypeInfo(answer).ConvertedType;
+        ExpressionSyntax? value = ResponseExpressionConverter.ResultOf(file, answer);
         if (answer is ThrowExpressionSyntax)
             return true;
 
-        if (ResponseExpressionConverter.IsCompleted(move, answer)
-            || (response is null && value is not null && move.SymbolOf(value).Is("Value")))
+        if (ResponseExpressionConverter.IsCompleted(file, answer)
+            || (response is null && value is not null && file.SymbolOf(value).Is("Value")))
         {
-            string task = move.Named("System.Threading.Tasks", "ValueTask", answer);
-            move.Edits.Replace(answer.Span, isEvent ? $"{task}.CompletedTask" : $"{task}.FromResult({Success(move)})");
+            string task = file.Named("System.Threading.Tasks", "ValueTask", answer);
+            file.Edits.Replace(answer.Span, isEvent ? $"{task}.CompletedTask" : $"{task}.FromResult({Success(file)})");
             return true;
         }
 
         if (response is null || (value is null && (type is { Name: "Task" } or { TypeKind: TypeKind.Delegate }
-            || move.Model.GetOperation(answer) is IMethodReferenceOperation)))
+            || file.Model.GetOperation(answer) is IMethodReferenceOperation)))
         {
             return false;
         }
 
         if (value is not null)
-            move.Edits.Replace(((InvocationExpressionSyntax)answer).Expression.Span, "ValueTask.FromResult");
-        ResponseExpressionConverter.ToResult(move, value ?? answer, response, isForced: true);
+            file.Edits.Replace(((InvocationExpressionSyntax)answer).Expression.Span, "ValueTask.FromResult");
+        ResponseExpressionConverter.ToResult(file, value ?? answer, response, isForced: true);
         return true;
     }
 }

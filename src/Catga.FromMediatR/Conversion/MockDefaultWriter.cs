@@ -9,22 +9,22 @@ internal static class MockDefaultWriter
         type is INamedTypeSymbol { Name: "Mock", ContainingAssembly.Name: "Moq", TypeArguments: [var mocked] }
         && mocked.AllInterfaces.Append(mocked).Any(each => each.Is("ISender"));
 
-    internal static void ConvertCreation(FileConversion move, BaseObjectCreationExpressionSyntax creation)
+    internal static void ConvertCreation(FileConversion file, BaseObjectCreationExpressionSyntax creation)
     {
-        if (IsStrict(move, creation))
+        if (IsStrict(file, creation))
             return;
 
-        if (move.Project.Solution.HasRequestWithoutResponse && !TryAdd(move, creation, response: null))
-            move.Flag(creation, MockConverter.Unconfigured);
+        if (file.Project.Solution.HasRequestWithoutResponse && !TryAdd(file, creation, response: null))
+            file.Flag(creation, MockConverter.Unconfigured);
         else
-            MockConverter.CheckCreation(move, creation);
+            MockConverter.CheckCreation(file, creation);
     }
 
     /// <summary>Gives a mock a default for one type of response. Returns false if that is not possible.</summary>
-    internal static bool TryAdd(FileConversion move, InvocationExpressionSyntax setup, ITypeSymbol? response)
+    internal static bool TryAdd(FileConversion file, InvocationExpressionSyntax setup, ITypeSymbol? response)
     {
         if (setup.Expression is not MemberAccessExpressionSyntax { Expression: var receiver }
-            || !IsMock(move.Model.GetTypeInfo(receiver).Type) || move.SymbolOf(receiver) is not { } mock)
+            || !IsMock(file.Model.GetTypeInfo(receiver).Type) || file.SymbolOf(receiver) is not { } mock)
         {
             return false;
         }
@@ -32,44 +32,44 @@ internal static class MockDefaultWriter
         BaseObjectCreationExpressionSyntax[] creations =
         [
             .. setup.SyntaxTree.GetRoot().DescendantNodes().OfType<BaseObjectCreationExpressionSyntax>()
-                .Where(each => SymbolEqualityComparer.Default.Equals(VariableOf(move, each), mock)),
+                .Where(each => SymbolEqualityComparer.Default.Equals(VariableOf(file, each), mock)),
         ];
-        return creations.Length > 0 && creations.All(each => IsStrict(move, each) || TryAdd(move, each, response));
+        return creations.Length > 0 && creations.All(each => IsStrict(file, each) || TryAdd(file, each, response));
     }
 
     /// <summary>Writes the calls, after all other conversions have asked for them.</summary>
-    internal static void Write(FileConversion move)
+    internal static void Write(FileConversion file)
     {
         foreach (IGrouping<SyntaxNode, string> calls in
-            move.MockDefaults.Distinct().GroupBy(each => each.Place, each => each.Call))
+            file.MockDefaults.Distinct().GroupBy(each => each.Place, each => each.Call))
         {
             if (calls.Key is StatementSyntax statement)
             {
-                move.Edits.Before(
-                    move.EndOfLine(statement.GetLastToken()),
-                    string.Concat(calls.Select(call => move.Break(statement.SpanStart) + call)));
+                file.Edits.Before(
+                    file.EndOfLine(statement.GetLastToken()),
+                    string.Concat(calls.Select(call => file.Break(statement.SpanStart) + call)));
             }
             else if (calls.Key is ConstructorDeclarationSyntax constructor)
             {
-                move.Edits.Before(
-                    move.EndOfLine(constructor.Body!.OpenBraceToken), move.Indent(constructor.SpanStart, calls));
+                file.Edits.Before(
+                    file.EndOfLine(constructor.Body!.OpenBraceToken), file.Indent(constructor.SpanStart, calls));
             }
             else
             {
                 var type = (ClassDeclarationSyntax)calls.Key;
                 string access = type.Modifiers.Any(SyntaxKind.AbstractKeyword) ? "protected" : "public";
                 string[] lines = ["", $"{access} {type.Identifier}()", "{", .. calls.Select(call => "\t" + call), "}"];
-                move.Edits.Before(
-                    move.EndOfLine(type.Members.OfType<FieldDeclarationSyntax>().Last().SemicolonToken),
-                    move.Indent(type.SpanStart, lines));
+                file.Edits.Before(
+                    file.EndOfLine(type.Members.OfType<FieldDeclarationSyntax>().Last().SemicolonToken),
+                    file.Indent(type.SpanStart, lines));
             }
         }
     }
 
-    private static bool TryAdd(FileConversion move, BaseObjectCreationExpressionSyntax creation, ITypeSymbol? response)
+    private static bool TryAdd(FileConversion file, BaseObjectCreationExpressionSyntax creation, ITypeSymbol? response)
     {
         bool isUnit = response is null || response.Is("Unit");
-        if (VariableOf(move, creation) is not { } mock || FindPlace(creation, mock) is not { } place
+        if (VariableOf(file, creation) is not { } mock || FindPlace(creation, mock) is not { } place
             || !(isUnit || ReturnedDefault(creation, response!)))
         {
             return false;
@@ -83,9 +83,9 @@ internal static class MockDefaultWriter
         string value = response is { IsReferenceType: true, NullableAnnotation: NullableAnnotation.NotAnnotated }
             ? "default!"
             : "default";
-        string success = isUnit ? "Success()" : $"Success<{move.Display(response!, creation)}>({value})";
-        string task = $"{move.Named("System.Threading.Tasks", "ValueTask", creation)}.FromResult";
-        move.MockDefaults.Add((place, move.OfCatga($"{name}.SetReturnsDefault({task}(CatgaResult.{success}));")));
+        string success = isUnit ? "Success()" : $"Success<{file.Display(response!, creation)}>({value})";
+        string task = $"{file.Named("System.Threading.Tasks", "ValueTask", creation)}.FromResult";
+        file.MockDefaults.Add((place, file.OfCatga($"{name}.SetReturnsDefault({task}(CatgaResult.{success}));")));
         return true;
     }
 
@@ -97,14 +97,14 @@ internal static class MockDefaultWriter
         && !creation.SyntaxTree.GetRoot().DescendantTokens()
             .Any(token => token.Text is "DefaultValue" or "DefaultValueProvider" or "SetReturnsDefault");
 
-    private static bool IsStrict(FileConversion move, BaseObjectCreationExpressionSyntax creation) =>
+    private static bool IsStrict(FileConversion file, BaseObjectCreationExpressionSyntax creation) =>
         creation.ArgumentList?.Arguments.Any(each =>
-            move.SymbolOf(each.Expression) is { Name: "Strict", ContainingType.Name: "MockBehavior" }) == true;
+            file.SymbolOf(each.Expression) is { Name: "Strict", ContainingType.Name: "MockBehavior" }) == true;
 
-    private static ISymbol? VariableOf(FileConversion move, ExpressionSyntax creation) => creation.Parent switch
+    private static ISymbol? VariableOf(FileConversion file, ExpressionSyntax creation) => creation.Parent switch
     {
-        EqualsValueClauseSyntax { Parent: VariableDeclaratorSyntax variable } => move.Model.GetDeclaredSymbol(variable),
-        AssignmentExpressionSyntax assignment => move.SymbolOf(assignment.Left),
+        EqualsValueClauseSyntax { Parent: VariableDeclaratorSyntax variable } => file.Model.GetDeclaredSymbol(variable),
+        AssignmentExpressionSyntax assignment => file.SymbolOf(assignment.Left),
         _ => null,
     };
 

@@ -2,7 +2,7 @@ namespace Catga.FromMediatR.Conversion;
 
 /// <summary>Converts the parameter <c>next</c> of a behavior, and its uses.</summary>
 internal sealed class NextDelegateConverter(
-    FileConversion move, MethodDeclarationSyntax declaration, IMethodSymbol method)
+    FileConversion file, MethodDeclarationSyntax declaration, IMethodSymbol method)
 {
     private readonly IParameterSymbol _next = method.Parameters.First(each => each.Type.IsNext());
     private readonly IParameterSymbol _token = method.Parameters.Skip(1).First(each => !each.Type.IsNext());
@@ -22,20 +22,20 @@ internal sealed class NextDelegateConverter(
     {
         bool isStream = kind == HandlerKind.StreamBehavior;
         (ParameterSyntax next, ParameterSyntax token) = (Declared(_next), Declared(_token));
-        move.Done.Add(next);
+        file.Done.Add(next);
         DocumentTypeParameter();
 
         // Before version 11, the token came first.
         bool isSwapped = _token.Ordinal < _next.Ordinal;
-        move.Edits.Replace((isSwapped ? token : next).Span, $"TNext {next.Identifier}");
+        file.Edits.Replace((isSwapped ? token : next).Span, $"TNext {next.Identifier}");
         if (isSwapped)
-            move.Edits.Replace(next.Span, token.ToString());
+            file.Edits.Replace(next.Span, token.ToString());
         if (!method.IsOverride && declaration.ExplicitInterfaceSpecifier is null)
         {
             string types = $"{Declared(method.Parameters[0]).Type}, "
-                + move.Display(MediatRSymbols.ResponseOf(method)!, declaration);
+                + file.Display(MediatRSymbols.ResponseOf(method)!, declaration);
             string constraint = $"where TNext : struct, {(isStream ? "IStreamNext" : "INext")}<{types}>";
-            move.Edits.After(declaration.ParameterList.Span.End, move.Break(declaration.SpanStart, 1) + constraint);
+            file.Edits.After(declaration.ParameterList.Span.End, file.Break(declaration.SpanStart, 1) + constraint);
         }
 
         foreach (IdentifierNameSyntax use in declaration.DescendantNodes().OfType<IdentifierNameSyntax>().Where(IsNext))
@@ -52,7 +52,7 @@ internal sealed class NextDelegateConverter(
         ];
         if (Array.Find(elements, each => each.StartTag.Name.ToString() == "summary") is { } summary)
         {
-            move.Edits.After(summary.Span.End, move.Break(declaration.SpanStart)
+            file.Edits.After(summary.Span.End, file.Break(declaration.SpanStart)
                 + "/// <typeparam name=\"TNext\">The type of the next step in the pipeline.</typeparam>");
         }
     }
@@ -60,18 +60,18 @@ internal sealed class NextDelegateConverter(
     // MediatR ignores these variables, but the converted call passes them on.
     private void CheckArguments(IdentifierNameSyntax use, InvocationExpressionSyntax? call)
     {
-        MethodBody body = new(move, declaration);
+        MethodBody body = new(file, declaration);
         if (new[] { method.Parameters[0], _token }.Any(parameter => body.Assigns(parameter)
-            || !move.Model.LookupSymbols(use.SpanStart, name: parameter.Name)
+            || !file.Model.LookupSymbols(use.SpanStart, name: parameter.Name)
                 .Contains(parameter, SymbolEqualityComparer.Default)))
         {
-            move.Flag(use, $"This method reassigns or hides {Request} or {Token}. MediatR passed the original "
+            file.Flag(use, $"This method reassigns or hides {Request} or {Token}. MediatR passed the original "
                 + "values to the handler. Pass those to next.");
         }
         else if (call?.ArgumentList.Arguments is [var token]
-            && !SymbolEqualityComparer.Default.Equals(move.SymbolOf(token.Expression), _token))
+            && !SymbolEqualityComparer.Default.Equals(file.SymbolOf(token.Expression), _token))
         {
-            move.Flag(use, "Catga passes this token on to the handler. MediatR used the caller's token instead if "
+            file.Flag(use, "Catga passes this token on to the handler. MediatR used the caller's token instead if "
                 + "this one was None, or if a later behavior called next() without it. Check which one you need.");
         }
     }
@@ -84,26 +84,26 @@ internal sealed class NextDelegateConverter(
         CheckArguments(use, call);
         if (call is null)
         {
-            (string parameter, string token) = move.Project.NextTakesToken && unwrap.Length > 0
+            (string parameter, string token) = file.Project.NextTakesToken && unwrap.Length > 0
                 ? ("innerToken", $"innerToken.CanBeCanceled ? innerToken : {Token}")
                 : ("()", Token);
-            move.Edits.Wrap(use, $"{parameter} => ", $".{invoke}({Request}, {token}){unwrap}");
+            file.Edits.Wrap(use, $"{parameter} => ", $".{invoke}({Request}, {token}){unwrap}");
             return;
         }
 
-        move.Done.Add(call.Expression);
+        file.Done.Add(call.Expression);
         ArgumentListSyntax arguments = call.ArgumentList;
-        move.Edits.Replace(
+        file.Edits.Replace(
             use.Span.End,
             arguments.OpenParenToken.Span.End,
             $".{invoke}({Request}, {(arguments.Arguments.Count == 0 ? Token : "")}");
         if (arguments.Arguments is [{ NameColon: { } label } argument])
-            move.Edits.Replace(label.SpanStart, argument.Expression.SpanStart, "");
-        move.Edits.After(call.Span.End, _passedOn.Contains(call) ? "" : unwrap);
+            file.Edits.Replace(label.SpanStart, argument.Expression.SpanStart, "");
+        file.Edits.After(call.Span.End, _passedOn.Contains(call) ? "" : unwrap);
     }
 
     private bool IsNext(IdentifierNameSyntax name) =>
-        name.Identifier.ValueText == _next.Name && SymbolEqualityComparer.Default.Equals(move.SymbolOf(name), _next);
+        name.Identifier.ValueText == _next.Name && SymbolEqualityComparer.Default.Equals(file.SymbolOf(name), _next);
 
     private ParameterSyntax Declared(IParameterSymbol parameter) =>
         declaration.ParameterList.Parameters[parameter.Ordinal];

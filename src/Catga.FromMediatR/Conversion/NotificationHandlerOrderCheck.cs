@@ -9,13 +9,13 @@ internal static class NotificationHandlerOrderCheck
         where MediatRSymbols.KindOf(contract) == HandlerKind.Notification
         select contract.TypeArguments[0];
 
-    internal static void Check(FileConversion move, TypeDeclarationSyntax declaration, INamedTypeSymbol handler)
+    internal static void Check(FileConversion file, TypeDeclarationSyntax declaration, INamedTypeSymbol handler)
     {
         foreach (ITypeSymbol notification in NotificationsOf(handler))
         {
-            INamedTypeSymbol[] exact = [.. move.Project.Solution.HandlersOf(notification)];
+            INamedTypeSymbol[] exact = [.. file.Project.Solution.HandlersOf(notification)];
             INamedTypeSymbol[] all =
-                [.. exact.Concat(MediatRSymbols.BasesOf(notification).SelectMany(move.Project.Solution.HandlersOf))];
+                [.. exact.Concat(MediatRSymbols.BasesOf(notification).SelectMany(file.Project.Solution.HandlersOf))];
             string[] names = [.. all.Select(NameOf).Distinct(StringComparer.Ordinal).Order()];
 
             // One warning is enough, so only the last handler gets it.
@@ -24,7 +24,7 @@ internal static class NotificationHandlerOrderCheck
 
             if (all.Any(each => each.ContainingAssembly.Name != handler.ContainingAssembly.Name))
             {
-                move.Flag(declaration, $"The handlers of {notification.Name} are in several projects, so their order "
+                file.Flag(declaration, $"The handlers of {notification.Name} are in several projects, so their order "
                     + "may change. If it matters, add [HandlerOrder].");
                 continue;
             }
@@ -33,8 +33,8 @@ internal static class NotificationHandlerOrderCheck
                 [.. InMetadataOrder(handler.ContainingAssembly).Where(each => names.Contains(NameOf(each)))];
             if (!old.Select(NameOf).SequenceEqual(names, StringComparer.Ordinal))
             {
-                move.Flag(declaration, $"MediatR ran the handlers of {notification.Name} in this order: "
-                    + $"{string.Join(", ", old.Select(each => move.Display(each, declaration)))}. Catga sorts them by "
+                file.Flag(declaration, $"MediatR ran the handlers of {notification.Name} in this order: "
+                    + $"{string.Join(", ", old.Select(each => file.Display(each, declaration)))}. Catga sorts them by "
                     + "name. If the order matters, add [HandlerOrder].");
             }
         }

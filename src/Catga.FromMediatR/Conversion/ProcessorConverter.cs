@@ -14,29 +14,29 @@ internal static class ProcessorConverter
     internal static bool HasBehavior(INamedTypeSymbol type) => !type.IsAbstract && type.Interfaces.Any(IsContract)
         && type.AllInterfaces.Count(IsContract) == 1 && !type.GetMembers("Process").IsEmpty;
 
-    internal static void Convert(FileConversion move, TypeDeclarationSyntax declaration, INamedTypeSymbol type)
+    internal static void Convert(FileConversion file, TypeDeclarationSyntax declaration, INamedTypeSymbol type)
     {
         SeparatedSyntaxList<BaseTypeSyntax> bases = declaration.BaseList!.Types;
         if (!HasBehavior(type) || declaration.CloseBraceToken.RawKind == 0
-            || bases.FirstOrDefault(each => IsContract(move.SymbolOf(each.Type))) is not { } listed)
+            || bases.FirstOrDefault(each => IsContract(file.SymbolOf(each.Type))) is not { } listed)
         {
             return;
         }
 
-        move.Done.Add(listed);
+        file.Done.Add(listed);
         foreach (MethodDeclarationSyntax method in declaration.Members.OfType<MethodDeclarationSyntax>())
-            ReplaceInheritedDocumentation(move, method);
+            ReplaceInheritedDocumentation(file, method);
 
         int index = bases.IndexOf(listed);
         SyntaxToken separator = listed.GetFirstToken().GetPreviousToken();
         if (index + 1 < bases.Count)
-            move.Edits.Replace(listed.SpanStart, bases[index + 1].SpanStart, "");
+            file.Edits.Replace(listed.SpanStart, bases[index + 1].SpanStart, "");
         else
-            move.Edits.Replace(separator.GetPreviousToken().Span.End, listed.Span.End, "");
+            file.Edits.Replace(separator.GetPreviousToken().Span.End, listed.Span.End, "");
 
-        var contract = (INamedTypeSymbol)move.SymbolOf(listed.Type)!;
+        var contract = (INamedTypeSymbol)file.SymbolOf(listed.Type)!;
         string owner = $"{declaration.Identifier}{declaration.TypeParameterList}";
-        string[] arguments = [.. contract.TypeArguments.Select(argument => move.Display(argument, listed))];
+        string[] arguments = [.. contract.TypeArguments.Select(argument => file.Display(argument, listed))];
         string[] lines = contract.Name == Before
             ? Write(owner, "BeforeHandler<TResult>", arguments[0], "TResult",
                 "await processor.Process(request, cancellationToken).ConfigureAwait(false);",
@@ -50,13 +50,13 @@ internal static class ProcessorConverter
                 "",
                 "return result;");
         int end = declaration.CloseBraceToken.GetPreviousToken().FullSpan.End;
-        move.Edits.Before(end, move.OfCatga(move.Indent(declaration.SpanStart, lines)) + move.NewLine);
+        file.Edits.Before(end, file.OfCatga(file.Indent(declaration.SpanStart, lines)) + file.NewLine);
     }
 
     internal static bool IsContract(ISymbol? type) => type.Is(Before) || type.Is(After);
 
     // Without its interface, the method has no documentation to inherit.
-    private static void ReplaceInheritedDocumentation(FileConversion move, MethodDeclarationSyntax method)
+    private static void ReplaceInheritedDocumentation(FileConversion file, MethodDeclarationSyntax method)
     {
         if (method.Identifier.Text != "Process" || method.Modifiers.Any(SyntaxKind.OverrideKeyword)
             || method.DescendantNodes(descendIntoTrivia: true).OfType<XmlEmptyElementSyntax>()
@@ -75,7 +75,7 @@ internal static class ProcessorConverter
             .. parameters.Zip(meanings, (each, meaning) => $"<param name=\"{each.Identifier}\">The {meaning}.</param>"),
             "<returns>A task that represents the operation.</returns>",
         ];
-        move.Edits.Replace(inherited.Span, string.Join($"{move.Break(method.SpanStart)}/// ", lines));
+        file.Edits.Replace(inherited.Span, string.Join($"{file.Break(method.SpanStart)}/// ", lines));
     }
 
     private static string[] Write(string owner, string name, string request, string response, params string[] body) =>

@@ -18,25 +18,25 @@ internal static class RazorFileConverter
             ? path
             : null;
 
-    internal static SourceText Convert(FileConversion move, SourceText source)
+    internal static SourceText Convert(FileConversion file, SourceText source)
     {
         TextEdits edits = new();
         List<(int Position, string Advice)> warnings =
         [
-            .. from each in move.LeftOver
-               let position = FindToken(move, source, each.Place.GetFirstToken(includeDirectives: true))
+            .. from each in file.LeftOver
+               let position = FindToken(file, source, each.Place.GetFirstToken(includeDirectives: true))
                where position is not null
                select (position.Value, each.Advice),
         ];
         HashSet<TextChange> done = [];
-        foreach (TextChange change in move.Edits.ToChanges())
+        foreach (TextChange change in file.Edits.ToChanges())
         {
-            SyntaxToken token = move.Model.SyntaxTree.GetRoot().FindToken(change.Span.Start);
-            if (FindToken(move, source, token) is not { } position)
+            SyntaxToken token = file.Model.SyntaxTree.GetRoot().FindToken(change.Span.Start);
+            if (FindToken(file, source, token) is not { } position)
                 continue;
 
             TextSpan span = new(Math.Max(0, change.Span.Start - token.SpanStart + position), change.Span.Length);
-            if (span.End > source.Length || source.ToString(span) != move.Text.ToString(change.Span))
+            if (span.End > source.Length || source.ToString(span) != file.Text.ToString(change.Span))
                 warnings.Add((position, "Convert this code manually."));
             else if (done.Add(new(span, change.NewText!)))
                 edits.Replace(span, change.NewText!);
@@ -50,7 +50,7 @@ internal static class RazorFileConverter
         int top = source.Lines[0].ToString().StartsWith("@page", StringComparison.Ordinal)
             ? source.Lines[0].EndIncludingLineBreak
             : 0;
-        foreach (string space in move.Imports)
+        foreach (string space in file.Imports)
             edits.Before(top, $"@using {space}{newLine}");
         return AppendWarnings(source, edits.ToChanges(), warnings, newLine);
     }
@@ -74,10 +74,10 @@ internal static class RazorFileConverter
     }
 
     // Returns null for a token that the Razor compiler added, or that comes from another file such as _Imports.razor.
-    private static int? FindToken(FileConversion move, SourceText source, SyntaxToken token)
+    private static int? FindToken(FileConversion file, SourceText source, SyntaxToken token)
     {
-        FileLinePositionSpan mapped = move.Model.SyntaxTree.GetMappedLineSpan(token.Span);
-        return mapped.HasMappedPath && mapped.Path == SourceOf(move.Model.SyntaxTree)
+        FileLinePositionSpan mapped = file.Model.SyntaxTree.GetMappedLineSpan(token.Span);
+        return mapped.HasMappedPath && mapped.Path == SourceOf(file.Model.SyntaxTree)
             && mapped.StartLinePosition.Line < source.Lines.Count
             ? source.Lines[mapped.StartLinePosition.Line].Start + mapped.StartLinePosition.Character
             : null;

@@ -9,44 +9,44 @@ internal static class RemainingTypeNameConverter
         "IStreamRequest", "IStreamRequestHandler", "IPipelineBehavior", "IStreamPipelineBehavior", "Unit",
     };
 
-    internal static void Convert(FileConversion move, SimpleNameSyntax name)
+    internal static void Convert(FileConversion file, SimpleNameSyntax name)
     {
-        if (name.IsVar || move.Renamed.Contains(name)
+        if (name.IsVar || file.Renamed.Contains(name)
             || name.FirstAncestorOrSelf<UsingDirectiveSyntax>() is { Alias: null })
             return;
 
-        SymbolInfo found = move.Model.GetSymbolInfo(name);
+        SymbolInfo found = file.Model.GetSymbolInfo(name);
         switch (found.Symbol ?? found.CandidateSymbols.FirstOrDefault())
         {
             case INamedTypeSymbol type when type.IsOfMediatR() && type.Name == name.Identifier.ValueText:
-                ConvertType(move, name, type);
+                ConvertType(file, name, type);
                 break;
             case { IsStatic: true, Name: "Task" } task when task.ContainingType.Is("Unit"):
-                move.Edits.Replace(name.Parent!.Span, $"Task.FromResult({move.Unit(name)}.Value)");
+                file.Edits.Replace(name.Parent!.Span, $"Task.FromResult({file.Unit(name)}.Value)");
                 break;
             case IMethodSymbol method when MediatRSymbols.KindOf(method) != HandlerKind.None
                 || method.ContainingType.Is("ISender") || method.ContainingType.Is("IPublisher"):
-                ConvertMethod(move, name, CallConverter.NewNameOf(method));
+                ConvertMethod(file, name, CallConverter.NewNameOf(method));
                 break;
             case null when name is
             {
                 Identifier.Text: "Handle" or "Send" or "Publish" or "CreateStream",
                 Parent: MemberAccessExpressionSyntax access,
-            } && move.Model.GetTypeInfo(access.Expression).Type is IDynamicTypeSymbol:
-                move.Flag(name, "If this dynamic call reaches a handler or the mediator, use a typed call instead.");
+            } && file.Model.GetTypeInfo(access.Expression).Type is IDynamicTypeSymbol:
+                file.Flag(name, "If this dynamic call reaches a handler or the mediator, use a typed call instead.");
                 break;
         }
     }
 
     /// <summary>Flags code that <c>#if</c> excludes, because the compiler has no symbols for it.</summary>
-    internal static void CheckExcludedCode(FileConversion move, DirectiveTriviaSyntax branch)
+    internal static void CheckExcludedCode(FileConversion file, DirectiveTriviaSyntax branch)
     {
         int end = branch.GetRelatedDirectives().Find(each => each.SpanStart > branch.SpanStart)?.SpanStart
-            ?? move.Text.Length;
-        if (SyntaxFactory.ParseTokens(move.Text.ToString(TextSpan.FromBounds(branch.Span.End, end))).Any(token =>
+            ?? file.Text.Length;
+        if (SyntaxFactory.ParseTokens(file.Text.ToString(TextSpan.FromBounds(branch.Span.End, end))).Any(token =>
             Shared.Contains(token.Text) || token.Text is "MediatR" or "AddMediatR" or "Send" or "Publish"))
         {
-            move.Flag(branch, "The converter skipped this conditional code. If it uses MediatR, convert it manually.");
+            file.Flag(branch, "The converter skipped this conditional code. If it uses MediatR, convert it manually.");
         }
     }
 
@@ -63,25 +63,25 @@ internal static class RemainingTypeNameConverter
     };
 
     /// <summary>The delegate of a behavior, as a test declares it.</summary>
-    internal static string FuncOf(FileConversion move, SyntaxNode place) => $"{move.Named("System", "Func", place)}<"
-        + (move.Project.NextTakesToken ? $"{move.Named("System.Threading", "CancellationToken", place)}, " : "");
+    internal static string FuncOf(FileConversion file, SyntaxNode place) => $"{file.Named("System", "Func", place)}<"
+        + (file.Project.NextTakesToken ? $"{file.Named("System.Threading", "CancellationToken", place)}, " : "");
 
     private static bool IsInNameOf(SyntaxNode name) =>
         name.FirstAncestorOrSelf<InvocationExpressionSyntax>()?.Expression.ToString() == "nameof";
 
-    private static void ConvertMethod(FileConversion move, SimpleNameSyntax name, string newName)
+    private static void ConvertMethod(FileConversion file, SimpleNameSyntax name, string newName)
     {
         if (name.IsPartOfStructuredTrivia() || IsInNameOf(name))
-            move.Edits.Replace(name.Identifier.Span, newName);
+            file.Edits.Replace(name.Identifier.Span, newName);
         else
-            move.Flag(name, $"Call {newName} here, with arguments that are not dynamic.");
+            file.Flag(name, $"Call {newName} here, with arguments that are not dynamic.");
 
         if (IsInNameOf(name))
-            move.Flag(name, $"This name is now {newName}. Write \"{name.Identifier.Text}\" if you need the old one.");
+            file.Flag(name, $"This name is now {newName}. Write \"{name.Identifier.Text}\" if you need the old one.");
     }
 
     // Declarations mean the same in both libraries. Other uses can reach the container or reflection.
-    private static void CheckUse(FileConversion move, SimpleNameSyntax name, INamedTypeSymbol type)
+    private static void CheckUse(FileConversion file, SimpleNameSyntax name, INamedTypeSymbol type)
     {
         SyntaxNode use = name.Ancestors().First(each => each is not (NameSyntax or NullableTypeSyntax));
         if (MediatRSymbols.KindOf(type) != HandlerKind.None)
@@ -96,58 +96,58 @@ internal static class RemainingTypeNameConverter
                 .OfType<GenericNameSyntax>().Any(call => call.Identifier.Text is "GetService" or "GetRequiredService");
             if (name.FirstAncestorOrSelf<VariableDeclarationSyntax>()?.Type.Span.Contains(name.Span) != true)
             {
-                move.Flag(name, isResolved
+                file.Flag(name, isResolved
                     ? "Catga registers a handler or behavior only under its class. Resolve that class instead."
                     : AdviceForContainer(type));
             }
         }
         else if (type.IsMediator() && use is TypeOfExpressionSyntax)
         {
-            move.Flag(name, AdviceForContainer(type));
+            file.Flag(name, AdviceForContainer(type));
         }
         else if (type.Name is "IMediator" or "ISender"
             && use is TypeArgumentListSyntax { Parent: GenericNameSyntax factory }
             && factory.FirstAncestorOrSelf<InvocationExpressionSyntax>() is { } creation
             && creation.NameOf() == factory)
         {
-            MockConverter.CheckCreation(move, creation);
+            MockConverter.CheckCreation(file, creation);
         }
         else if (type.MetadataName == "IRequest`1"
             && use is TypeOfExpressionSyntax or PatternSyntax or BinaryExpressionSyntax)
         {
-            move.Flag(name, "In Catga, IRequest<T> is not covariant, and a request without a response is an "
+            file.Flag(name, "In Catga, IRequest<T> is not covariant, and a request without a response is an "
                 + "IRequest<Unit>. Check this type test.");
         }
     }
 
-    private static void ConvertType(FileConversion move, SimpleNameSyntax name, INamedTypeSymbol type)
+    private static void ConvertType(FileConversion file, SimpleNameSyntax name, INamedTypeSymbol type)
     {
         int start = name.IsQualified() ? name.Parent!.SpanStart : name.SpanStart;
         if (Shared.Contains(type.Name))
         {
             if (name.IsQualified())
-                move.Edits.Replace(start, name.SpanStart, "Catga.");
+                file.Edits.Replace(start, name.SpanStart, "Catga.");
             else
-                move.Imports.Add("Catga");
-            CheckUse(move, name, type);
+                file.Imports.Add("Catga");
+            CheckUse(file, name, type);
         }
         else if (type.Name == "RequestHandlerDelegate" && name is GenericNameSyntax { TypeArgumentList: var response })
         {
-            move.Edits.Replace(start, response.LessThanToken.Span.End, $"{FuncOf(move, name)}Task<");
-            move.Edits.After(name.Span.End, ">");
+            file.Edits.Replace(start, response.LessThanToken.Span.End, $"{FuncOf(file, name)}Task<");
+            file.Edits.After(name.Span.End, ">");
         }
         else if (type.Name == "IBaseRequest"
             && name.Parent?.Parent is TypeParameterConstraintClauseSyntax { Constraints: [var first, ..] }
             && first == name.Parent)
         {
-            move.Edits.Replace(name.Span, "notnull");
+            file.Edits.Replace(name.Span, "notnull");
         }
         else if (!name.IsPartOfStructuredTrivia())
         {
             // With its namespace, the type still compiles, and is reported until the user removes it.
             if (!name.IsQualified())
-                move.Edits.Before(start, $"{type.ContainingNamespace.ToDisplayString()}.");
-            move.Flag(name, AdviceFor(type.Name));
+                file.Edits.Before(start, $"{type.ContainingNamespace.ToDisplayString()}.");
+            file.Flag(name, AdviceFor(type.Name));
         }
     }
 

@@ -6,23 +6,23 @@ internal static class ResponseExpressionConverter
     /// <summary>Wraps a value, unless C# converts it to the same successful result by itself.</summary>
     /// <remarks><c>default</c> would be a failure, and C# does not chain two user-defined conversions.</remarks>
     internal static void ToResult(
-        FileConversion move, ExpressionSyntax value, ITypeSymbol response, bool isForced = false)
+        FileConversion file, ExpressionSyntax value, ITypeSymbol response, bool isForced = false)
     {
         ExpressionSyntax core = Unwrap(value);
         if (core is ThrowExpressionSyntax)
             return;
 
-        ITypeSymbol? type = move.Model.GetTypeInfo(core).Type;
-        string name = move.Display(response, value);
+        ITypeSymbol? type = file.Model.GetTypeInfo(core).Type;
+        string name = file.Display(response, value);
         if (type is IDynamicTypeSymbol)
         {
             (string open, string close) = value is CastExpressionSyntax || IsPrimary(value) ? ("", "") : ("(", ")");
-            move.Edits.Wrap(value, move.OfCatga($"CatgaResult.Success(({name}){open}"), $"{close})");
+            file.Edits.Wrap(value, file.OfCatga($"CatgaResult.Success(({name}){open}"), $"{close})");
         }
         else if (isForced || !IsPlain(type) || !IsPlain(response) || HasNoOwnType(core)
-            || move.Model.ClassifyConversion(core, response) is not { IsImplicit: true, IsUserDefined: false })
+            || file.Model.ClassifyConversion(core, response) is not { IsImplicit: true, IsUserDefined: false })
         {
-            move.Edits.Wrap(value, move.OfCatga($"CatgaResult.Success<{name}>("), ")");
+            file.Edits.Wrap(value, file.OfCatga($"CatgaResult.Success<{name}>("), ")");
         }
     }
 
@@ -37,14 +37,14 @@ internal static class ResponseExpressionConverter
         or ElementAccessExpressionSyntax;
 
     /// <summary>Returns the argument of <c>Task.FromResult</c>; null for any other expression.</summary>
-    internal static ExpressionSyntax? ResultOf(FileConversion move, ExpressionSyntax task) =>
+    internal static ExpressionSyntax? ResultOf(FileConversion file, ExpressionSyntax task) =>
         task is InvocationExpressionSyntax { ArgumentList.Arguments: [var only] }
-        && move.SymbolOf(task) is { Name: "FromResult", ContainingType.Name: "Task" }
+        && file.SymbolOf(task) is { Name: "FromResult", ContainingType.Name: "Task" }
             ? only.Expression
             : null;
 
     /// <summary>Whether an expression is <c>Task.CompletedTask</c> or <c>Unit.Task</c>.</summary>
-    internal static bool IsCompleted(FileConversion move, ExpressionSyntax task) => move.SymbolOf(task) is { } symbol
+    internal static bool IsCompleted(FileConversion file, ExpressionSyntax task) => file.SymbolOf(task) is { } symbol
         && (symbol is { Name: "CompletedTask", ContainingType.Name: "Task" } || symbol.Is("Task"));
 
     internal static ExpressionSyntax Unwrap(ExpressionSyntax value) => value switch

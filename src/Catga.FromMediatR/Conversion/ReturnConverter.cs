@@ -7,23 +7,23 @@ namespace Catga.FromMediatR.Conversion;
 /// response, because MediatR awaits such a handler in an async method.
 /// </remarks>
 internal sealed class ReturnConverter(
-    FileConversion move, MethodDeclarationSyntax declaration, IMethodSymbol method, HandlerKind kind,
+    FileConversion file, MethodDeclarationSyntax declaration, IMethodSymbol method, HandlerKind kind,
     NextDelegateConverter? next)
 {
     private readonly ITypeSymbol? _response = MediatRSymbols.ResponseOf(method);
-    private readonly MethodBody _body = new(move, declaration);
+    private readonly MethodBody _body = new(file, declaration);
 
     /// <summary>Whether a method with a response returns a task that another method created.</summary>
     private bool ForwardsTask => !method.IsAsync && _response is not null && !_body.Choices.All(IsReady);
 
     private bool CanAwait => kind == HandlerKind.Request && !_body.Statements.Any(MediatRSymbols.IsProtected)
-        && _body.Returned.All(task => task is not SwitchExpressionSyntax && move.Model.GetOperation(task)?.Type is { })
-        && !SynchronousCode.IsObservable(move.Project.Solution, method);
+        && _body.Returned.All(task => task is not SwitchExpressionSyntax && file.Model.GetOperation(task)?.Type is { })
+        && !SynchronousCode.IsObservable(file.Project.Solution, method);
 
-    private string Nothing => $"{move.Unit(declaration)}.Value";
+    private string Nothing => $"{file.Unit(declaration)}.Value";
 
     private bool DoesNothing => declaration.Body?.Statements.Count is null or 1
-        && _body.Returned is [var one] && ResponseExpressionConverter.IsCompleted(move, one);
+        && _body.Returned is [var one] && ResponseExpressionConverter.IsCompleted(file, one);
 
     internal void Convert()
     {
@@ -47,34 +47,34 @@ internal sealed class ReturnConverter(
             foreach (ExpressionSyntax value in _body.Returned)
             {
                 if (value is not AwaitExpressionSyntax awaited || next?.PassesOn(awaited.Expression) != true)
-                    ResponseExpressionConverter.ToResult(move, value, _response);
+                    ResponseExpressionConverter.ToResult(file, value, _response);
             }
         }
     }
 
     private bool IsReady(ExpressionSyntax task) => task is ThrowExpressionSyntax
-        || ResponseExpressionConverter.IsCompleted(move, task)
-        || (_response is not null && ResponseExpressionConverter.ResultOf(move, task) is not null)
+        || ResponseExpressionConverter.IsCompleted(file, task)
+        || (_response is not null && ResponseExpressionConverter.ResultOf(file, task) is not null)
         || next?.IsCall(task) == true;
 
     private void AwaitTasks()
     {
-        move.Edits.Before(declaration.ReturnType.SpanStart, "async ");
+        file.Edits.Before(declaration.ReturnType.SpanStart, "async ");
         foreach (ExpressionSyntax task in _body.Returned)
         {
-            if (ResponseExpressionConverter.ResultOf(move, task) is { } value)
+            if (ResponseExpressionConverter.ResultOf(file, task) is { } value)
             {
-                move.Edits.Replace(task.SpanStart, value.SpanStart, "");
-                move.Edits.Replace(value.Span.End, task.Span.End, "");
-                ResponseExpressionConverter.ToResult(move, value, _response!);
+                file.Edits.Replace(task.SpanStart, value.SpanStart, "");
+                file.Edits.Replace(value.Span.End, task.Span.End, "");
+                ResponseExpressionConverter.ToResult(file, value, _response!);
                 continue;
             }
 
             if (!ResponseExpressionConverter.IsPlain(_response))
-                move.Edits.Wrap(task, $"CatgaResult.Success<{move.Display(_response!, task)}>(", ")");
+                file.Edits.Wrap(task, $"CatgaResult.Success<{file.Display(_response!, task)}>(", ")");
 
             // The task did not resume on the caller's synchronization context, which a caller may block.
-            move.Edits.After(task.Span.End, ".ConfigureAwait(false)");
+            file.Edits.After(task.Span.End, ".ConfigureAwait(false)");
             Await(task);
         }
     }
@@ -84,7 +84,7 @@ internal sealed class ReturnConverter(
         string function = _body.FindFreeName("ToResultAsync");
         if (ForwardsTask)
         {
-            string type = move.Display(_response!, declaration);
+            string type = file.Display(_response!, declaration);
             const string Awaited = "await task.ConfigureAwait(false)";
             _body.Append(
                 isReturned: true,
@@ -100,7 +100,7 @@ internal sealed class ReturnConverter(
             if (_response is null || IsReady(task))
                 ConvertTask(task);
             else
-                move.Edits.Wrap(task, $"{function}(", ")");
+                file.Edits.Wrap(task, $"{function}(", ")");
         }
     }
 
@@ -109,36 +109,36 @@ internal sealed class ReturnConverter(
         if (task is ThrowExpressionSyntax || next?.PassesOn(task) == true)
             return;
 
-        if (ResponseExpressionConverter.IsCompleted(move, task))
+        if (ResponseExpressionConverter.IsCompleted(file, task))
         {
             string completed = kind == HandlerKind.Notification ? "ValueTask.CompletedTask" : $"new({Nothing})";
-            move.Edits.Replace(task.Span, completed);
+            file.Edits.Replace(task.Span, completed);
         }
         else if (kind == HandlerKind.Notification)
         {
-            move.Edits.Wrap(task, "new ValueTask(", ")");
+            file.Edits.Wrap(task, "new ValueTask(", ")");
         }
         else
         {
-            move.Edits.Replace(((InvocationExpressionSyntax)task).Expression.Span, "new");
-            ResponseExpressionConverter.ToResult(move, ResponseExpressionConverter.ResultOf(move, task)!, _response!);
+            file.Edits.Replace(((InvocationExpressionSyntax)task).Expression.Span, "new");
+            ResponseExpressionConverter.ToResult(file, ResponseExpressionConverter.ResultOf(file, task)!, _response!);
         }
     }
 
     private void Await(ExpressionSyntax task)
     {
         bool isTight = ResponseExpressionConverter.IsPrimary(task);
-        move.Edits.Wrap(task, isTight ? "await " : "await (", isTight ? "" : ")");
+        file.Edits.Wrap(task, isTight ? "await " : "await (", isTight ? "" : ")");
     }
 
     private void ReturnNothing()
     {
         if (!method.IsAsync)
-            move.Edits.Before(declaration.ReturnType.SpanStart, "async ");
+            file.Edits.Before(declaration.ReturnType.SpanStart, "async ");
         foreach (ReturnStatementSyntax statement in _body.Statements)
             ReturnNothing(statement);
 
-        if (declaration.Body is { } body && move.Model.AnalyzeControlFlow(body) is { EndPointIsReachable: true })
+        if (declaration.Body is { } body && file.Model.AnalyzeControlFlow(body) is { EndPointIsReachable: true })
         {
             _body.Append(isReturned: false, $"return {Nothing};");
         }
@@ -154,25 +154,25 @@ internal sealed class ReturnConverter(
     {
         if (statement.Expression is not { } task)
         {
-            move.Edits.Before(statement.SemicolonToken.SpanStart, $" {Nothing}");
+            file.Edits.Before(statement.SemicolonToken.SpanStart, $" {Nothing}");
         }
-        else if (ResponseExpressionConverter.IsCompleted(move, task))
+        else if (ResponseExpressionConverter.IsCompleted(file, task))
         {
-            move.Edits.Replace(task.Span, Nothing);
+            file.Edits.Replace(task.Span, Nothing);
         }
         else
         {
             if (task.IsProtected())
             {
-                move.Flag(statement, "This method now awaits this task inside its try, using or lock statement. "
+                file.Flag(statement, "This method now awaits this task inside its try, using or lock statement. "
                     + "Before, it left that statement first. To keep that order, await the task after the statement.");
             }
 
             bool isInBlock = statement.Parent is BlockSyntax or SwitchSectionSyntax;
-            move.Edits.Replace(statement.SpanStart, task.SpanStart, isInBlock ? "" : "{ ");
-            move.Edits.After(
+            file.Edits.Replace(statement.SpanStart, task.SpanStart, isInBlock ? "" : "{ ");
+            file.Edits.After(
                 statement.Span.End,
-                isInBlock ? $"{move.Break(statement.SpanStart)}return {Nothing};" : $" return {Nothing}; }}");
+                isInBlock ? $"{file.Break(statement.SpanStart)}return {Nothing};" : $" return {Nothing}; }}");
             Await(task);
         }
     }

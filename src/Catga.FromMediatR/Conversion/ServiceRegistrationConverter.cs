@@ -4,31 +4,31 @@ namespace Catga.FromMediatR.Conversion;
 /// <remarks><see cref="RemainingTypeNameConverter"/> flags handler and behavior interfaces left in a call.</remarks>
 internal static class ServiceRegistrationConverter
 {
-    internal static void Convert(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    internal static void Convert(FileConversion file, InvocationExpressionSyntax call, IMethodSymbol method)
     {
-        NewlyActiveHandlerCheck.CheckCall(move, call, method);
+        NewlyActiveHandlerCheck.CheckCall(file, call, method);
         if (call.NameOf() is not { } name)
             return;
 
-        if (method.Is("AddMediatR") && move.Model.GetOperation(call) is IInvocationOperation setup)
+        if (method.Is("AddMediatR") && file.Model.GetOperation(call) is IInvocationOperation setup)
         {
-            new AddMediatRConverter(move, call, setup).Convert();
+            new AddMediatRConverter(file, call, setup).Convert();
         }
         else if (method.Name is "AsImplementedInterfaces" or "AsSelfWithInterfaces"
             || method is { Name: "AsSelf", ContainingNamespace.Name: "Scrutor" })
         {
-            move.Flag(name, "If this call registers handlers or behaviors, exclude them. AddCatga() registers "
+            file.Flag(name, "If this call registers handlers or behaviors, exclude them. AddCatga() registers "
                 + "handlers, and AddPipelineBehavior registers behaviors.");
         }
-        else if (IsOfContainer(method) && !TryConvert(move, call, method))
+        else if (IsOfContainer(method) && !TryConvert(file, call, method))
         {
-            CheckService(move, call, method);
-            CheckUnknownService(move, call, method);
+            CheckService(file, call, method);
+            CheckUnknownService(file, call, method);
         }
     }
 
     /// <summary>Flags a registration whose service type is not constant, and could be the class of a handler.</summary>
-    internal static void CheckUnknownService(FileConversion move, ExpressionSyntax call, IMethodSymbol method)
+    internal static void CheckUnknownService(FileConversion file, ExpressionSyntax call, IMethodSymbol method)
     {
         if (method.ContainingType.Name
             is not ("ServiceCollectionServiceExtensions" or "ServiceCollectionDescriptorExtensions"
@@ -38,17 +38,17 @@ internal static class ServiceRegistrationConverter
         }
 
         IArgumentOperation[] arguments =
-            [.. move.Model.GetOperation(call)?.ChildOperations.OfType<IArgumentOperation>() ?? []];
+            [.. file.Model.GetOperation(call)?.ChildOperations.OfType<IArgumentOperation>() ?? []];
         IOperation? named = Array.Find(arguments, each => each.Parameter?.Name is "serviceType" or "service")?.Value;
         ITypeSymbol? service = method.TypeArguments.FirstOrDefault() ?? (named as ITypeOfOperation)?.TypeOperand;
         bool isUnknown = service is ITypeParameterSymbol || (service is null && named is not null);
         bool isTransientClass = method is { Name: "AddTransient", Arity: 0, Parameters.Length: 1 };
         IEnumerable<ITypeSymbol> constraints = (service as ITypeParameterSymbol)?.ConstraintTypes ?? [];
-        if (isUnknown && !isTransientClass && move.Project.Solution.Types.Any(type => IsCalled(type)
+        if (isUnknown && !isTransientClass && file.Project.Solution.Types.Any(type => IsCalled(type)
             && constraints.All(constraint => constraint is ITypeParameterSymbol
                 || MediatRSymbols.BasesOf(type).Append(type).Any(each => each.Name == constraint.Name))))
         {
-            move.Flag(call, "This service type is not constant. If it is the class of a handler, behavior or "
+            file.Flag(call, "This service type is not constant. If it is the class of a handler, behavior or "
                 + "processor, Catga shares this registration, but MediatR created its own instance. Exclude such "
                 + "classes, or check their lifetime.");
         }
@@ -69,11 +69,11 @@ internal static class ServiceRegistrationConverter
             : [];
     }
 
-    internal static void Replace(FileConversion move, InvocationExpressionSyntax call, string text)
+    internal static void Replace(FileConversion file, InvocationExpressionSyntax call, string text)
     {
         SimpleNameSyntax name = call.NameOf()!;
-        move.Done.UnionWith([name, call.ArgumentList]);
-        move.Edits.Replace(name.SpanStart, call.Span.End, move.OfCatga(text));
+        file.Done.UnionWith([name, call.ArgumentList]);
+        file.Edits.Replace(name.SpanStart, call.Span.End, file.OfCatga(text));
     }
 
     private static bool IsCalled(INamedTypeSymbol type) => type.TypeKind == TypeKind.Class
@@ -87,10 +87,10 @@ internal static class ServiceRegistrationConverter
         && (method.ContainingType.Name == "ServiceDescriptor"
             || (method.ReducedFrom ?? method).Parameters.FirstOrDefault()?.Type.Name == "IServiceCollection");
 
-    private static bool TryConvert(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    private static bool TryConvert(FileConversion file, InvocationExpressionSyntax call, IMethodSymbol method)
     {
         if (method is not { Name: "AddTransient" or "AddScoped" or "AddSingleton", ReducedFrom: not null }
-            || TypesOf(move.Model, call) is not [var (service, _), var (type, text)]
+            || TypesOf(file.Model, call) is not [var (service, _), var (type, text)]
             || MediatRSymbols.KindOf(service) is HandlerKind.None or HandlerKind.Notification
             || MediatRSymbols.ContractsOf(type).Count() != 1)
         {
@@ -100,44 +100,44 @@ internal static class ServiceRegistrationConverter
         string lifetime = method.Name.Substring("Add".Length);
         if (service.IsBehavior())
         {
-            string option = lifetime == "Transient" ? "" : $", lifetime: {move.Lifetime(lifetime, call)}";
-            NewlyActiveHandlerCheck.CheckBehavior(move, call.NameOf()!, type);
-            CheckRepetition(move, call, type);
-            Replace(move, call, $"AddPipelineBehavior(typeof({text}){option})");
+            string option = lifetime == "Transient" ? "" : $", lifetime: {file.Lifetime(lifetime, call)}";
+            NewlyActiveHandlerCheck.CheckBehavior(file, call.NameOf()!, type);
+            CheckRepetition(file, call, type);
+            Replace(file, call, $"AddPipelineBehavior(typeof({text}){option})");
             return true;
         }
 
         if (service.IsUnboundGenericType)
             return false;
 
-        IEnumerable<string> names = service.TypeArguments.Select(each => move.Display(each, call));
+        IEnumerable<string> names = service.TypeArguments.Select(each => file.Display(each, call));
         if (service.MetadataName == "IRequestHandler`1")
-            names = names.Append(move.Unit(call));
+            names = names.Append(file.Unit(call));
 
         // AddCatga() may already have registered the class. The last registration decides its lifetime.
         string own = lifetime == "Transient" ? "" : $"Add{lifetime}<{text}>().";
-        Replace(move, call, $"{own}Add{service.Name.Substring(1)}<{string.Join(", ", names.Append(text))}>()");
+        Replace(file, call, $"{own}Add{service.Name.Substring(1)}<{string.Join(", ", names.Append(text))}>()");
         return true;
     }
 
-    private static void CheckRepetition(FileConversion move, InvocationExpressionSyntax call, INamedTypeSymbol behavior)
+    private static void CheckRepetition(FileConversion file, InvocationExpressionSyntax call, INamedTypeSymbol behavior)
     {
-        SolutionFacts solution = move.Project.Solution;
+        SolutionFacts solution = file.Project.Solution;
         if (solution.CanRunTwice(call) || solution
             .CallsBeside(call, "AddTransient", "AddScoped", "AddSingleton", "AddBehavior", "AddOpenBehavior")
             .SelectMany(other => other.TargetMethod.TypeArguments.Concat(other.Arguments
                 .Select(argument => argument.Value).OfType<ITypeOfOperation>().Select(type => type.TypeOperand)))
             .Any(type => type.ToDisplayString() == behavior.ToDisplayString()))
         {
-            move.Flag(call.NameOf()!, $"{behavior.Name} may be registered more than once, so MediatR may have run "
+            file.Flag(call.NameOf()!, $"{behavior.Name} may be registered more than once, so MediatR may have run "
                 + "it twice per request. Catga runs it once.");
         }
     }
 
-    private static void CheckService(FileConversion move, InvocationExpressionSyntax call, IMethodSymbol method)
+    private static void CheckService(FileConversion file, InvocationExpressionSyntax call, IMethodSymbol method)
     {
         ITypeSymbol? service = method.TypeArguments.FirstOrDefault()
-            ?? call.ArgumentList.Arguments.Select(argument => move.Model.GetOperation(argument.Expression))
+            ?? call.ArgumentList.Arguments.Select(argument => file.Model.GetOperation(argument.Expression))
                 .OfType<ITypeOfOperation>().FirstOrDefault()?.TypeOperand;
         if (service is not INamedTypeSymbol type)
             return;
@@ -145,12 +145,12 @@ internal static class ServiceRegistrationConverter
         SimpleNameSyntax name = call.NameOf()!;
         if (type.IsMediator() || (type.IsOfMediatR() && method.IsGenericMethod && name is not GenericNameSyntax))
         {
-            move.Flag(name, RemainingTypeNameConverter.AdviceForContainer(type));
+            file.Flag(name, RemainingTypeNameConverter.AdviceForContainer(type));
         }
         else if (IsCalled(type) && method.Name != "AddHostedService"
-            && (method.Name != "AddTransient" || TypesOf(move.Model, call).Length != 1))
+            && (method.Name != "AddTransient" || TypesOf(file.Model, call).Length != 1))
         {
-            move.Flag(name, AdviceForClass(type, method.Name));
+            file.Flag(name, AdviceForClass(type, method.Name));
         }
     }
 

@@ -4,10 +4,10 @@ namespace Catga.FromMediatR.Conversion;
 internal static class StreamConverter
 {
     internal static void Convert(
-        FileConversion move, MethodDeclarationSyntax declaration, IMethodSymbol method, NextDelegateConverter? next)
+        FileConversion file, MethodDeclarationSyntax declaration, IMethodSymbol method, NextDelegateConverter? next)
     {
         // An iterator has no such expressions, and already gets the token as its parameter.
-        MethodBody body = new(move, declaration);
+        MethodBody body = new(file, declaration);
         ExpressionSyntax[] streams =
             Array.FindAll(body.Choices, each => each is not ThrowExpressionSyntax && next?.IsCall(each) != true);
         if (streams.Length == 0)
@@ -15,11 +15,11 @@ internal static class StreamConverter
 
         IParameterSymbol token = method.Parameters.Skip(1).First(each => !each.Type.IsNext());
         if (body.Assigns(token))
-            move.Flag(declaration, $"This method reassigns {token.Name}. Enumerate with the original token.");
+            file.Flag(declaration, $"This method reassigns {token.Name}. Enumerate with the original token.");
 
         string function = body.FindFreeName("EnumerateAsync");
-        string type = $"IAsyncEnumerable<{move.Display(MediatRSymbols.ResponseOf(method)!, declaration)}>";
-        move.Named("System.Runtime.CompilerServices", "EnumeratorCancellationAttribute", declaration);
+        string type = $"IAsyncEnumerable<{file.Display(MediatRSymbols.ResponseOf(method)!, declaration)}>";
+        file.Named("System.Runtime.CompilerServices", "EnumeratorCancellationAttribute", declaration);
         body.Append(
             isReturned: true,
             "",
@@ -33,6 +33,6 @@ internal static class StreamConverter
             "}");
         string argument = declaration.ParameterList.Parameters[token.Ordinal].Identifier.Text;
         foreach (ExpressionSyntax stream in streams)
-            move.Edits.Wrap(stream, $"{function}(", $", {argument})");
+            file.Edits.Wrap(stream, $"{function}(", $", {argument})");
     }
 }

@@ -22,12 +22,12 @@ internal static class TransientLifetimeWriter
             ?? Array.Find(candidates, file => types.Any(type => type.Locations[0].SourceTree == file));
     }
 
-    internal static void Add(FileConversion move, CompilationUnitSyntax root)
+    internal static void Add(FileConversion file, CompilationUnitSyntax root)
     {
         if (root.AttributeLists is [.., var last])
-            move.Edits.After(move.Text.Lines.GetLineFromPosition(last.Span.End).End, move.NewLine + Attribute);
+            file.Edits.After(file.Text.Lines.GetLineFromPosition(last.Span.End).End, file.NewLine + Attribute);
         else
-            move.Edits.Before(Imports.StartOfCode(root), Attribute + move.NewLine + move.NewLine);
+            file.Edits.Before(Imports.StartOfCode(root), Attribute + file.NewLine + file.NewLine);
     }
 
     // Only a class without state or dependencies is unaffected by its lifetime. A processor's behavior has one.

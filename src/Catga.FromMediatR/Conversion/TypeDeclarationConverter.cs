@@ -3,9 +3,9 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>Converts the declaration headers of handlers, behaviors and interfaces.</summary>
 internal static class TypeDeclarationConverter
 {
-    internal static void Convert(FileConversion move, TypeDeclarationSyntax declaration)
+    internal static void Convert(FileConversion file, TypeDeclarationSyntax declaration)
     {
-        if (move.Model.GetDeclaredSymbol(declaration) is not { } type || declaration.BaseList is not { } bases
+        if (file.Model.GetDeclaredSymbol(declaration) is not { } type || declaration.BaseList is not { } bases
             || !type.AllInterfaces.Any(MediatRSymbols.IsOfMediatR))
         {
             return;
@@ -17,51 +17,51 @@ internal static class TypeDeclarationConverter
             if (parameter.VarianceKeyword.RawKind > 0
                 && bases.DescendantTokens().Any(token => token.ValueText == parameter.Identifier.ValueText))
             {
-                move.Edits.Replace(parameter.VarianceKeyword.SpanStart, parameter.Identifier.SpanStart, "");
+                file.Edits.Replace(parameter.VarianceKeyword.SpanStart, parameter.Identifier.SpanStart, "");
             }
         }
 
         if (type.TypeKind == TypeKind.Interface)
             return;
 
-        ProcessorConverter.Convert(move, declaration, type);
-        NewlyActiveHandlerCheck.CheckConstraint(move, declaration, type);
-        if (bases.Types.Any(each => move.SymbolOf(each.Type) is { Name: "IMediator" or "ISender" or "IPublisher" }))
-            move.Flag(declaration, "Implement Catga's methods in this class, or use a mocking library.");
+        ProcessorConverter.Convert(file, declaration, type);
+        NewlyActiveHandlerCheck.CheckConstraint(file, declaration, type);
+        if (bases.Types.Any(each => file.SymbolOf(each.Type) is { Name: "IMediator" or "ISender" or "IPublisher" }))
+            file.Flag(declaration, "Implement Catga's methods in this class, or use a mocking library.");
 
         INamedTypeSymbol[] contracts = [.. MediatRSymbols.ContractsOf(type)];
         if (contracts.Length > 0 && IsFirstPart(declaration, type))
-            ConvertHandler(move, declaration, type, contracts);
+            ConvertHandler(file, declaration, type, contracts);
     }
 
     private static void ConvertHandler(
-        FileConversion move, TypeDeclarationSyntax declaration, INamedTypeSymbol type, INamedTypeSymbol[] contracts)
+        FileConversion file, TypeDeclarationSyntax declaration, INamedTypeSymbol type, INamedTypeSymbol[] contracts)
     {
         // A base class of MediatR is reported with its name.
         if (!type.BaseType.IsOfMediatR() && contracts.SelectMany(each => each.GetMembers("Handle")).Any(member =>
             MediatRSymbols.KindOf(type.FindImplementationForInterfaceMember(member) as IMethodSymbol) == default))
         {
-            move.Flag(declaration, "This class inherits Handle from a non-handler class. Add HandleAsync.");
+            file.Flag(declaration, "This class inherits Handle from a non-handler class. Add HandleAsync.");
         }
 
         if (!type.IsAbstract)
         {
-            NewlyActiveHandlerCheck.CheckHandler(move, declaration, type);
-            NotificationHandlerOrderCheck.Check(move, declaration, type);
+            NewlyActiveHandlerCheck.CheckHandler(file, declaration, type);
+            NotificationHandlerOrderCheck.Check(file, declaration, type);
         }
 
         foreach (INamedTypeSymbol contract in contracts.Where(each => !each.IsBehavior()))
-            CheckResponse(move, declaration, contract);
+            CheckResponse(file, declaration, contract);
 
         if (type is { IsAbstract: false, IsGenericType: true } && !contracts.All(MediatRSymbols.IsBehavior))
         {
-            move.Flag(declaration, "Catga does not register a generic handler. Register each closed type with "
+            file.Flag(declaration, "Catga does not register a generic handler. Register each closed type with "
                 + "AddRequestHandler or AddNotificationHandler, and add [NotRegistered].");
         }
     }
 
     // The request interfaces of MediatR are covariant, so a handler could declare a wider response than its request.
-    private static void CheckResponse(FileConversion move, TypeDeclarationSyntax declaration, INamedTypeSymbol contract)
+    private static void CheckResponse(FileConversion file, TypeDeclarationSyntax declaration, INamedTypeSymbol contract)
     {
         if (contract.TypeArguments is not [var request, var response])
             return;
@@ -73,8 +73,8 @@ internal static class TypeDeclarationConverter
         ];
         if (declared.Length > 0 && declared.All(each => Differ(each, response)))
         {
-            move.Flag(declaration, $"{request.Name} declares the response {move.Display(declared[0], declaration)}, "
-                + $"but this handler returns {move.Display(response, declaration)}. Use the same type in both.");
+            file.Flag(declaration, $"{request.Name} declares the response {file.Display(declared[0], declaration)}, "
+                + $"but this handler returns {file.Display(response, declaration)}. Use the same type in both.");
         }
     }
 

@@ -12,7 +12,7 @@ namespace Catga.Jobs.Compatibility;
 /// <remarks>One write stores and begins the run of such a job. A second loop would cost it two round trips.</remarks>
 internal sealed class UnqueuedRuns(
     IRunStore store,
-    UnqueuedDueRunFinder waiting,
+    UnqueuedDueRunFinder dueRuns,
     JobWriter writer,
     RunCompleter completer,
     JobOverlapGuard overlap,
@@ -62,23 +62,23 @@ internal sealed class UnqueuedRuns(
             [.. running, .. ended.Select(outcome => outcome.Run)], cancellationToken).ConfigureAwait(false);
         _interrupted = null;
 
-        UnqueuedSchedulingPass work =
+        UnqueuedSchedulingPass pass =
             new(_node, options.Value.MaxParallelRuns, running, JobPlanner.Round(clock.GetUtcNow()));
         AttemptOutcome[] unsaved = [.. ended.Where(RunCompleter.IsUnsaved)];
         JobChanges[] endings = await completer.PlanAsync(unsaved, cancellationToken).ConfigureAwait(false);
-        Repeat(interrupted, running, work);
-        bool hasRepeated = work.Changes.Count > 0;
-        bool checksJobs = isWoken || work.Now >= _jobs.Next || (_jobs.HasToWait && ended.Count > 0);
-        if (checksJobs || work.Now >= _runs.Next || (_runs.HasToWait && ended.Count > 0))
+        Repeat(interrupted, running, pass);
+        bool hasRepeated = pass.Changes.Count > 0;
+        bool checksJobs = isWoken || pass.Now >= _jobs.Next || (_jobs.HasToWait && ended.Count > 0);
+        if (checksJobs || pass.Now >= _runs.Next || (_runs.HasToWait && ended.Count > 0))
         {
-            await waiting.FindAsync(work, checksJobs, cancellationToken).ConfigureAwait(false);
-            (_runs, _hasBacklog) = ((Limit(work.Next, work.Now), work.HasToWait), work.HasBacklog);
+            await dueRuns.FindAsync(pass, checksJobs, cancellationToken).ConfigureAwait(false);
+            (_runs, _hasBacklog) = ((Limit(pass.Next, pass.Now), pass.HasToWait), pass.HasBacklog);
             if (checksJobs)
-                _jobs = (Limit(work.NextJob, work.Now), work.JobHasToWait);
+                _jobs = (Limit(pass.NextJob, pass.Now), pass.JobHasToWait);
         }
 
         IReadOnlyList<JobRun> saved =
-            await writer.SaveAsync([.. endings, .. work.Changes], cancellationToken).ConfigureAwait(false);
+            await writer.SaveAsync([.. endings, .. pass.Changes], cancellationToken).ConfigureAwait(false);
         await completer.SaveAsync(RunCompleter.Unsaved(unsaved, saved), mustRead: true, cancellationToken)
             .ConfigureAwait(false);
         IReadOnlyList<JobRun> taken = await overlap
@@ -86,10 +86,10 @@ internal sealed class UnqueuedRuns(
             .ConfigureAwait(false);
 
         // A change that lost a race leaves its slot free. For an interrupted run, the store must be read again.
-        bool isOvertaken = work.Changes.SelectMany(change => change.Runs).Select(run => run.Id)
+        bool isOvertaken = pass.Changes.SelectMany(change => change.Runs).Select(run => run.Id)
             .Except(saved.Select(run => run.Id)).Any();
         if (isOvertaken || hasRepeated)
-            _runs.Next = _jobs.Next = work.Now;
+            _runs.Next = _jobs.Next = pass.Now;
         _interrupted = isOvertaken && hasRepeated ? null : interrupted;
         return new(taken, _runs.Next < _jobs.Next ? _runs.Next : _jobs.Next, _hasBacklog || interrupted.Count > 0);
     }
@@ -117,16 +117,16 @@ internal sealed class UnqueuedRuns(
 
     // If a process has crashed twice during some runs, one of them may be the cause. They are then retried one at a
     // time, so that only that run exceeds its start limit.
-    private void Repeat(List<JobRun> interrupted, IReadOnlyCollection<JobRun> running, UnqueuedSchedulingPass work)
+    private void Repeat(List<JobRun> interrupted, IReadOnlyCollection<JobRun> running, UnqueuedSchedulingPass pass)
     {
         List<JobRun> next = interrupted.FindAll(run => run.Starts - run.Failures < 2);
-        bool mayBegin = work.Free > 0 && running.All(run => run.Id != _suspect);
+        bool mayBegin = pass.Free > 0 && running.All(run => run.Id != _suspect);
         if (next.Count == 0 && interrupted is [var suspect, ..] && mayBegin)
             (next, _suspect) = ([suspect], suspect.Id);
 
         interrupted.RemoveAll(next.ToHashSet().Contains);
         foreach (JobRun run in next)
-            work.Add(new() { Runs = [JobPlanner.Repeat(run, JobPlanner.EndedInTheMiddle, work.Now)] });
-        work.BusyJobs.UnionWith(interrupted.Select(run => run.Job).Where(job => job.Length > 0));
+            pass.Add(new() { Runs = [JobPlanner.Repeat(run, JobPlanner.EndedInTheMiddle, pass.Now)] });
+        pass.BusyJobs.UnionWith(interrupted.Select(run => run.Job).Where(job => job.Length > 0));
     }
 }

@@ -114,7 +114,7 @@ internal sealed class ActiveRun(JobRun run)
     internal CancellationToken Cancelled => _cancelled.Token;
 
     /// <summary>Completes when the handler has ended.</summary>
-    internal Task Attempt { get; set; } = Task.CompletedTask;
+    internal Task Execution { get; set; } = Task.CompletedTask;
 
     /// <summary>The token of the handler, which includes its time limit; null until it has begun.</summary>
     internal CancellationToken? OfHandler { get; set; }
@@ -124,13 +124,13 @@ internal sealed class ActiveRun(JobRun run)
     /// <summary>The first ID of the run's timer, once the handler has set that timer again; otherwise null.</summary>
     internal Guid? Timer { get; set; }
 
-    internal bool IsWorking => !Attempt.IsCompleted && !_cancelled.IsCancellationRequested;
+    internal bool IsWorking => !Execution.IsCompleted && !_cancelled.IsCancellationRequested;
 
     /// <summary>How long the handler wants its queue to pause; null if it has not asked for a pause.</summary>
     internal TimeSpan? Hold { get; set; }
 
     /// <summary>The key handover that the last commit requested; null if it did not offer the key.</summary>
-    internal NextRunClaimRequest? Handover { get; set; }
+    internal NextRunClaimRequest? NextClaim { get; set; }
 
     /// <summary>Whether the handler's transaction has changed the run, so that it looks lost to a heartbeat.</summary>
     internal bool IsCommitting { get; set; }

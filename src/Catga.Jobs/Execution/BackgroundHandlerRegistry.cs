@@ -24,13 +24,13 @@ internal sealed class BackgroundHandlerRegistry(
     private static readonly BackgroundAttribute Defaults = new();
 
     internal IEnumerable<BackgroundHandlerDescriptor> All =>
-        Commands.Values.Concat(Events.Values).DistinctBy(rule => rule.Target.Name);
+        Commands.Values.Concat(Events.Values).DistinctBy(handler => handler.Target.Name);
 
-    /// <summary>The rules by each name that a stored run can have.</summary>
+    /// <summary>The handlers by each name that a stored run can have.</summary>
     internal IEnumerable<KeyValuePair<string, BackgroundHandlerDescriptor>> ByName => Commands.Concat(Events);
 
     internal IEnumerable<string> Queues =>
-        All.Select(rule => rule.Settings.Queue).Append(BackgroundAttribute.DefaultQueue)
+        All.Select(handler => handler.Settings.Queue).Append(BackgroundAttribute.DefaultQueue)
             .Distinct(StringComparer.Ordinal);
 
     private Dictionary<string, BackgroundHandlerDescriptor> Commands => field ??= Index(
@@ -100,15 +100,15 @@ internal sealed class BackgroundHandlerRegistry(
         IEnumerable<T> all, Func<T, IEnumerable<string>> findNames)
         where T : CommandTarget
     {
-        Dictionary<string, BackgroundHandlerDescriptor> rules = new(StringComparer.Ordinal);
+        Dictionary<string, BackgroundHandlerDescriptor> byName = new(StringComparer.Ordinal);
         foreach (T target in all.OrderBy(each => each.Name, StringComparer.Ordinal))
         {
-            BackgroundHandlerDescriptor rule = rules[target.Name] = Create(target);
+            BackgroundHandlerDescriptor handler = byName[target.Name] = Create(target);
             foreach (string name in findNames(target))
-                rules.TryAdd(name, rule);
+                byName.TryAdd(name, handler);
         }
 
-        return rules;
+        return byName;
     }
 
     private BackgroundHandlerDescriptor Create(CommandTarget target)

@@ -5,34 +5,34 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Jobs.Execution;
 
 /// <summary>Retries the outcomes that a loop failed to store, one by one, so that none blocks another.</summary>
-internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns process, TimeProvider clock, ILogger logger)
+internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns activeRuns, TimeProvider clock, ILogger logger)
 {
     private const int FailuresBeforeLogging = 3;
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(5);
 
-    private readonly List<PendingCompletion> _ends = [];
+    private readonly List<PendingCompletion> _pending = [];
 
-    internal int Count => _ends.Count;
+    internal int Count => _pending.Count;
 
-    internal IEnumerable<JobRun> Runs => _ends.Select(end => end.Active.Run);
+    internal IEnumerable<JobRun> Runs => _pending.Select(pending => pending.Active.Run);
 
-    internal DateTimeOffset Next => _ends.Count == 0 ? DateTimeOffset.MaxValue : _ends.Min(end => end.Next);
+    internal DateTimeOffset Next => _pending.Count == 0 ? DateTimeOffset.MaxValue : _pending.Min(each => each.Next);
 
     internal void Add(ActiveRun active, AttemptOutcome outcome)
     {
         active.WaitsForStore = true;
-        _ends.Add(new(active, outcome) { Next = clock.GetUtcNow() });
+        _pending.Add(new(active, outcome) { Next = clock.GetUtcNow() });
     }
 
     /// <summary>Stores the outcomes whose backoff is over. Stops at a failure, because the store may be down.</summary>
     internal async Task SaveDueAsync(CancellationToken cancellationToken)
     {
         DateTimeOffset now = clock.GetUtcNow();
-        foreach (PendingCompletion end in _ends.Where(end => end.Next <= now || end.Next > now + MaxBackoff)
-            .OrderBy(end => end.Failures).ToArray())
+        foreach (PendingCompletion pending in _pending.Where(each => each.Next <= now || each.Next > now + MaxBackoff)
+            .OrderBy(pending => pending.Failures).ToArray())
         {
-            if (!await TrySaveAsync(end, cancellationToken).ConfigureAwait(false))
+            if (!await TrySaveAsync(pending, cancellationToken).ConfigureAwait(false))
                 return;
         }
     }
@@ -40,12 +40,12 @@ internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns process
     /// <summary>Logs the outcomes that keep failing. The loop calls this after a successful iteration.</summary>
     internal void Report()
     {
-        foreach (PendingCompletion end in
-            _ends.Where(end => end.Failures >= FailuresBeforeLogging && !end.Active.IsEndRefused))
+        foreach (PendingCompletion pending in
+            _pending.Where(pending => pending.Failures >= FailuresBeforeLogging && !pending.Active.IsEndRefused))
         {
             // The health check refers to the log, so the log comes first.
-            JobLog.EndRefused(logger, end.Failure!, end.Active.Run.Message, end.Active.Run.Id);
-            end.Active.IsEndRefused = true;
+            JobLog.EndRefused(logger, pending.Failure!, pending.Active.Run.Message, pending.Active.Run.Id);
+            pending.Active.IsEndRefused = true;
         }
     }
 
@@ -53,30 +53,30 @@ internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns process
     /// <returns>The last failure; null if all are stored.</returns>
     internal async Task<Exception?> SaveLastAsync(CancellationToken cancellationToken)
     {
-        foreach (PendingCompletion end in _ends.OrderBy(end => end.Failures).ToArray())
-            await TrySaveAsync(end, cancellationToken).ConfigureAwait(false);
+        foreach (PendingCompletion pending in _pending.OrderBy(pending => pending.Failures).ToArray())
+            await TrySaveAsync(pending, cancellationToken).ConfigureAwait(false);
 
-        Exception? failure = _ends.LastOrDefault()?.Failure;
-        _ends.ForEach(end => process.Remove(end.Active));
-        _ends.Clear();
+        Exception? failure = _pending.LastOrDefault()?.Failure;
+        _pending.ForEach(pending => activeRuns.Remove(pending.Active));
+        _pending.Clear();
         return failure;
     }
 
-    private async Task<bool> TrySaveAsync(PendingCompletion end, CancellationToken cancellationToken)
+    private async Task<bool> TrySaveAsync(PendingCompletion pending, CancellationToken cancellationToken)
     {
         try
         {
-            await source.EndAsync([end.Outcome], cancellationToken).ConfigureAwait(false);
+            await source.EndAsync([pending.Outcome], cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            (end.Failure, end.Next) =
-                (failure, clock.GetUtcNow() + ExponentialBackoff.After(++end.Failures, InitialBackoff, MaxBackoff));
+            (pending.Failure, pending.Next) =
+                (failure, clock.GetUtcNow() + ExponentialBackoff.After(++pending.Failures, InitialBackoff, MaxBackoff));
             return false;
         }
 
-        _ends.Remove(end);
-        process.Remove(end.Active);
+        _pending.Remove(pending);
+        activeRuns.Remove(pending.Active);
         source.Signal.SetStoreChanged();
         return true;
     }

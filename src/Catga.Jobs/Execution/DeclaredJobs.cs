@@ -26,7 +26,7 @@ internal sealed class DeclaredJobs
 
     public DeclaredJobs(
         CommandTargets commands,
-        BackgroundHandlerRegistry rules,
+        BackgroundHandlerRegistry handlers,
         JobDefaults defaults,
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
@@ -39,7 +39,7 @@ internal sealed class DeclaredJobs
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
-                Add(Create(command, schedule, rules, options.Value.Json));
+                Add(Create(command, schedule, handlers, options.Value.Json));
         }
 
         foreach (AddedSchedule schedule in added)
@@ -52,7 +52,7 @@ internal sealed class DeclaredJobs
             }
 
             string content = Encoding.UTF8.GetString(serializer.Serialize(schedule.Command));
-            Add(rules.CreateJob(schedule.Name ?? command.RecordedName, command.Name, content, schedule.Schedule));
+            Add(handlers.CreateJob(schedule.Name ?? command.RecordedName, command.Name, content, schedule.Schedule));
         }
     }
 
@@ -126,7 +126,8 @@ internal sealed class DeclaredJobs
     }
 
     private static JobRecord Create(
-        CommandTarget command, ScheduleAttribute schedule, BackgroundHandlerRegistry rules, JsonSerializerOptions json)
+        CommandTarget command, ScheduleAttribute schedule, BackgroundHandlerRegistry handlers,
+        JsonSerializerOptions json)
     {
         if (NeedsValues(json.GetTypeInfo(command.Type)) is { } member)
         {
@@ -136,7 +137,7 @@ internal sealed class DeclaredJobs
         }
 
         string name = schedule.Name ?? command.RecordedName;
-        return rules.CreateJob(name, command.Name, "{}", new JobSchedule(schedule.Schedule)
+        return handlers.CreateJob(name, command.Name, "{}", new JobSchedule(schedule.Schedule)
         {
             TimeZone = schedule.TimeZone,
             CatchUpWithin = TimeSpan.FromMinutes(schedule.CatchUpMinutes),

@@ -14,16 +14,16 @@ internal static class DetachedTimerRuns
     internal const string WorkerSuffix = "-2";
 
     /// <summary>Whether the work of a run takes effect separately from the change that ends the run.</summary>
-    internal static bool LacksTransaction(JobRun run, BackgroundHandlerRegistry rules) =>
-        rules.Find(run.Message)?.Target is { IsTransactional: false } or { NeedsOwner: true };
+    internal static bool LacksTransaction(JobRun run, BackgroundHandlerRegistry handlers) =>
+        handlers.Find(run.Message)?.Target is { IsTransactional: false } or { NeedsOwner: true };
 
-    internal static bool HasFiredWithoutTransaction(JobRun run, BackgroundHandlerRegistry rules) =>
-        run.BeganAt is not null && LacksTransaction(run, rules);
+    internal static bool HasFiredWithoutTransaction(JobRun run, BackgroundHandlerRegistry handlers) =>
+        run.BeganAt is not null && LacksTransaction(run, handlers);
 
     /// <summary>Whether a run is in progress or was interrupted, and can continue under another ID.</summary>
     /// <remarks>As with a recurring job, the next run replaces the retry of a failed attempt.</remarks>
-    internal static bool CanDetach(JobRun run, BackgroundHandlerRegistry rules) =>
-        RunIds.IsOfTimer(run.Id) && HasFiredWithoutTransaction(run, rules)
+    internal static bool CanDetach(JobRun run, BackgroundHandlerRegistry handlers) =>
+        RunIds.IsOfTimer(run.Id) && HasFiredWithoutTransaction(run, handlers)
         && run is { State: JobRunState.Running } or { State: JobRunState.Waiting, Failures: 0 }
         && run.Worker?.EndsWith(WorkerSuffix, StringComparison.Ordinal) == true;
 

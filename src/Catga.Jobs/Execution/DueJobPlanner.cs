@@ -8,7 +8,7 @@ namespace Catga.Jobs.Execution;
 internal sealed class DueJobPlanner(
     IRunStore store,
     DeclaredJobs declared,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     JobOverlapGuard overlap,
     JobDefaults defaults,
     ILogger<Running.DueRuns> logger)
@@ -39,7 +39,7 @@ internal sealed class DueJobPlanner(
         NextInNoQueue = null;
         foreach (JobRecord job in jobs)
         {
-            BackgroundHandlerDescriptor? queued = rules.Find(job.Message) is { IsQueued: true } rule ? rule : null;
+            BackgroundHandlerDescriptor? queued = handlers.Find(job.Message) is { IsQueued: true } found ? found : null;
             if (queued is null && !_jobsLeftAlone.Contains(job.Name))
                 NextInNoQueue ??= job.NextRun;
             bool isBusy = pass.IsBusy(job.Name)
@@ -71,11 +71,11 @@ internal sealed class DueJobPlanner(
         pass.ExpectJob(plan.Jobs[0].NextRun);
     }
 
-    private bool IsOwn(JobRecord job) => WhyNotOwn(job) is null && rules.Find(job.Message) is not null;
+    private bool IsOwn(JobRecord job) => WhyNotOwn(job) is null && handlers.Find(job.Message) is not null;
 
     // During an upgrade, an older node can lead. It leaves the jobs of the newer nodes alone.
     private string? WhyNotOwn(JobRecord job) => job.IsCreatedAtRunTime
-        ? rules.Find(job.Message) is null ? $"there is no handler for {job.Message}" : null
+        ? handlers.Find(job.Message) is null ? $"there is no handler for {job.Message}" : null
         : declared.Names.Contains(job.Name) ? null : "this version of the application has no such job";
 
     private JobTiming? ReadTiming(JobRecord job, SchedulingPass pass)

@@ -15,11 +15,11 @@ namespace Catga.Jobs.Execution;
 /// outcome, unless the handler's transaction has done so in step 6.
 /// </remarks>
 internal sealed class JobAttempt(
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     RunCommandSender sender,
     QueueRateLimiters rates,
     IQueueHolds holds,
-    ActiveRuns process,
+    ActiveRuns activeRuns,
     IOptions<JobOptions> options,
     TimeProvider clock,
     ILogger<Running.JobAttempt> logger,
@@ -39,15 +39,15 @@ internal sealed class JobAttempt(
         // 1. Find the handler, and reject a second start if the handler allows only one.
         JobRun run = active.Run;
         using IDisposable? scope = RunMetrics.LogScopeOf(run).Begin(logger);
-        if (rules.Find(run.Message) is not { } rule)
+        if (handlers.Find(run.Message) is not { } handler)
             return new(run, AttemptOutcomeKind.Interrupted);
-        if (rule.BeginsOnce && run.Starts - run.Failures > 1)
+        if (handler.BeginsOnce && run.Starts - run.Failures > 1)
             return new(run, AttemptOutcomeKind.PermanentFailure, NotRepeated);
 
         // 2. Isolate a run during which processes have crashed twice, because it may be the cause. A process runs one
         // such run at a time, and starts it after the others have been released, so that only that run fails.
         bool isSuspect = run.Starts - run.Failures >= AttemptPolicy.MaxUnknownOutcomes;
-        if (isSuspect && !process.TryIsolate(active))
+        if (isSuspect && !activeRuns.TryIsolate(active))
             return new(run, AttemptOutcomeKind.Postponed);
 
         try
@@ -61,13 +61,13 @@ internal sealed class JobAttempt(
             // 4. Wait for the replica's concurrency limit, a database connection, and the queue's rate limit.
             string origin = $"runs {run.Queue}";
             using IDisposable? slot = await _replica.EnterAsync(origin, active.Cancelled).ConfigureAwait(false);
-            using IDisposable? connection = rule.Target.IsTransactional && connections is not null
+            using IDisposable? connection = handler.Target.IsTransactional && connections is not null
                 ? await connections.EnterAsync(origin, active.Cancelled).ConfigureAwait(false)
                 : null;
             await rates.SpaceStartAsync(run.Queue, active.Cancelled).ConfigureAwait(false);
-            return process.IsStopping
+            return activeRuns.IsStopping
                 ? new(run, AttemptOutcomeKind.Interrupted)
-                : await ExecuteAsync(active, rule, findLeadership(run)).ConfigureAwait(false);
+                : await ExecuteAsync(active, handler, findLeadership(run)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -80,12 +80,12 @@ internal sealed class JobAttempt(
         }
         finally
         {
-            process.EndIsolation(active);
+            activeRuns.EndIsolation(active);
         }
     }
 
     private async Task<AttemptOutcome> ExecuteAsync(
-        ActiveRun active, BackgroundHandlerDescriptor rule, LeadershipTerm? leadership)
+        ActiveRun active, BackgroundHandlerDescriptor handler, LeadershipTerm? leadership)
     {
         // 5. Start the metrics and the trace.
         JobRun run = active.Run;
@@ -96,7 +96,7 @@ internal sealed class JobAttempt(
         try
         {
             // 6. Send the command through the mediator. The handler's transaction completes the run.
-            outcome = await sender.SendAsync(active, rule, leadership).ConfigureAwait(false);
+            outcome = await sender.SendAsync(active, handler, leadership).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -104,7 +104,7 @@ internal sealed class JobAttempt(
         }
 
         // 7. Fail an interrupted run whose handler has started, and must not start again.
-        if (rule.BeginsOnce && outcome.End == AttemptOutcomeKind.Interrupted && active.OfHandler is not null)
+        if (handler.BeginsOnce && outcome.End == AttemptOutcomeKind.Interrupted && active.OfHandler is not null)
             outcome = new(run, AttemptOutcomeKind.PermanentFailure, NotRepeated);
 
         // 8. Hold the queue if the handler has requested that.

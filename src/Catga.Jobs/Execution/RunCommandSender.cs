@@ -15,22 +15,22 @@ namespace Catga.Jobs.Execution;
 /// a message, it also stores the reply, by which earlier releases and other deliveries detect a duplicate.
 /// </remarks>
 internal sealed class RunCommandSender(
-    BackgroundHandlerRegistry rules, StoredCommandReader commands, CommandExecutor executor, IRunStore store,
-    RunResultSerializer results, NextRunClaimPolicy successors, HungHandlers hung, JobDefaults defaults,
+    BackgroundHandlerRegistry handlers, StoredCommandReader commands, CommandExecutor executor, IRunStore store,
+    RunResultSerializer results, NextRunClaimPolicy claimPolicy, HungHandlers hung, JobDefaults defaults,
     TimeProvider clock, ILogger<Running.JobAttempt> logger)
 {
     internal const int MaxErrorLength = 2_000;
     private const int MaxStackTraceLength = 6_000;
 
     internal async Task<AttemptOutcome> SendAsync(
-        ActiveRun active, BackgroundHandlerDescriptor rule, LeadershipTerm? leadership)
+        ActiveRun active, BackgroundHandlerDescriptor handler, LeadershipTerm? leadership)
     {
-        (JobRun run, CommandTarget target) = (active.Run, rule.Target);
+        (JobRun run, CommandTarget target) = (active.Run, handler.Target);
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
-        RedeliveryPolicy policy = rules.RedeliveryOf(run, target);
+        RedeliveryPolicy policy = handlers.RedeliveryOf(run, target);
         (CatgaResult<object?>? answer, object? command) = (null, null);
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
-            new(target, commands.Describe(run, rule, policy, content), content)
+            new(target, commands.Describe(run, handler, policy, content), content)
             {
                 Leadership = leadership,
                 Policy = policy,
@@ -38,7 +38,7 @@ internal sealed class RunCommandSender(
                 MayHaveRun = !run.IsDelivery && run.Starts - run.Failures > 1,
                 Run = active,
                 EndRun = run.Queue is not null || store.CanEndInTransaction(run)
-                    ? response => EndAsync(active, rule, response)
+                    ? response => EndAsync(active, handler, response)
                     : null,
             },
             async (services, token) =>
@@ -62,9 +62,9 @@ internal sealed class RunCommandSender(
         if (outcome.Result.Error is not { } error || (answer is { IsSuccess: true } && outcome.IsCertain))
         {
             return active.IsCommitting && outcome.IsCertain
-                ? new(run, AttemptOutcomeKind.Committed) { Successor = active.Handover?.Successor }
+                ? new(run, AttemptOutcomeKind.Committed) { Successor = active.NextClaim?.Successor }
                 : new(run, AttemptOutcomeKind.Succeeded)
-                    { Result = results.Write(run, rule, answer ?? outcome.Result) };
+                    { Result = results.Write(run, handler, answer ?? outcome.Result) };
         }
 
         bool isWithdrawn = outcome.End == CommandOutcomeKind.NothingDone
@@ -76,7 +76,7 @@ internal sealed class RunCommandSender(
             : isHeld && !outcome.IsCertain ? new(run, AttemptOutcomeKind.Failed)
             : Describe(run, target, outcome, error) with
             {
-                Result = results.Write(run, rule, error),
+                Result = results.Write(run, handler, error),
                 IsUnreadable = command is null && outcome.Exception is JsonException,
             };
     }
@@ -89,7 +89,7 @@ internal sealed class RunCommandSender(
         CancellationToken token = isStopped ? active.Cancelled : active.OfHandler!.Value;
         LateSuccess success = new(target.IsTransactional, isCommitting, isStopped);
         if (token.IsCancellationRequested && CancellationTokenUsage.MayRead(target)
-            && !rules.RedeliveryOf(active.Run, target).Accepts(success, defaults.RefusesLateSuccesses))
+            && !handlers.RedeliveryOf(active.Run, target).Accepts(success, defaults.RefusesLateSuccesses))
         {
             throw new OperationCanceledException(token);
         }
@@ -97,7 +97,7 @@ internal sealed class RunCommandSender(
 
     private AttemptOutcome Describe(JobRun run, CommandTarget target, CommandOutcome<object?> outcome, CatgaError error)
     {
-        RedeliveryPolicy policy = rules.RedeliveryOf(run, target);
+        RedeliveryPolicy policy = handlers.RedeliveryOf(run, target);
         if (outcome.Exception is { } failure)
         {
             AttemptOutcomeKind thrown =
@@ -124,11 +124,11 @@ internal sealed class RunCommandSender(
             { ReturnedError = RunResultSerializer.Shorten(error, MaxStackTraceLength) };
     }
 
-    private ValueTask<bool> EndAsync(ActiveRun active, BackgroundHandlerDescriptor rule, object? response)
+    private ValueTask<bool> EndAsync(ActiveRun active, BackgroundHandlerDescriptor handler, object? response)
     {
-        RequireFinished(active, rule.Target, isCommitting: true);
-        string? result = results.Write(active.Run, rule, CatgaResult<object?>.Success(response));
-        (active.IsCommitting, active.Handover) = (true, successors.Offer(active, rule));
-        return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow(), result), active.Handover);
+        RequireFinished(active, handler.Target, isCommitting: true);
+        string? result = results.Write(active.Run, handler, CatgaResult<object?>.Success(response));
+        (active.IsCommitting, active.NextClaim) = (true, claimPolicy.Offer(active, handler));
+        return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow(), result), active.NextClaim);
     }
 }

@@ -5,7 +5,7 @@ namespace Catga.Jobs.Execution;
 
 /// <summary>Stores the outcomes of attempts, unless their runs now belong to another process.</summary>
 internal sealed class RunCompleter(
-    IRunStore store, JobWriter writer, BackgroundHandlerRegistry rules, TimeProvider clock)
+    IRunStore store, JobWriter writer, BackgroundHandlerRegistry handlers, TimeProvider clock)
 {
     /// <summary>Plans the changes, as if nobody had changed the runs since they began.</summary>
     internal async Task<JobChanges[]> PlanAsync(
@@ -25,7 +25,7 @@ internal sealed class RunCompleter(
         [
             .. from outcome in ended
                let job = jobs.GetValueOrDefault(outcome.Run.Job)
-               let run = JobPlanner.End(outcome, job, rules.PolicyOf(outcome.Run), now)
+               let run = JobPlanner.End(outcome, job, handlers.PolicyOf(outcome.Run), now)
                let isRemoved = outcome.Run.Job.Length > 0 && job is null && run.State == JobRunState.Waiting
                select new JobChanges { Runs = [isRemoved ? JobPlanner.Cancel(run, now) : run] },
         ];
@@ -48,7 +48,7 @@ internal sealed class RunCompleter(
     }
 
     internal static AttemptOutcome[] Unsaved(IEnumerable<AttemptOutcome> ended, IEnumerable<JobRun> saved) =>
-        [.. ended.ExceptBy(saved.Select(run => (run.Id, run.Version - 1)), end => (end.Run.Id, end.Run.Version))];
+        [.. ended.ExceptBy(saved.Select(run => (run.Id, run.Version - 1)), each => (each.Run.Id, each.Run.Version))];
 
     internal static bool IsUnsaved(AttemptOutcome outcome) => outcome.End != AttemptOutcomeKind.Committed;
 

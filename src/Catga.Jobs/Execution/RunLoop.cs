@@ -11,7 +11,7 @@ namespace Catga.Jobs.Execution;
 /// finds the run and repeats it. The loop makes many changes together, and goes on after a failure of the store.
 /// </remarks>
 internal sealed class RunLoop(
-    IRunSource source, JobAttempt attempt, ActiveRuns process, JobHistoryTrimmer history, TimeProvider clock,
+    IRunSource source, JobAttempt attempt, ActiveRuns activeRuns, JobHistoryTrimmer history, TimeProvider clock,
     ILogger logger)
 {
     private static readonly TimeSpan LastSaveLimit = TimeSpan.FromSeconds(5);
@@ -23,7 +23,7 @@ internal sealed class RunLoop(
     private readonly HashSet<ActiveRun> _running = [];
     private readonly ConcurrentQueue<(ActiveRun Active, AttemptOutcome Outcome)> _justEnded = new();
     private readonly List<(ActiveRun Active, AttemptOutcome Outcome)> _unsaved = [];
-    private readonly CompletionRetryQueue _refused = new(source, process, clock, logger);
+    private readonly CompletionRetryQueue _retryQueue = new(source, activeRuns, clock, logger);
 
     /// <summary>Runs until it is cancelled. It throws after a failure of the store if it has no runs.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
@@ -40,11 +40,11 @@ internal sealed class RunLoop(
                     await RunIterationAsync(handlers, cancellationToken).ConfigureAwait(false);
                     failures = 0;
                 }
-                catch (Exception failure) when (_running.Count + _unsaved.Count + _refused.Count > 0
+                catch (Exception failure) when (_running.Count + _unsaved.Count + _retryQueue.Count > 0
                     && !cancellationToken.IsCancellationRequested)
                 {
-                    foreach ((ActiveRun active, AttemptOutcome end) in _unsaved.Where(IsUnsaved))
-                        _refused.Add(active, end);
+                    foreach ((ActiveRun active, AttemptOutcome outcome) in _unsaved.Where(IsUnsaved))
+                        _retryQueue.Add(active, outcome);
                     _unsaved.RemoveAll(IsUnsaved);
 
                     TimeSpan pause = ExponentialBackoff.After(++failures, InitialBackoff, MaxBackoff);
@@ -66,13 +66,13 @@ internal sealed class RunLoop(
     {
         cancellationToken.ThrowIfCancellationRequested();
         source.Progress.Begin();
-        await _refused.SaveDueAsync(handlers.Token).ConfigureAwait(false);
+        await _retryQueue.SaveDueAsync(handlers.Token).ConfigureAwait(false);
         Task change = source.Signal.Changed.Next;
         CancellationToken ofHandlers = handlers.Token;
         AttemptOutcome[] ended = TakeEnded(successor => Start(successor, ofHandlers));
-        JobRun[] others = [.. _running.Select(each => each.Run), .. _refused.Runs];
+        JobRun[] others = [.. _running.Select(each => each.Run), .. _retryQueue.Runs];
         TakenRuns taken = new([], clock.GetUtcNow() + MaxBackoff);
-        if (process.IsStopping)
+        if (activeRuns.IsStopping)
             await source.EndAsync(ended, handlers.Token).ConfigureAwait(false);
         else
             taken = await source.ExchangeAsync(ended, others, handlers.Token).ConfigureAwait(false);
@@ -81,14 +81,14 @@ internal sealed class RunLoop(
             Start(run, ofHandlers);
 
         ForgetSaved();
-        _refused.Report();
+        _retryQueue.Report();
         if (!taken.HasBacklog)
             source.Progress.MarkIdle();
         else if (ended.Length > 0)
             source.Progress.RecordProgress();
 
         // Timers count whole milliseconds. Rounding up prevents a wake-up just before the time.
-        DateTimeOffset next = taken.Next < _refused.Next ? taken.Next : _refused.Next;
+        DateTimeOffset next = taken.Next < _retryQueue.Next ? taken.Next : _retryQueue.Next;
         double pause = Math.Ceiling((next - clock.GetUtcNow()).TotalMilliseconds);
         if (pause > 0)
         {
@@ -120,9 +120,9 @@ internal sealed class RunLoop(
     private void Start(JobRun run, CancellationToken cancellationToken)
     {
         ActiveRun active = new(run);
-        process.Add(active);
+        activeRuns.Add(active);
         _running.Add(active);
-        active.Attempt = Task.Run(() => AttemptAsync(active, cancellationToken), CancellationToken.None);
+        active.Execution = Task.Run(() => AttemptAsync(active, cancellationToken), CancellationToken.None);
     }
 
     private async Task AttemptAsync(ActiveRun active, CancellationToken cancellationToken)
@@ -140,7 +140,7 @@ internal sealed class RunLoop(
         while (_justEnded.TryDequeue(out (ActiveRun Active, AttemptOutcome Outcome) ended))
         {
             _running.Remove(ended.Active);
-            process.RecordEnd(ended.Outcome);
+            activeRuns.RecordEnd(ended.Outcome);
             if (ended.Outcome.End == AttemptOutcomeKind.Committed)
                 history.RecordGrowth(ended.Active.Run);
             if (ended.Outcome.Successor is not { } successor)
@@ -151,7 +151,7 @@ internal sealed class RunLoop(
 
             // The successor takes the place of this run, so the source has nothing to do.
             start(successor);
-            process.Remove(ended.Active);
+            activeRuns.Remove(ended.Active);
         }
 
         return [.. _unsaved.Select(each => each.Outcome)];
@@ -159,20 +159,20 @@ internal sealed class RunLoop(
 
     private void ForgetSaved()
     {
-        _unsaved.ForEach(each => process.Remove(each.Active));
+        _unsaved.ForEach(each => activeRuns.Remove(each.Active));
         _unsaved.Clear();
     }
 
     // A hung handler must not keep this process from becoming the scheduler again. The next call still tracks it.
     private async Task WaitForHandlersAsync()
     {
-        TimeSpan longest = process.IsStopping ? Timeout.InfiniteTimeSpan : source.TimeToFinish + TimeToCancel;
-        await Task.WhenAll(_running.Select(active => active.Attempt)).WaitAsync(longest, clock.Real())
+        TimeSpan longest = activeRuns.IsStopping ? Timeout.InfiniteTimeSpan : source.TimeToFinish + TimeToCancel;
+        await Task.WhenAll(_running.Select(active => active.Execution)).WaitAsync(longest, clock.Real())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (ActiveRun hung in _running.Where(active => !active.Attempt.IsCompleted))
+        foreach (ActiveRun hung in _running.Where(active => !active.Execution.IsCompleted))
         {
             hung.Cancel();
-            process.Remove(hung);
+            activeRuns.Remove(hung);
         }
     }
 
@@ -192,7 +192,7 @@ internal sealed class RunLoop(
         }
 
         // Another process finds these runs and repeats them.
-        if ((await _refused.SaveLastAsync(limit.Token).ConfigureAwait(false) ?? lost) is { } cause)
+        if ((await _retryQueue.SaveLastAsync(limit.Token).ConfigureAwait(false) ?? lost) is { } cause)
             JobLog.OutcomesNotStored(logger, cause);
         ForgetSaved();
     }

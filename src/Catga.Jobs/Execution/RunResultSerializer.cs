@@ -20,9 +20,9 @@ internal sealed class RunResultSerializer(
     private const string Lost = "lost";
 
     /// <summary>Returns null if the handler keeps no results. Never throws, because the work is already done.</summary>
-    internal string? Write(JobRun run, BackgroundHandlerDescriptor rule, CatgaResult<object?> result)
+    internal string? Write(JobRun run, BackgroundHandlerDescriptor handler, CatgaResult<object?> result)
     {
-        if (!rule.Settings.KeepsResult || rule.Target.IsEvent)
+        if (!handler.Settings.KeepsResult || handler.Target.IsEvent)
             return null;
         if (!result.TryGetValue(out object? response, out CatgaError? error))
             return $"{Error} "
@@ -32,7 +32,7 @@ internal sealed class RunResultSerializer(
         try
         {
             // Text counts as UTF-8, although an escape sequence has six bytes.
-            JsonTypeInfo contract = options.Value.Json.GetTypeInfo(rule.Target.ResponseType);
+            JsonTypeInfo contract = options.Value.Json.GetTypeInfo(handler.Target.ResponseType);
             if (SizeLimitedJsonWriter.Write(response!, contract, 6 * MaxBytes) is { } json
                 && SizeLimitedJsonWriter.CountAsUtf8(json) <= MaxBytes)
             {

@@ -10,11 +10,11 @@ internal sealed class Scheduler(
     ISchedulerRunSource source,
     JobHistoryTrimmer history,
     JobAttempt attempt,
-    ActiveRuns process,
+    ActiveRuns activeRuns,
     TimeProvider clock,
     ILogger<Running.Scheduler> logger)
 {
-    private readonly RunLoop _loop = new(source, attempt, process, history, clock, logger);
+    private readonly RunLoop _loop = new(source, attempt, activeRuns, history, clock, logger);
 
     internal StallTracker Progress => source.Progress;
 
@@ -28,7 +28,7 @@ internal sealed class Scheduler(
             await declared.SaveAsync(store, declared.Names, cancellationToken).ConfigureAwait(false);
             await _loop.RunAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (process.IsStopping && store.FindRefusal(failure) is not null)
+        catch (Exception failure) when (activeRuns.IsStopping && store.FindRefusal(failure) is not null)
         {
             // The host can stop the replicated store before the scheduler, whose own stop follows.
             await Task.Delay(Timeout.InfiniteTimeSpan, clock, cancellationToken).ConfigureAwait(false);

@@ -24,20 +24,20 @@ internal sealed class StoredCommandReader(
     MessageReader reader,
     ContextHeaders headers,
     ILogger<Running.StoredCommands> logger,
-    IdentifiedMessageReader? ofBus = null)
+    IdentifiedMessageReader? busReader = null)
 {
     private readonly WarningDeduplicator _warnings = new();
 
     /// <summary>Creates the command context for the handler. A delivered message keeps its original ID.</summary>
     internal CommandContext Describe(
-        JobRun run, BackgroundHandlerDescriptor rule, RedeliveryPolicy policy, byte[] content)
+        JobRun run, BackgroundHandlerDescriptor handler, RedeliveryPolicy policy, byte[] content)
     {
         MessageEnvelope? envelope = run.IsDelivery ? MessageRunConverter.Read(run, content) : null;
         return new()
         {
-            CommandId = policy.IdOf(envelope?.Id ?? RunIds.OfWork(run), run.Failures, rule.Target.IsTransactional),
-            Timeout = rule.Settings.TimeLimitSeconds > 0
-                ? TimeSpan.FromSeconds(rule.Settings.TimeLimitSeconds)
+            CommandId = policy.IdOf(envelope?.Id ?? RunIds.OfWork(run), run.Failures, handler.Target.IsTransactional),
+            Timeout = handler.Settings.TimeLimitSeconds > 0
+                ? TimeSpan.FromSeconds(handler.Settings.TimeLimitSeconds)
                 : Timeout.InfiniteTimeSpan,
             Origin = run switch
             {
@@ -72,9 +72,9 @@ internal sealed class StoredCommandReader(
                 _ = Deserialize(MessageNames.Of(failed), failed, Encoding.UTF8.GetBytes(original.GetRawText()));
             }
 
-            return ofBus is null || MessageRunConverter.OriginOf(run) == CommandContext.OutboxOrigin
+            return busReader is null || MessageRunConverter.OriginOf(run) == CommandContext.OutboxOrigin
                 ? reader.Read(envelope)
-                : ofBus.Read(envelope);
+                : busReader.Read(envelope);
         }
 
         object command = Deserialize(target.Name, target.Type, content);

@@ -11,14 +11,14 @@ namespace Catga.Jobs.Handlers;
 /// <c>declares {id} {digests}</c>. An id begins with the process's start time in ticks.
 /// </remarks>
 internal sealed class RunningProcessRegistry(
-    HandlerDirectory directory, IRunStore store, ActiveRuns process, TimeProvider clock)
+    HandlerDirectory directory, IRunStore store, ActiveRuns activeRuns, TimeProvider clock)
 {
     internal const string HowLong = "A process that has crashed counts as running for 45 seconds.";
     internal static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan Lease = RenewalInterval * 3;
 
-    private readonly string _id = $"{clock.Real().GetUtcNow().UtcTicks}-{process.Worker}";
+    private readonly string _id = $"{clock.Real().GetUtcNow().UtcTicks}-{activeRuns.Worker}";
 
     internal bool IsUsed => directory.IsUsed && store is ISharedJobStore;
 

@@ -1,7 +1,7 @@
 namespace Catga.Jobs.Operating;
 
 /// <summary>Adds many runs atomically, in a process with store access. Each ID is checked as for one run.</summary>
-internal sealed class BulkEnqueueHandler(IRunStore store, DuplicateRunIdPolicy repeats)
+internal sealed class BulkEnqueueHandler(IRunStore store, DuplicateRunIdPolicy duplicates)
     : IRequestHandler<EnqueueRuns, Unit>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueRuns request, CancellationToken cancellationToken)
@@ -38,18 +38,18 @@ internal sealed class BulkEnqueueHandler(IRunStore store, DuplicateRunIdPolicy r
         (List<JobRun> added, List<JobRun> removed) = ([], []);
         foreach (JobRun run in runs)
         {
-            if (repeats.FindOwnerOfId([.. found[run.Id]], run) is not { } stored)
+            if (duplicates.FindOwnerOfId([.. found[run.Id]], run) is not { } stored)
             {
                 added.Add(run);
             }
-            else if (stored.State == JobRunState.Cancelled && repeats.ReplacesCancelled(run))
+            else if (stored.State == JobRunState.Cancelled && duplicates.ReplacesCancelled(run))
             {
                 JobChanges replacement =
-                    await repeats.ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
+                    await duplicates.ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
                 added.AddRange(replacement.Runs);
                 removed.AddRange(replacement.RemovedRuns);
             }
-            else if (repeats.ResolveDuplicate(stored, run).Error is { } error)
+            else if (duplicates.ResolveDuplicate(stored, run).Error is { } error)
             {
                 return error;
             }

@@ -19,7 +19,7 @@ internal sealed class DeliveryEnqueuer(
     IRunStore store,
     StoreAccessRouter access,
     HandlerDirectory directory,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     RunFactory newRuns,
     EventTargetResolver events,
     JobDefaults defaults,
@@ -85,16 +85,16 @@ internal sealed class DeliveryEnqueuer(
     public async ValueTask<bool> TryEnqueueAsync(
         ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken)
     {
-        if (store.WhyNoQueues is not null || rules.Find(target.Name) is not { } rule)
+        if (store.WhyNoQueues is not null || handlers.Find(target.Name) is not { } handler)
             return false;
 
-        string? usual = rule.IsMarked || MayBePoison(arrived) ? rule.Settings.Queue : null;
+        string? usual = handler.IsMarked || MayBePoison(arrived) ? handler.Settings.Queue : null;
         string? line = await FindLineAsync(arrived, target.Name, usual, cancellationToken).ConfigureAwait(false);
         if ((line ?? usual) is not { } queue)
             return false;
 
-        JobRun run = rule.Enqueue(Create(arrived, target.Name, target.IsTransactional), arrived.Event);
-        run = run with { Queue = queue, Starts = MayBePoison(arrived) && !rule.BeginsOnce ? 1 : 0 };
+        JobRun run = handler.Enqueue(Create(arrived, target.Name, target.IsTransactional), arrived.Event);
+        run = run with { Queue = queue, Starts = MayBePoison(arrived) && !handler.BeginsOnce ? 1 : 0 };
         await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
         return true;
     }
@@ -124,9 +124,9 @@ internal sealed class DeliveryEnqueuer(
         HandlerList list = await ReadAsync(arrived.Delivery.Origin, cancellationToken).ConfigureAwait(false);
         foreach (string queue in list.OrderedQueuesOf(handler).Where(queue => queue != usual))
         {
-            RunQuery line =
+            RunQuery query =
                 new(queue, RunStage.Ready, Max: 1) { IsOfOpen = true, Keys = [RunKeys.OfOrder(queue, handler, key)] };
-            if (await store.Queues.FindAsync(line, cancellationToken).ConfigureAwait(false) is not [])
+            if (await store.Queues.FindAsync(query, cancellationToken).ConfigureAwait(false) is not [])
                 return queue;
         }
 

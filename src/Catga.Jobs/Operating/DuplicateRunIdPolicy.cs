@@ -9,7 +9,7 @@ namespace Catga.Jobs.Operating;
 /// <summary>Decides how to handle a new run whose ID is already stored.</summary>
 internal sealed class DuplicateRunIdPolicy(
     IRunStore store,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     CurrentRun current,
     IOptions<JobOptions> options,
     JobDefaults defaults,
@@ -117,5 +117,5 @@ internal sealed class DuplicateRunIdPolicy(
     private bool IsEqual(JobRun stored, JobRun run) =>
         (FindName(stored) ?? stored.Message, stored.Content) == (run.Message, run.Content);
 
-    private string? FindName(JobRun stored) => rules.Find(stored.Message)?.Target.Name;
+    private string? FindName(JobRun stored) => handlers.Find(stored.Message)?.Target.Name;
 }

@@ -16,7 +16,7 @@ namespace Catga.Jobs.Operating;
 internal sealed class HandlerRegistrationService(
     HandlerDirectory directory,
     RunningProcessRegistry processes,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     IRunStore store,
     DeclaredJobs jobs,
     StoreAccessRouter access,
@@ -36,7 +36,7 @@ internal sealed class HandlerRegistrationService(
 
     internal bool IsComplete { get; private set; }
 
-    private RecordedHandler[] Own => field ??= [.. rules.All.Select(Describe).OfType<RecordedHandler>()];
+    private RecordedHandler[] Own => field ??= [.. handlers.All.Select(Describe).OfType<RecordedHandler>()];
 
     // After a failure, the loop tries again and logs the reason.
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -61,9 +61,9 @@ internal sealed class HandlerRegistrationService(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => new RestartingTaskRunner(
             InitialBackoff, (failure, pause) => JobLog.HandlersNotRecorded(logger, failure, pause), clock)
-            .RunAsync(KeepAsync, stoppingToken);
+            .RunAsync(RegisterAndRenewAsync, stoppingToken);
 
-    private async Task KeepAsync(CancellationToken cancellationToken)
+    private async Task RegisterAndRenewAsync(CancellationToken cancellationToken)
     {
         while (access.NeedsLeader && !access.KnowsLeader)
             await Task.Delay(InitialBackoff, clock, cancellationToken).ConfigureAwait(false);
@@ -115,19 +115,20 @@ internal sealed class HandlerRegistrationService(
         IsComplete = true;
     }
 
-    private RecordedHandler? Describe(BackgroundHandlerDescriptor rule)
+    private RecordedHandler? Describe(BackgroundHandlerDescriptor descriptor)
     {
-        var handler = rule.Target as EventTarget;
-        FromBusAttribute? fromBus = handler is null ? MessageReceiver.FindFromBus(rule.Target) : handler.FromBus;
+        var handler = descriptor.Target as EventTarget;
+        FromBusAttribute? fromBus = handler is null ? MessageReceiver.FindFromBus(descriptor.Target) : handler.FromBus;
         string? busQueue = fromBus is null ? null : bus?.Describe(fromBus.Queue);
         return handler is null && busQueue is null ? null : new(
             _application,
-            rule.Target.RecordedName,
-            [.. MessageNames.FormerOf(rule.Target.Type).Append(MessageNames.Of(rule.Target.Type)).Distinct()],
+            descriptor.Target.RecordedName,
+            [.. MessageNames.FormerOf(descriptor.Target.Type).Append(MessageNames.Of(descriptor.Target.Type))
+                .Distinct()],
             handler?.HandlerNames ?? [""],
-            rule.Settings.Queue,
+            descriptor.Settings.Queue,
             busQueue,
-            rule.Target.IsTransactional);
+            descriptor.Target.IsTransactional);
     }
 }
 

@@ -9,7 +9,7 @@ internal sealed class JobChangeHandler(
     IRunStore store,
     DeclaredJobs declared,
     RunningProcessRegistry processes,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     JobDefaults defaults,
     TimeProvider clock)
     : IRequestHandler<ChangeJob, Unit>
@@ -77,8 +77,8 @@ internal sealed class JobChangeHandler(
         if (request.Action == JobAction.RunNow)
         {
             JobRun run = JobPlanner.Create(job, now) with { Id = Guid.CreateVersion7(now) };
-            if (rules.Find(job.Message) is { IsQueued: true } rule)
-                run = rule.Enqueue(run, command: null);
+            if (handlers.Find(job.Message) is { IsQueued: true } handler)
+                run = handler.Enqueue(run, command: null);
             return new JobChanges { Jobs = [job with { LastRunId = run.Id }], Runs = [run] };
         }
 

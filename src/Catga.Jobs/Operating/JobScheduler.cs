@@ -16,7 +16,7 @@ internal sealed class JobScheduler(
     IRunStore store,
     StoreAccessRouter access,
     RunFactory newRuns,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry registry,
     JobChangeHandler jobs,
     RunChangeHandler runs,
     BulkEnqueueHandler bulk,
@@ -25,14 +25,14 @@ internal sealed class JobScheduler(
     RunReader reader,
     RunResultWaiter results,
     CurrentRun current,
-    PreStartupJobBuffer early,
+    PreStartupJobBuffer startupBuffer,
     HandlerDirectory handlers,
     RunningProcessRegistry processes,
     CommandCallerResolver caller,
     IServiceProvider services,
     TimeProvider clock,
     ILogger<JobScheduler> logger,
-    FormerLeaderCommandCheck? late = null)
+    FormerLeaderCommandCheck? formerLeaders = null)
     : IJobScheduler
 {
     private const int MaxRecords = 1_000;
@@ -129,8 +129,9 @@ internal sealed class JobScheduler(
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(schedule);
-        (BackgroundHandlerDescriptor rule, string content) = newRuns.Write(command);
-        JobRecord job = rules.CreateJob(name, rule.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
+        (BackgroundHandlerDescriptor handler, string content) = newRuns.Write(command);
+        JobRecord job =
+            registry.CreateJob(name, handler.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
         if (JobRecordFactory.FindMistake(job, clock.GetUtcNow()) is { } mistake)
             return new(CatgaError.Invalid($"The job \"{name}\" is invalid. {mistake}"));
         if (jobs.RefuseDeclared(name) is { } refusal)
@@ -143,7 +144,7 @@ internal sealed class JobScheduler(
         }
 
         ChangeJob change = new(name, JobAction.Save, job);
-        return early.TryKeep(change) ? new(Unit.Value) : SendAsync(jobs, change, cancellationToken);
+        return startupBuffer.TryKeep(change) ? new(Unit.Value) : SendAsync(jobs, change, cancellationToken);
     }
 
     public ValueTask<CatgaResult<Unit>> RemoveJobAsync(string name, CancellationToken cancellationToken = default) =>
@@ -227,7 +228,7 @@ internal sealed class JobScheduler(
         string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        if (rules.Find(name) is not null)
+        if (registry.Find(name) is not null)
             return CatgaError.Conflict($"This process has the handler {name}. Deploy a version without it first.");
         if (await processes.FindApplicationAsync(name, cancellationToken).ConfigureAwait(false) is { } application)
         {
@@ -325,7 +326,7 @@ internal sealed class JobScheduler(
                         newRuns.CheckUnsaved(added, services);
 
                     // A transaction is checked against the leader's fence when it commits.
-                    return late is { Applies: true } && !store.IsInTransaction
+                    return formerLeaders is { Applies: true } && !store.IsInTransaction
                         && (added ?? (request as AddRun)?.Run ?? (request as ChangeTimer)?.Run) is { } run
                         ? CheckTermAndHandleAsync(handler, request, run, cancellationToken)
                         : handler.HandleAsync(request, cancellationToken);
@@ -337,7 +338,7 @@ internal sealed class JobScheduler(
         IRequestHandler<TRequest, TResponse> handler, TRequest request, JobRun run, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse>
     {
-        await late!.CheckAsync(run.Message).ConfigureAwait(false);
+        await formerLeaders!.CheckAsync(run.Message).ConfigureAwait(false);
         return await handler.HandleAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }

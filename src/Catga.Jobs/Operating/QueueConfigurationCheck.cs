@@ -12,26 +12,27 @@ internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStar
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        BackgroundHandlerRegistry rules = services.GetRequiredService<BackgroundHandlerRegistry>();
-        BackgroundHandlerDescriptor[] marked = [.. rules.All.Where(rule => rule.IsMarked)];
-        foreach (BackgroundHandlerDescriptor rule in marked)
+        BackgroundHandlerRegistry handlers = services.GetRequiredService<BackgroundHandlerRegistry>();
+        BackgroundHandlerDescriptor[] marked = [.. handlers.All.Where(handler => handler.IsMarked)];
+        foreach (BackgroundHandlerDescriptor handler in marked)
         {
-            if (BackgroundHandlerRegistry.FindMistake(rule.Settings) is { } mistake)
-                report.Refuse($"[Background] on {rule.Target.HandlerType.Name} is invalid: {mistake}.");
-            if (rule is { Settings.KeepsResult: true, Target: { IsEvent: false, ResponseType: var response } }
+            if (BackgroundHandlerRegistry.FindMistake(handler.Settings) is { } mistake)
+                report.Refuse($"[Background] on {handler.Target.HandlerType.Name} is invalid: {mistake}.");
+            if (handler is { Settings.KeepsResult: true, Target: { IsEvent: false, ResponseType: var response } }
                 && !services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value.Json
                     .TryGetTypeInfo(response, out _))
             {
                 report.Refuse(
-                    $"{rule.Target.HandlerType.Name} has KeepsResult, but the JSON options do not contain {response}. "
-                    + "Add it to a JsonSerializerContext in MessageSerializerOptions.Json.TypeInfoResolverChain.");
+                    $"{handler.Target.HandlerType.Name} has KeepsResult, but the JSON options do not contain "
+                    + $"{response}. Add it to a JsonSerializerContext in "
+                    + "MessageSerializerOptions.Json.TypeInfoResolverChain.");
             }
 
-            if (rule is { Settings: { KeepsResult: true, SkipsDuplicates: true }, Target.IsEvent: false })
+            if (handler is { Settings: { KeepsResult: true, SkipsDuplicates: true }, Target.IsEvent: false })
             {
                 report.Warn(
                     WarningCode.SkippedRunHasNoResult,
-                    $"{TypeNames.Of(rule.Target.HandlerType)} has both KeepsResult and SkipsDuplicates. A skipped "
+                    $"{TypeNames.Of(handler.Target.HandlerType)} has both KeepsResult and SkipsDuplicates. A skipped "
                     + $"command has no result, so its caller gets {RunErrorCodes.Stopped}, or the state \"canceled\" "
                     + "from MapBackground. Remove one of the two options.");
             }
@@ -40,26 +41,26 @@ internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStar
         if (marked.Length > 0 && services.GetRequiredService<IRunStore>().WhyNoQueues is { } reason)
             report.Refuse($"{marked[0].Target.HandlerType.Name} has [Background]. {reason}");
 
-        CheckEvents(report, rules);
+        CheckEvents(report, handlers);
         JobOptions options = services.GetRequiredService<IOptions<JobOptions>>().Value;
         foreach (string unused in options.QueueLimits.Keys.Concat(options.TotalQueueLimits.Keys)
-            .Concat(options.QueueRatesPerHour.Keys).Except(rules.Queues, StringComparer.OrdinalIgnoreCase))
+            .Concat(options.QueueRatesPerHour.Keys).Except(handlers.Queues, StringComparer.OrdinalIgnoreCase))
         {
             report.Warn(
                 WarningCode.UnusedQueueLimit,
                 $"The queue {unused} has a limit, but no handler has [Background(Queue = \"{unused}\")]. The handlers "
-                + $"use these queues: {StartupReport.List(rules.Queues)}.");
+                + $"use these queues: {StartupReport.List(handlers.Queues)}.");
         }
 
         return default;
     }
 
-    private void CheckEvents(StartupReport report, BackgroundHandlerRegistry rules)
+    private void CheckEvents(StartupReport report, BackgroundHandlerRegistry handlers)
     {
         string[] ignored =
         [
             .. from target in services.GetRequiredService<EventTargetResolver>().All
-               where rules.Find(target.Name) is not { IsMarked: true }
+               where handlers.Find(target.Name) is not { IsMarked: true }
                from subscription in target.Subscriptions
                where subscription.Handler?.Find<BackgroundAttribute>() is not null
                select TypeNames.Of(subscription.Handler!.Type),

@@ -9,7 +9,7 @@ namespace Catga.Jobs.Operating;
 /// <summary>Pauses and resumes queues, in a process that can use the store.</summary>
 /// <remarks>A pause is a coordination record. The claim statement checks it, so it costs no round trip.</remarks>
 internal sealed class QueuePauseHandler(
-    IRunStore store, BackgroundHandlerRegistry rules, HandlerDirectory handlers, TimeProvider clock,
+    IRunStore store, BackgroundHandlerRegistry registry, HandlerDirectory handlers, TimeProvider clock,
     ILogger<QueuePauseHandler> logger) : IRequestHandler<PauseQueue, Unit>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(PauseQueue request, CancellationToken cancellationToken)
@@ -84,11 +84,11 @@ internal sealed class QueuePauseHandler(
     }
 
     private CatgaError Unknown(string queue) =>
-        CatgaError.NotFound($"There is no queue \"{queue}\". This process has: {StartupReport.List(rules.Queues)}.");
+        CatgaError.NotFound($"There is no queue \"{queue}\". This process has: {StartupReport.List(registry.Queues)}.");
 
     // The queue may be declared only in a worker process.
     private async Task<bool> ExistsAsync(string queue, CancellationToken cancellationToken) =>
-        rules.Queues.Contains(queue, StringComparer.Ordinal)
+        registry.Queues.Contains(queue, StringComparer.Ordinal)
         || handlers.Last.Handlers.Any(each => each.Handler.Queue == queue)
         || await RunReader.FindAsync(store, new() { Queue = queue, Max = 1 }, cancellationToken).ConfigureAwait(false)
             is [_, ..];

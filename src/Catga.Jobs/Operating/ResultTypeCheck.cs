@@ -8,11 +8,11 @@ namespace Catga.Jobs.Operating;
 
 /// <summary>Reports a result that is read as a class whose members the handler's response cannot fill.</summary>
 internal sealed class ResultTypeCheck(
-    BackgroundHandlerRegistry rules, IOptions<MessageSerializerOptions> options, RuntimeWarnings runtimeWarnings)
+    BackgroundHandlerRegistry handlers, IOptions<MessageSerializerOptions> options, RuntimeWarnings runtimeWarnings)
 {
     internal void Run(string command, Type requested)
     {
-        if (rules.Find(command)?.Target.ResponseType is { } response && !response.IsAssignableTo(requested)
+        if (handlers.Find(command)?.Target.ResponseType is { } response && !response.IsAssignableTo(requested)
             && runtimeWarnings.IsEnabled(WarningCode.UnrelatedResultType)
             && FindMissing(response, requested) is [_, ..] missing)
         {

@@ -7,10 +7,10 @@ namespace Catga.Jobs.Operating;
 internal sealed class RunChangeHandler(
     IRunStore store,
     JobWriter writer,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     JobHistoryTrimmer history,
-    ActiveRuns process,
-    DuplicateRunIdPolicy repeats,
+    ActiveRuns activeRuns,
+    DuplicateRunIdPolicy duplicates,
     CurrentRun current,
     JobSignals signals,
     TimeProvider clock)
@@ -33,9 +33,9 @@ internal sealed class RunChangeHandler(
             IReadOnlyList<JobRun> found = attempt > 0 || run is { HasOwnId: true, Queue: not null }
                 ? await store.FindRunsAsync([run.Id], cancellationToken).ConfigureAwait(false)
                 : [];
-            JobRun? stored = repeats.FindOwnerOfId(found, run);
-            if (stored is not null && (stored.State != JobRunState.Cancelled || !repeats.ReplacesCancelled(run)))
-                return repeats.ResolveDuplicate(stored, run);
+            JobRun? stored = duplicates.FindOwnerOfId(found, run);
+            if (stored is not null && (stored.State != JobRunState.Cancelled || !duplicates.ReplacesCancelled(run)))
+                return duplicates.ResolveDuplicate(stored, run);
 
             if (found.Count == 0 && await TryAddAndClaimAsync(run, cancellationToken).ConfigureAwait(false))
                 return Unit.Value;
@@ -70,7 +70,7 @@ internal sealed class RunChangeHandler(
 
     private async ValueTask<bool> ReplaceAsync(JobRun stored, JobRun run, CancellationToken cancellationToken)
     {
-        JobChanges changes = await repeats.ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
+        JobChanges changes = await duplicates.ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
         if (!await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false))
             return false;
 
@@ -112,7 +112,7 @@ internal sealed class RunChangeHandler(
             if (request.Action is RunAction.Retry or RunAction.RetryNow && part.State == JobRunState.Failed)
             {
                 BulkRetryOrder order = new(
-                    await BulkRetryOrder.FindAsync(store, part, rules.MayRetry, cancellationToken)
+                    await BulkRetryOrder.FindAsync(store, part, handlers.MayRetry, cancellationToken)
                         .ConfigureAwait(false),
                     JobPlanner.Round(clock.GetUtcNow()));
                 seen.UnionWith(order.Runs.Select(run => run.Identity));
@@ -249,8 +249,8 @@ internal sealed class RunChangeHandler(
 
             // If a failure event was final, a stop event would make the application compensate twice.
             (RunAction.Discard, JobRunState.Failed) =>
-                new JobChanges { RemovedRuns = [run with { NeedsStopEvent = rules.MayRetry(run) }] },
-            (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) when !rules.MayRetry(run) =>
+                new JobChanges { RemovedRuns = [run with { NeedsStopEvent = handlers.MayRetry(run) }] },
+            (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) when !handlers.MayRetry(run) =>
                 CatgaError.Conflict(
                     $"The run cannot be retried, because the application got RunFailed<{run.Message}> and may have "
                     + "compensated for it. Discard the run. If the event only reports failures, add "
@@ -278,7 +278,7 @@ internal sealed class RunChangeHandler(
         {
             // A transaction can still roll back. The heartbeat finds the stop request after the commit.
             if (run.IsStopping && !store.IsInTransaction)
-                process.Cancel(active => active.Identity == run.Identity && active.Version == run.Version);
+                activeRuns.Cancel(active => active.Identity == run.Identity && active.Version == run.Version);
             else if (run.EndedAt is not null)
                 history.RecordGrowth(run);
         }

@@ -16,7 +16,7 @@ namespace Catga.Jobs.Operating;
 /// recovers the runs of a crashed worker. It therefore writes the JSON itself, and also uses the recorded handlers.
 /// </remarks>
 internal sealed class RunEventFactory(
-    IRunStore store, BackgroundHandlerRegistry rules, IOptions<MessageSerializerOptions> options,
+    IRunStore store, BackgroundHandlerRegistry handlers, IOptions<MessageSerializerOptions> options,
     TimeProvider clock, IServiceProvider services) : IRunEventFactory
 {
     // These services need the mediator, whose handlers need this class.
@@ -80,7 +80,7 @@ internal sealed class RunEventFactory(
             new(envelope, new() { Origin = CommandContext.OutboxOrigin, Sender = ended.Caller }, envelope.Headers);
         return
         [
-            .. local.Select(target => Create(target.Name, rules.Find(target.Name)!.Settings.Queue)),
+            .. local.Select(target => Create(target.Name, handlers.Find(target.Name)!.Settings.Queue)),
             .. absent.Select(handler => Create(handler.Name, handler.Queue)),
         ];
 

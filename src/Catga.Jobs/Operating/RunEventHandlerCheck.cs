@@ -48,8 +48,8 @@ internal sealed class RunEventHandlerCheck(IServiceProvider services) : IStartup
         // The table of runs outside queues has no column for the flag that prevents a manual retry.
         return services.GetRequiredService<IRunStore>().WhyNoQueues
             ?? (services.GetRequiredService<BackgroundHandlerRegistry>().Find(MessageNames.Of(command))
-                is { IsQueued: false } rule
-                ? $"Add [Background] to {TypeNames.Of(rule.Target.HandlerType)}, or set Catga:Defaults to 2."
+                is { IsQueued: false } unqueued
+                ? $"Add [Background] to {TypeNames.Of(unqueued.Target.HandlerType)}, or set Catga:Defaults to 2."
                 : null);
     }
 }

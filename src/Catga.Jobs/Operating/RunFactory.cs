@@ -16,7 +16,7 @@ namespace Catga.Jobs.Operating;
 /// <summary>Turns commands into runs, with the context of their caller.</summary>
 internal sealed class RunFactory(
     IRunStore store,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     CommandTargets targets,
     MessageSerializer serializer,
     CommandScope commands,
@@ -44,7 +44,7 @@ internal sealed class RunFactory(
     /// <summary>Returns the services of a caller if they are those of a scope; otherwise null.</summary>
     internal IServiceProvider? ScopeOf(IServiceProvider services) => ReferenceEquals(services, root) ? null : services;
 
-    internal (BackgroundHandlerDescriptor Rule, string Content) Write(object command) =>
+    internal (BackgroundHandlerDescriptor Handler, string Content) Write(object command) =>
         (Find(command), Encoding.UTF8.GetString(serializer.Serialize(command)));
 
     // If the warning is an error, the type stays unchecked, so each call fails.
@@ -60,8 +60,8 @@ internal sealed class RunFactory(
         ArgumentNullException.ThrowIfNull(command);
         _ = _checked.GetOrAdd(command.GetType(), static (type, self) => self.CheckMembers(type), this);
 
-        return targets.Find(command.GetType()) is { } target && rules.Find(target.Name) is { } rule
-            ? rule
+        return targets.Find(command.GetType()) is { } target && handlers.Find(target.Name) is { } handler
+            ? handler
             : throw new InvalidOperationException(
                 $"{command.GetType()} has no handler in this process, so it cannot be enqueued or scheduled. To run it "
                 + "only in a worker, register the handler in both processes, and set Catga:Jobs:QueueLimits for its "
@@ -75,15 +75,15 @@ internal sealed class RunFactory(
     /// </summary>
     internal CatgaResult<JobRun> Create(object command, DateTimeOffset? time, Guid? id, IServiceProvider services)
     {
-        BackgroundHandlerDescriptor rule = Find(command);
-        postponed.Run(command, rule.Target);
-        bool isQueued = time is null || rule.IsQueued;
+        BackgroundHandlerDescriptor handler = Find(command);
+        postponed.Run(command, handler.Target);
+        bool isQueued = time is null || handler.IsQueued;
         int limit = options.Value.MaxCommandBytes;
         if ((isQueued ? serializer.SerializeWithin(command, limit) : serializer.Serialize(command)) is not { } content)
         {
             return new CatgaError(
                 ClusterErrorCodes.TooLarge,
-                $"{rule.Target.Name} is larger than JobOptions.MaxCommandBytes ({limit}) or "
+                $"{handler.Target.Name} is larger than JobOptions.MaxCommandBytes ({limit}) or "
                 + "MessageSerializerOptions.MaxPayloadBytes allows. Nothing was enqueued. Store large values "
                 + "elsewhere, and put their ID in the command.");
         }
@@ -93,7 +93,7 @@ internal sealed class RunFactory(
         {
             Id = id ?? (defaults.QueuesAllRuns ? store.Queues.CreateId(now) : Guid.CreateVersion7(now)),
             Job = "",
-            Message = rule.Target.Name,
+            Message = handler.Target.Name,
             Content = Encoding.UTF8.GetString(content),
             DueAt = time?.ToUniversalTime() ?? now,
             StartAt = time?.ToUniversalTime() ?? NextStart(now),
@@ -110,7 +110,7 @@ internal sealed class RunFactory(
             throw new InvalidOperationException($"{run.Message} cannot be enqueued. {reason}");
         if (id == Guid.Empty)
             return CatgaError.Invalid("The run ID must not be empty. Pass null to generate one.");
-        return rule.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
+        return handler.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
     }
 
     /// <summary>Creates the run of a timer. It has no key, so that it can be overwritten in any state.</summary>

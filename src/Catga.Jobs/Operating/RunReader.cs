@@ -5,7 +5,7 @@ using Catga.Jobs.Queues;
 namespace Catga.Jobs.Operating;
 
 /// <summary>Reads jobs, runs and queues, in a process that can use the store.</summary>
-internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader, ActiveRuns process)
+internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader, ActiveRuns activeRuns)
     : IRequestHandler<ReadJobs, IReadOnlyList<JobRecord>>, IRequestHandler<ReadRuns, IReadOnlyList<JobRun>>,
         IRequestHandler<SearchRuns, IReadOnlyList<JobRun>>, IRequestHandler<ReadQueues, IReadOnlyList<QueueStatus>>,
         IRequestHandler<ReadOutcomes, IReadOnlyList<RunOutcome>>
@@ -91,7 +91,7 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
                 : [];
         foreach ((Guid id, RunProgress reported) in records.SelectMany(CoordinationRecordExtensions.ReadProgress))
             progress[id] = reported;
-        foreach (ActiveRun own in process.All.Where(each => each.Progress is not null))
+        foreach (ActiveRun own in activeRuns.All.Where(each => each.Progress is not null))
             progress[own.Run.Id] = own.Progress!;
         return progress;
     }

@@ -7,7 +7,7 @@ namespace Catga.Jobs.Operating;
 
 /// <summary>Waits for the results of runs.</summary>
 internal sealed class RunResultWaiter(
-    RunResultSerializer results, RunCompletionPoller awaited, CurrentRun current, ResultTypeCheck types,
+    RunResultSerializer results, RunCompletionPoller poller, CurrentRun current, ResultTypeCheck types,
     RuntimeWarnings runtimeWarnings)
 {
     internal CatgaResult<TResponse> Read<TResponse>(CatgaResult<IReadOnlyList<RunOutcome>> found)
@@ -36,7 +36,7 @@ internal sealed class RunResultWaiter(
                     + "reach the concurrency limit, they wait forever. Give the other command a separate queue.");
             }
 
-            await awaited.WaitAsync(id, cancellationToken).ConfigureAwait(false);
+            await poller.WaitAsync(id, cancellationToken).ConfigureAwait(false);
         }
     }
 

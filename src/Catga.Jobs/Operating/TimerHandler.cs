@@ -10,8 +10,8 @@ namespace Catga.Jobs.Operating;
 /// so an attempt that has already started cannot commit. See <see cref="DetachedTimerRuns"/> for the exception.
 /// </remarks>
 internal sealed class TimerHandler(
-    IRunStore store, BackgroundHandlerRegistry rules, JobHistoryTrimmer history, RuntimeWarnings runtimeWarnings,
-    ActiveRuns process, TimeProvider clock)
+    IRunStore store, BackgroundHandlerRegistry handlers, JobHistoryTrimmer history, RuntimeWarnings runtimeWarnings,
+    ActiveRuns activeRuns, TimeProvider clock)
     : IRequestHandler<ChangeTimer, Unit>, IRequestHandler<TryCancelTimer, bool>
 {
     private DateTimeOffset Now => JobPlanner.Round(clock.GetUtcNow());
@@ -26,7 +26,7 @@ internal sealed class TimerHandler(
 
         // A handler that sets its own timer again can find its previous run, whose end is not stored yet.
         if (!isOwnHandler && runtimeWarnings.IsEnabled(WarningCode.TimerAlreadyRunning))
-            Array.ForEach([.. open, .. process.FindRunsOfTimer(request.Ids[0])], WarnIfTooLate);
+            Array.ForEach([.. open, .. activeRuns.FindRunsOfTimer(request.Ids[0])], WarnIfTooLate);
         return Unit.Value;
 
         async ValueTask<JobRun[]> PlanAsync(IReadOnlyList<JobRun> stored)
@@ -44,8 +44,8 @@ internal sealed class TimerHandler(
 
             // Two running handlers could each overwrite the other's run. If each also frees its own ID, they conflict.
             JobRun[] leaving = request.Run is not null && open is [{ State: JobRunState.Running } rival]
-                && DetachedTimerRuns.CanDetach(rival, rules)
-                ? [.. stored.Where(run => run.Id == own && DetachedTimerRuns.CanDetach(run, rules))]
+                && DetachedTimerRuns.CanDetach(rival, handlers)
+                ? [.. stored.Where(run => run.Id == own && DetachedTimerRuns.CanDetach(run, handlers))]
                 : [];
             JobRun[] detached =
                 isOwnHandler ? await DetachAsync([.. open, .. leaving], cancellationToken).ConfigureAwait(false) : [];
@@ -140,7 +140,7 @@ internal sealed class TimerHandler(
     // An earlier handler may be setting the timer under the other ID. Without a conflict, both timers would fire.
     private JobRun[] FenceOtherId(ChangeTimer request, IReadOnlyList<JobRun> stored, Guid id)
     {
-        if (stored.FirstOrDefault(run => DetachedTimerRuns.HasFiredWithoutTransaction(run, rules)) is not { } fired)
+        if (stored.FirstOrDefault(run => DetachedTimerRuns.HasFiredWithoutTransaction(run, handlers)) is not { } fired)
             return [];
 
         Guid other = request.Ids.First(each => each != id);
@@ -156,7 +156,7 @@ internal sealed class TimerHandler(
     {
         JobRun[] copies =
         [
-            .. open.Where(run => !run.IsStopping && DetachedTimerRuns.CanDetach(run, rules))
+            .. open.Where(run => !run.IsStopping && DetachedTimerRuns.CanDetach(run, handlers))
                 .Select(run => DetachedTimerRuns.Of(run) with { Version = 0 }),
         ];
         if (copies.Length == 0)
@@ -169,7 +169,7 @@ internal sealed class TimerHandler(
 
     private void WarnIfTooLate(JobRun replaced)
     {
-        if (replaced.State == JobRunState.Running && DetachedTimerRuns.LacksTransaction(replaced, rules))
+        if (replaced.State == JobRunState.Running && DetachedTimerRuns.LacksTransaction(replaced, handlers))
         {
             runtimeWarnings.Warn(
                 WarningCode.TimerAlreadyRunning,

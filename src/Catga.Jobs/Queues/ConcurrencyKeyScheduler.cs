@@ -9,7 +9,7 @@ namespace Catga.Jobs.Queues;
 /// queues, buses and requests can have the same key.
 /// </remarks>
 internal sealed class ConcurrencyKeyScheduler(
-    IRunStore store, JobWriter writer, BackgroundHandlerRegistry rules, JobHistoryTrimmer history)
+    IRunStore store, JobWriter writer, BackgroundHandlerRegistry handlers, JobHistoryTrimmer history)
 {
     private const int MaxAtOnce = 200;
 
@@ -72,7 +72,7 @@ internal sealed class ConcurrencyKeyScheduler(
             .ConfigureAwait(false);
     }
 
-    private bool SkipsDuplicates(JobRun run) => run.Job.Length == 0 && rules.SettingsOf(run).SkipsDuplicates;
+    private bool SkipsDuplicates(JobRun run) => run.Job.Length == 0 && handlers.SettingsOf(run).SkipsDuplicates;
 
     private ValueTask<IReadOnlyList<JobRun>> FindBlockedAsync(
         JobRun run, int max, CancellationToken cancellationToken) =>
@@ -84,12 +84,12 @@ internal sealed class ConcurrencyKeyScheduler(
         if (runs.Count == 0)
             return [];
 
-        RunQuery line = new(queue, RunStage.Ready, int.MaxValue)
+        RunQuery query = new(queue, RunStage.Ready, int.MaxValue)
         {
             IsOfHolders = true,
             Keys = [.. runs.Select(run => run.Key!).Distinct(StringComparer.Ordinal)],
         };
-        IReadOnlyList<JobRun> holders = await store.Queues.FindAsync(line, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<JobRun> holders = await store.Queues.FindAsync(query, cancellationToken).ConfigureAwait(false);
         return holders.DistinctBy(run => run.Key)
             .ToDictionary(run => run.Key!, run => (JobRun?)run, StringComparer.Ordinal);
     }

@@ -9,8 +9,8 @@ internal sealed class Heartbeat(
     IRunStore store,
     QueueCoordinator coordinator,
     StoreAccessRouter access,
-    ActiveRuns process,
-    BackgroundHandlerRegistry rules,
+    ActiveRuns activeRuns,
+    BackgroundHandlerRegistry handlers,
     TimeProvider clock,
     ILogger<Heartbeat> logger)
 {
@@ -29,9 +29,9 @@ internal sealed class Heartbeat(
             for (bool hadProgress = false, hasFailed = false; ;)
             {
                 await access.PauseAsync(Interval, clock, cancellationToken).ConfigureAwait(false);
-                ActiveRun[] active = [.. process.All];
+                ActiveRun[] active = [.. activeRuns.All];
                 bool hasProgress = Array.Exists(active, each => each.Progress is not null);
-                bool beats = store.WhyNoQueues is null && (process.TakeHasUsedQueue() || hasProgress || hadProgress
+                bool beats = store.WhyNoQueues is null && (activeRuns.TakeHasUsedQueue() || hasProgress || hadProgress
                     || Array.Exists(active, each => each.Run.Queue is not null));
                 if (beats && !store.Queues.WaitsForHandlers)
                     silence ??= clock.CreateTimer(_ => GiveUp(), state: null, MaxFailureDuration, MaxFailureDuration);
@@ -67,7 +67,7 @@ internal sealed class Heartbeat(
         Dictionary<Guid, RunProgress> progress = [];
         foreach (ActiveRun each in active.Where(each => each.Progress is not null))
             progress[each.Run.Id] = each.Progress!;
-        Beat beat = new(process.Worker, CoordinationRecordExtensions.Write(progress));
+        Beat beat = new(activeRuns.Worker, CoordinationRecordExtensions.Write(progress));
         IReadOnlyList<RunClaim> claims = await (access.IsHere
             ? coordinator.BeatAsync(beat, cancellationToken)
             : access.AskLeaderAsync(beat, cancellationToken)).ConfigureAwait(false);
@@ -91,7 +91,7 @@ internal sealed class Heartbeat(
         foreach (JobRun stored in await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false))
         {
             if (stored.IsStopping)
-                process.Cancel(run => run.Identity == stored.Identity && run.Version < stored.Version);
+                activeRuns.Cancel(run => run.Identity == stored.Identity && run.Version < stored.Version);
         }
     }
 
@@ -102,11 +102,11 @@ internal sealed class Heartbeat(
         bool waitsForPooler = Connection is { WaitsForPooler: true };
         ActiveRun[] runs =
         [
-            .. process.All.Where(each => each.Run.Queue is not null && !each.Cancelled.IsCancellationRequested
-                && !(waitsForPooler && rules.Find(each.Run.Message) is { Target.IsTransactional: true })),
+            .. activeRuns.All.Where(each => each.Run.Queue is not null && !each.Cancelled.IsCancellationRequested
+                && !(waitsForPooler && handlers.Find(each.Run.Message) is { Target.IsTransactional: true })),
         ];
         if (runs.Length > 0)
             JobLog.CancelsRuns(logger, runs.Length);
-        process.GiveUp(runs);
+        activeRuns.GiveUp(runs);
     }
 }

@@ -106,7 +106,7 @@ internal sealed class QueueCoordinator(
         if (store.Queues.Heartbeats is { } heartbeats)
             await heartbeats.PrepareAsync(cancellationToken).ConfigureAwait(false);
 
-        RunQuery line = new(request.Queue, RunStage.Ready, request.Free)
+        RunQuery query = new(request.Queue, RunStage.Ready, request.Free)
         {
             Until = now,
             Except = request.Except ?? [],
@@ -115,7 +115,7 @@ internal sealed class QueueCoordinator(
         bool hasTotal = options.Value.TotalQueueLimits.TryGetValue(request.Queue, out int total);
         QueueRateLimiter? rate = rates.Find(request.Queue);
         if (!hasTotal && rate is null && await store.Queues
-            .TryClaimAsync(line, request.Worker, request.Node, cancellationToken).ConfigureAwait(false) is { } claimed)
+            .TryClaimAsync(query, request.Worker, request.Node, cancellationToken).ConfigureAwait(false) is { } claimed)
         {
             return (claimed, null);
         }
@@ -126,8 +126,8 @@ internal sealed class QueueCoordinator(
             : null;
         if (rate is not null)
         {
-            line = line with { Max = int.Min(line.Max, rate.CountPermits(queueVersion!)) };
-            if (line.Max == 0)
+            query = query with { Max = int.Min(query.Max, rate.CountPermits(queueVersion!)) };
+            if (query.Max == 0)
                 return ([], rate.TimeToNextCheck);
         }
 
@@ -135,12 +135,13 @@ internal sealed class QueueCoordinator(
         {
             IReadOnlyList<RunClaim> claims =
                 await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
-            line = line with { Max = int.Min(line.Max, total - claims.Count(claim => claim.Queue == request.Queue)) };
-            if (line.Max <= 0)
+            query =
+                query with { Max = int.Min(query.Max, total - claims.Count(claim => claim.Queue == request.Queue)) };
+            if (query.Max <= 0)
                 return ([], null);
         }
 
-        IReadOnlyList<JobRun> ready = await store.Queues.FindAsync(line, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<JobRun> ready = await store.Queues.FindAsync(query, cancellationToken).ConfigureAwait(false);
         long sent = clock.GetTimestamp();
         queueVersion = rate is null ? queueVersion : RateLimitStamp.Renew(queueVersion!);
         IReadOnlyList<JobRun> saved = await writer.SaveFirstAsync(

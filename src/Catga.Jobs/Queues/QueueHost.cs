@@ -11,9 +11,9 @@ namespace Catga.Jobs.Queues;
 internal sealed class QueueHost(
     IRunStore store,
     StoreAccessRouter access,
-    BackgroundHandlerRegistry rules,
+    BackgroundHandlerRegistry handlers,
     JobAttempt attempt,
-    ActiveRuns process,
+    ActiveRuns activeRuns,
     JobHistoryTrimmer history,
     Heartbeat heartbeat,
     RunRescue rescue,
@@ -47,12 +47,12 @@ internal sealed class QueueHost(
         TimeSpan undisturbed =
             options.Value.ChosenStop ?? (defaults.StopsWithHost ? ofHost : options.Value.StopTimeout);
         await DrainAsync(undisturbed, cancellationToken).ConfigureAwait(false);
-        process.Cancel(static _ => true);
+        activeRuns.Cancel(static _ => true);
 
         // A handler that ignores cancellation can still succeed. Its heartbeat keeps others from retrying it meanwhile.
         using (TimeLimit rest = new(ofHost - undisturbed, clock.Real(), cancellationToken))
         {
-            await Task.WhenAll(process.All.Select(active => active.Attempt)).WaitAsync(rest.Token)
+            await Task.WhenAll(activeRuns.All.Select(active => active.Execution)).WaitAsync(rest.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -63,7 +63,7 @@ internal sealed class QueueHost(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        foreach (string queue in store.WhyNoQueues is null ? rules.Queues : [])
+        foreach (string queue in store.WhyNoQueues is null ? handlers.Queues : [])
             StartLoop(queue, JobOptions.DefaultConcurrencyLimit, stoppingToken);
 
         RestartingTaskRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
@@ -80,7 +80,7 @@ internal sealed class QueueHost(
     private async Task DrainAsync(TimeSpan longest, CancellationToken cancellationToken)
     {
         using TimeLimit limit = new(longest, clock.Real(), cancellationToken);
-        await process.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await activeRuns.DrainAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // The host can stop the replicated store before this service.
@@ -88,7 +88,7 @@ internal sealed class QueueHost(
         InitialBackoff,
         (failure, pause) =>
         {
-            if (!process.IsStopping || store.FindRefusal(failure) is null)
+            if (!activeRuns.IsStopping || store.FindRefusal(failure) is null)
                 log(logger, failure, pause);
         },
         clock,
@@ -99,7 +99,7 @@ internal sealed class QueueHost(
         int concurrencyLimit = options.Value.QueueLimits.TryGetValue(queue, out int limit) ? limit : defaultLimit;
         QueueRunSource source = ActivatorUtilities.CreateInstance<QueueRunSource>(services, queue, concurrencyLimit);
         RestartingTaskRunner runner = CreateRunner(JobLog.StoreFailed, source.Progress);
-        RunLoop loop = new(source, attempt, process, history, clock, logger);
+        RunLoop loop = new(source, attempt, activeRuns, history, clock, logger);
         _loops[queue] = Task.Run(() => runner.RunAsync(loop.RunAsync, cancellationToken), CancellationToken.None);
     }
 
@@ -129,7 +129,7 @@ internal sealed class QueueHost(
     private void ServeUndeclaredQueue(string queue, CancellationToken cancellationToken)
     {
         bool takesNoRuns = defaults.IdleReplicaTakesNoRuns && !options.Value.QueueLimits.ContainsKey(queue)
-            && rules.Queues.All(own => options.Value.QueueLimits.TryGetValue(own, out int limit) && limit == 0);
+            && handlers.Queues.All(own => options.Value.QueueLimits.TryGetValue(own, out int limit) && limit == 0);
         if (takesNoRuns || _loops.ContainsKey(queue))
             return;
 

@@ -13,8 +13,8 @@ internal sealed class QueueRunSource(
     int concurrencyLimit,
     QueueCoordinator coordinator,
     StoreAccessRouter access,
-    BackgroundHandlerRegistry rules,
-    ActiveRuns process,
+    BackgroundHandlerRegistry handlers,
+    ActiveRuns activeRuns,
     JobSignals signals,
     StalledWorkMonitor monitor,
     IOptions<JobOptions> options,
@@ -31,14 +31,14 @@ internal sealed class QueueRunSource(
     private static readonly TimeSpan ReconciliationWindow = TimeSpan.FromMinutes(2);
 
     // Without the attribute, a follower would ask the leader for work in applications that never enqueue any.
-    private readonly string[] _ofLeader =
+    private readonly string[] _leaderOnly =
     [
-        .. rules.ByName.Where(rule => rule.Value.NeedsLeader || (access.NeedsLeader && !rule.Value.IsMarked))
-            .Select(rule => rule.Key),
+        .. handlers.ByName.Where(each => each.Value.NeedsLeader || (access.NeedsLeader && !each.Value.IsMarked))
+            .Select(each => each.Key),
     ];
 
-    private readonly int _commands = rules.ByName.Count();
-    private readonly List<string> _unknown = [];
+    private readonly int _handlerCount = handlers.ByName.Count();
+    private readonly List<string> _unknownCommands = [];
     private FreeSlot? _slot;
     private DateTimeOffset _nextCheck;
     private DateTimeOffset _nextPoll;
@@ -56,22 +56,22 @@ internal sealed class QueueRunSource(
     public TimeSpan TimeToFinish => TimeSpan.Zero;
 
     /// <summary>The commands that this process leaves to the leader at the moment.</summary>
-    private string[] ForLeader => access.Leadership is null ? _ofLeader : [];
+    private string[] ForLeader => access.Leadership is null ? _leaderOnly : [];
 
     // An expired leadership term rejects the command, and the run returns to its queue.
     public LeadershipTerm? FindLeadership(JobRun run) =>
-        rules.Find(run.Message)!.NeedsLeader ? access.Leadership ?? new(0, new(canceled: true)) : null;
+        handlers.Find(run.Message)!.NeedsLeader ? access.Leadership ?? new(0, new(canceled: true)) : null;
 
     public async Task EndAsync(IReadOnlyList<AttemptOutcome> ended, CancellationToken cancellationToken)
     {
-        if (process.IsStopping && await WithdrawSlotAsync(cancellationToken).ConfigureAwait(false) is [var late])
+        if (activeRuns.IsStopping && await WithdrawSlotAsync(cancellationToken).ConfigureAwait(false) is [var late])
             ended = [.. ended, new(late, AttemptOutcomeKind.Interrupted)];
-        await SendEndsAsync(ended, mustRead: false, cancellationToken).ConfigureAwait(false);
+        await SendOutcomesAsync(ended, mustRead: false, cancellationToken).ConfigureAwait(false);
 
         // A run can be detached until its outcome is stored, so the copies are completed last. Most runs have no copy.
-        IEnumerable<AttemptOutcome> ofCopies = ended.Where(end => DetachedTimerRuns.CanDetach(end.Run, rules))
-            .Select(end => end with { Run = DetachedTimerRuns.Of(end.Run) });
-        await SendEndsAsync(ofCopies, mustRead: true, cancellationToken).ConfigureAwait(false);
+        IEnumerable<AttemptOutcome> ofCopies = ended.Where(each => DetachedTimerRuns.CanDetach(each.Run, handlers))
+            .Select(outcome => outcome with { Run = DetachedTimerRuns.Of(outcome.Run) });
+        await SendOutcomesAsync(ofCopies, mustRead: true, cancellationToken).ConfigureAwait(false);
     }
 
     public async Task<TakenRuns> ExchangeAsync(
@@ -92,7 +92,7 @@ internal sealed class QueueRunSource(
         taken = taken with { Runs = [.. added, .. taken.Runs] };
         if (running.Count + taken.Runs.Count < concurrencyLimit && !options.Value.HasSharedLimit(queue))
         {
-            string[] unknown = [.. _unknown];
+            string[] unknown = [.. _unknownCommands];
             Signal.FreeSlot = _slot = new(Signal, run => CreateClaimRequest(run, unknown), cancellationToken);
         }
 
@@ -102,12 +102,12 @@ internal sealed class QueueRunSource(
     private NewRunClaimRequest? CreateClaimRequest(JobRun run, string[] unknown)
     {
         string[] except = [.. ForLeader, .. unknown];
-        return process.IsStopping || except.Contains(run.Message, StringComparer.Ordinal)
-            || (options.Value.MaxConcurrency is { } most && process.All.Count >= most) || !coordinator.CanClaimNow()
+        return activeRuns.IsStopping || except.Contains(run.Message, StringComparer.Ordinal)
+            || (options.Value.MaxConcurrency is { } most && activeRuns.All.Count >= most) || !coordinator.CanClaimNow()
             ? null
             : new(
                 new(queue, RunStage.Ready, Max: 1) { Until = clock.GetUtcNow(), Except = except, IsForWorker = true },
-                process.Worker,
+                activeRuns.Worker,
                 access.Node);
     }
 
@@ -152,17 +152,17 @@ internal sealed class QueueRunSource(
             && ended.All(each =>
                 each is { End: AttemptOutcomeKind.Committed or AttemptOutcomeKind.Succeeded, Run.HoldsKey: false });
         bool isWoken = Signal.TakeStoreChanged() || (ended.Count > 0 && !_isDrained);
-        if (free <= 0 || except.Length == _commands || (access.NeedsLeader && !access.KnowsLeader))
+        if (free <= 0 || except.Length == _handlerCount || (access.NeedsLeader && !access.KnowsLeader))
             return new([], now + PollingInterval);
         if (!isWoken && now < _nextCheck)
             return new([], _nextCheck);
 
         _hasKeys |= ended.Any(outcome => outcome.Run.HoldsKey);
-        ExchangeRuns request = new(process.Worker, access.Node, queue, [])
+        ExchangeRuns request = new(activeRuns.Worker, access.Node, queue, [])
         {
             Free = free,
             IsSure = (isWoken || _isDrained) && !_hasKeys && now < _nextPoll,
-            Except = [.. except, .. _unknown],
+            Except = [.. except, .. _unknownCommands],
             Known = (running.Length + ended.Count > 0 || _isDrained || now < _reconcileUntil) && now >= _nextComparison
                 ? [.. running.SelectMany(DetachedTimerRuns.FormsOf).Select(run => run.Id)]
                 : null,
@@ -176,7 +176,7 @@ internal sealed class QueueRunSource(
         DateTimeOffset previousDeadline = _reconcileUntil;
         (_reconcileUntil, _isDrained) = (now + ReconciliationWindow, false);
         ExchangedRuns answer = await SendAsync(request, mustRead: false, cancellationToken).ConfigureAwait(false);
-        List<JobRun> chosen = await ChooseAsync(answer.Runs, cancellationToken).ConfigureAwait(false);
+        List<JobRun> chosen = await ReleaseUnknownAsync(answer.Runs, cancellationToken).ConfigureAwait(false);
         _reconcileUntil = previousDeadline;
         _hasKeys |= answer.HasKeys;
         _nextCheck = now + (answer.Pause < PollingInterval ? answer.Pause.Value : PollingInterval);
@@ -189,7 +189,7 @@ internal sealed class QueueRunSource(
     private int CountFree(int running, int ended)
     {
         // A run whose outcome cannot be stored uses no slot, unless the store rejects nearly all outcomes.
-        ICollection<ActiveRun> all = process.All;
+        ICollection<ActiveRun> all = activeRuns.All;
         int CountIdle(string? only) => int.Min(
             all.Count(each => each.WaitsForStore && (only is null || each.Run.Queue == only)), MaxTakenAtOnce);
         running -= CountIdle(queue);
@@ -202,12 +202,13 @@ internal sealed class QueueRunSource(
     }
 
     /// <summary>Releases the runs for which this process has no handler, and returns the others.</summary>
-    private async Task<List<JobRun>> ChooseAsync(IReadOnlyList<JobRun> taken, CancellationToken cancellationToken)
+    private async Task<List<JobRun>> ReleaseUnknownAsync(
+        IReadOnlyList<JobRun> taken, CancellationToken cancellationToken)
     {
-        JobRun[] returned = [.. taken.Where(run => rules.Find(run.Message) is null)];
-        foreach (JobRun run in returned.Where(run => !_unknown.Contains(run.Message)))
+        JobRun[] returned = [.. taken.Where(run => handlers.Find(run.Message) is null)];
+        foreach (JobRun run in returned.Where(run => !_unknownCommands.Contains(run.Message)))
         {
-            _unknown.Add(run.Message);
+            _unknownCommands.Add(run.Message);
             if (run is { IsDelivery: false, Job: "" })
                 JobLog.UnknownCommand(logger, run.Message);
         }
@@ -215,18 +216,18 @@ internal sealed class QueueRunSource(
         await EndAsync(
             [.. returned.Select(run => new AttemptOutcome(run, AttemptOutcomeKind.Interrupted))], cancellationToken)
             .ConfigureAwait(false);
-        return [.. taken.Where(run => rules.Find(run.Message) is not null)];
+        return [.. taken.Where(run => handlers.Find(run.Message) is not null)];
     }
 
-    private async Task SendEndsAsync(
+    private async Task SendOutcomesAsync(
         IEnumerable<AttemptOutcome> ended, bool mustRead, CancellationToken cancellationToken)
     {
         int most = access.IsHere ? MaxTakenAtOnce : MaxOutcomesPerRequest;
         ILookup<bool, AttemptOutcome> isLarge =
-            ended.Where(RunCompleter.IsUnsaved).ToLookup(end => end.Result is not null);
+            ended.Where(RunCompleter.IsUnsaved).ToLookup(outcome => outcome.Result is not null);
         foreach (AttemptOutcome[] some in isLarge[false].Chunk(most).Concat(isLarge[true].Chunk(1)))
         {
-            await SendAsync(new(process.Worker, access.Node, queue, some), mustRead, cancellationToken)
+            await SendAsync(new(activeRuns.Worker, access.Node, queue, some), mustRead, cancellationToken)
                 .ConfigureAwait(false);
         }
     }
@@ -237,8 +238,8 @@ internal sealed class QueueRunSource(
         : access.AskLeaderAsync(
             request with
             {
-                Ended =
-                    [.. request.Ended.Select(end => end with { Run = end.Run with { Content = "", Headers = null } })],
+                Ended = [.. request.Ended.Select(
+                    each => each with { Run = each.Run with { Content = "", Headers = null } })],
             },
             cancellationToken);
 }

@@ -4,7 +4,7 @@ namespace Catga.Jobs.Queues;
 
 /// <summary>Reads the status of all queues, and explains why due work is stuck.</summary>
 internal sealed class QueueStatusReader(
-    IRunStore store, BackgroundHandlerRegistry rules, QueueRateLimiters rates, QueueHolds holds, TimeProvider clock)
+    IRunStore store, BackgroundHandlerRegistry handlers, QueueRateLimiters rates, QueueHolds holds, TimeProvider clock)
 {
     private const int MaxUnknownCommands = 10;
 
@@ -33,7 +33,8 @@ internal sealed class QueueStatusReader(
             holds.RecordHold(name, pause.Until);
         List<QueueStatus> all = [];
         foreach (string name in counts.Select(queue => queue.Key).Append("").Concat(pauses.Keys)
-            .Union(store.WhyNoQueues is null ? rules.Queues : [], StringComparer.Ordinal).Order(StringComparer.Ordinal))
+            .Union(store.WhyNoQueues is null ? handlers.Queues : [], StringComparer.Ordinal)
+            .Order(StringComparer.Ordinal))
         {
             long Sum(JobRunState state, Func<RunCount, bool>? only = null) =>
                 counts[name].Where(each => each.State == state && only?.Invoke(each) != false).Sum(each => each.Count);
@@ -96,7 +97,7 @@ internal sealed class QueueStatusReader(
         (List<string> unknown, List<string> problems) = ([], []);
         JobRun? next = await FindNextAsync(queue.Name, [], now, cancellationToken).ConfigureAwait(false);
         queue = queue with { OldestDue = next is null ? null : RunMetrics.DueSince(next) };
-        while (next is not null && rules.Find(next.Message) is null && unknown.Count < MaxUnknownCommands)
+        while (next is not null && handlers.Find(next.Message) is null && unknown.Count < MaxUnknownCommands)
         {
             // A web process normally lacks the handlers for a worker's events and jobs. Only a stall is a problem.
             bool isUsual = next.IsDelivery || next is { Job: not "", Queue: not null };

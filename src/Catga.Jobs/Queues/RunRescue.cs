@@ -9,7 +9,7 @@ namespace Catga.Jobs.Queues;
 /// A process counts how long it has itself seen the same heartbeat. So no clocks are compared, and a run can last for
 /// days. It adds that time to the heartbeat's record, so that the count survives if this process ends too.
 /// </remarks>
-internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns process, ILogger<RunRescue> logger)
+internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns activeRuns, ILogger<RunRescue> logger)
 {
     // Workers on earlier releases rely on this timeout.
     private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(10);
@@ -44,7 +44,7 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns pr
         IReadOnlyList<RunClaim> claims = store.Queues.Heartbeats?.RecentClaims
             ?? await store.Queues.ReadClaimsAsync(cancellationToken).ConfigureAwait(false);
         ILookup<string, RunClaim> workers =
-            claims.Where(claim => claim.Worker != process.Worker)
+            claims.Where(claim => claim.Worker != activeRuns.Worker)
                 .ToLookup(claim => claim.Worker, StringComparer.Ordinal);
         IReadOnlyList<CoordinationRecord> records =
             workers.Count == 0

@@ -27,7 +27,7 @@ internal sealed class ConsumedQueue : IDisposable
         _sharedSlots = own?.MaxParallelMessages is null ? sharedSlots : null;
 
         // The messages that wait behind a failed one with the same key must leave room for the others.
-        Time = new(
+        Prefetch = new(
             options.AcknowledgementTimeout,
             own?.HandlerTimeout ?? options.HandlerTimeout,
             maxPrefetch: int.Min(_limit * (options.KeepsOrder ? 16 : 4), MaxPrefetch));
@@ -43,7 +43,7 @@ internal sealed class ConsumedQueue : IDisposable
     /// <summary>The policy for retries. It has no jitter, because each delay has a queue on the broker.</summary>
     internal AttemptPolicy Attempts { get; }
 
-    internal PrefetchLimiter Time { get; }
+    internal PrefetchLimiter Prefetch { get; }
 
     internal int Limit => _limit;
 

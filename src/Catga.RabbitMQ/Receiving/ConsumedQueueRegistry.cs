@@ -25,14 +25,14 @@ internal sealed class ConsumedQueueRegistry(
 
     public void Dispose()
     {
-        foreach ((_, ConsumedQueue lane) in _byQueue ?? [])
-            lane.Dispose();
+        foreach ((_, ConsumedQueue queue) in _byQueue ?? [])
+            queue.Dispose();
         _sharedSlots.Dispose();
     }
 
     private Dictionary<string, ConsumedQueue> Create()
     {
-        Dictionary<string, ConsumedQueue> lanes = new(StringComparer.Ordinal);
+        Dictionary<string, ConsumedQueue> byName = new(StringComparer.Ordinal);
         KeyedAsyncLock<string> sharedOrder = new();
         foreach (string queue in queues.FindQueues(receiver.Messages))
         {
@@ -41,28 +41,28 @@ internal sealed class ConsumedQueueRegistry(
             // A slow handler in a separate queue must not block the key for the other handlers of its event.
             bool isApart = options.Value.Queues.ContainsKey(queue)
                 || messages[true].Any(message => messages[false].Any(other => other.Name == message.Name));
-            lanes[queue] = new(queue, options.Value, _sharedSlots)
+            byName[queue] = new(queue, options.Value, _sharedSlots)
             {
                 Messages = [.. messages[true]], Order = isApart ? new() : sharedOrder,
             };
         }
 
-        return lanes;
+        return byName;
     }
 }
 
 /// <summary>Reports options for a queue that is not consumed, perhaps because it was renamed.</summary>
 internal sealed class UnusedQueueOptionsCheck(
-    ConsumedQueueRegistry lanes, IOptions<RabbitMqOptions> options) : IStartupCheck
+    ConsumedQueueRegistry queues, IOptions<RabbitMqOptions> options) : IStartupCheck
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        foreach (string queue in options.Value.Queues.Keys.Where(queue => lanes.Find(queue) is null))
+        foreach (string queue in options.Value.Queues.Keys.Where(queue => queues.Find(queue) is null))
         {
             report.ErrorIfStrict(
                 WarningCode.UnreadQueue,
                 $"ForQueue(\"{queue}\") has no effect, because this process reads only the queues "
-                + $"{StartupReport.List(lanes.All.Select(lane => lane.Queue))}. Use the queue name from [FromBus].");
+                + $"{StartupReport.List(queues.All.Select(each => each.Queue))}. Use the queue name from [FromBus].");
         }
 
         return default;

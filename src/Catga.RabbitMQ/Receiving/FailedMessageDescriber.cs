@@ -9,7 +9,7 @@ namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Describes a failed message for operators.</summary>
 internal sealed class FailedMessageDescriber(
-    IMessageFormat format, IMessageReceiver receiver, QueueTopology queues, ConsumedQueueRegistry lanes)
+    IMessageFormat format, IMessageReceiver receiver, QueueTopology queues, ConsumedQueueRegistry consumed)
 {
     internal FailedDelivery Read(BasicGetResult taken)
     {
@@ -53,7 +53,7 @@ internal sealed class FailedMessageDescriber(
                     taken.BasicProperties,
                     content),
                 receiver.Messages,
-                lanes.Find(queue)?.Messages ?? [])[0];
+                consumed.Find(queue)?.Messages ?? [])[0];
         }
         catch (FormatException)
         {

@@ -5,8 +5,8 @@ namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Lists the failed messages for operators, and replays or discards them on request.</summary>
 internal sealed class FailedMessageOperations(
-    BrokerConnection connection, FailedQueue queue, QueueTopology queues, ConsumedQueueRegistry lanes,
-    PendingRetryTracker retried)
+    BrokerConnection connection, FailedQueue queue, QueueTopology queues, ConsumedQueueRegistry consumed,
+    PendingRetryTracker retries)
     : IFailedDeliveries, IDeliveryAdministration, IDisposable
 {
     // While one caller holds messages, another one would not see them.
@@ -61,15 +61,15 @@ internal sealed class FailedMessageOperations(
     public async ValueTask<(int Waiting, int Retried)> CountWaitingAsync(CancellationToken cancellationToken)
     {
         _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
-        (int waiting, int delayed) = (0, retried.WaitingHere);
-        foreach (ConsumedQueue lane in lanes.All)
-            waiting += await queue.CountAsync(lane.Queue, cancellationToken).ConfigureAwait(false);
+        (int waiting, int delayed) = (0, retries.WaitingHere);
+        foreach (ConsumedQueue source in consumed.All)
+            waiting += await queue.CountAsync(source.Queue, cancellationToken).ConfigureAwait(false);
         foreach (TimeSpan delay in queues.Delays)
             delayed += await queue.CountAsync(queues.RetryQueue(delay), cancellationToken).ConfigureAwait(false);
         return (waiting, delayed);
     }
 
-    public IReadOnlyList<RetriedDelivery> ListRetried() => retried.List();
+    public IReadOnlyList<RetriedDelivery> ListRetried() => retries.List();
 
     public void Dispose() => _mutex.Dispose();
 

@@ -11,7 +11,7 @@ namespace Catga.RabbitMQ.Receiving;
 /// A message can only be read by taking it from the queue. Requeuing it would count as a delivery, and the queue may
 /// delete it after a delivery limit that a client cannot read. So each message that stays is replaced by a copy.
 /// </remarks>
-internal sealed class FailedQueue(BrokerConnection connection, QueueTopology queues, FailedMessageDescriber reader)
+internal sealed class FailedQueue(BrokerConnection connection, QueueTopology queues, FailedMessageDescriber describer)
 {
     // Copies go to the end of the queue, which therefore keeps its order only if all messages are copied.
     private const int MaxInOrder = 1_000;
@@ -100,7 +100,7 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
 
     private async Task SettleAsync(IChannel channel, BasicGetResult taken, Round round)
     {
-        FailureDecision decision = round.IsStopped ? FailureDecision.Keep : round.Decide(reader.Read(taken));
+        FailureDecision decision = round.IsStopped ? FailureDecision.Keep : round.Decide(describer.Read(taken));
         if (decision == FailureDecision.SendAgain)
         {
             round.Refusal = await TryPublishAsync(channel, MessageCopy.CreateReplay(taken, queues.Queue))

@@ -11,18 +11,18 @@ namespace Catga.RabbitMQ.Receiving;
 internal sealed class HandlerInvoker(
     IMessageReceiver receiver,
     IMessageFormat format,
-    ConsumedQueueRegistry lanes,
+    ConsumedQueueRegistry consumed,
     QueueTopology queues,
-    SiblingApplicationBindings others,
+    SiblingApplicationBindings siblings,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock)
 {
     /// <summary>Reads a message once for each of its types that has handlers in its queue.</summary>
     /// <exception cref="FormatException">The message cannot be read.</exception>
-    internal TypedEnvelope[] Read(ReceivedDelivery arrival)
+    internal TypedEnvelope[] Read(ReceivedDelivery received)
     {
-        IReadOnlyCollection<IncomingMessage> ofQueue = lanes.Find(arrival.Queue)?.Messages ?? [];
-        MessageEnvelope[] all = format.Read(arrival.Delivery, receiver.Messages, ofQueue);
+        IReadOnlyCollection<IncomingMessage> ofQueue = consumed.Find(received.Queue)?.Messages ?? [];
+        MessageEnvelope[] all = format.Read(received.Delivery, receiver.Messages, ofQueue);
         TypedEnvelope[] found =
             [.. from each in all from entry in ofQueue where entry.Name == each.Name
                 select new TypedEnvelope(each, entry)];
@@ -34,47 +34,48 @@ internal sealed class HandlerInvoker(
         // A fanout exchange gives each queue a copy. Otherwise, the message was queued here before its handlers moved
         // to other queues.
         bool isCopy = options.Value is { UsesMassTransit: false, ExchangeType: ExchangeType.Fanout }
-            && arrival.Delivery.Exchange == options.Value.Exchange
+            && received.Delivery.Exchange == options.Value.Exchange
             && receiver.Messages.Any(message => message.Name == all[0].Name);
         return isCopy ? [] : [.. all.Select(each => new TypedEnvelope(each, Entry: null))];
     }
 
     /// <summary>Makes one attempt. The caller holds a concurrency slot.</summary>
-    /// <param name="arrival">The message.</param>
+    /// <param name="received">The message.</param>
     /// <param name="readings">What <see cref="Read"/> has returned.</param>
     /// <param name="failedAttempts">How many attempts have failed.</param>
     /// <param name="progress">What the handlers have done. The attempt adds to it.</param>
     /// <param name="cancellationToken">Cancelled when the service stops.</param>
     /// <returns>The failures; none if the message is handled.</returns>
     internal async Task<List<HandlerFailure>> TryAsync(
-        ReceivedDelivery arrival,
+        ReceivedDelivery received,
         TypedEnvelope[] readings,
         int failedAttempts,
         HandlerProgress progress,
         CancellationToken cancellationToken)
     {
-        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
+        IReadOnlyBasicProperties properties = received.Delivery.BasicProperties;
         List<HandlerFailure> failures = [];
         foreach ((MessageEnvelope envelope, IncomingMessage? entry) in readings)
         {
             MessageDelivery delivery = new()
             {
-                Origin = $"queue {arrival.Queue}",
+                Origin = $"queue {received.Queue}",
                 Entry = entry,
                 Progress = progress,
                 Sender = properties.AppId,
                 System = "rabbitmq",
-                IsFirst = entry is not null && !arrival.Delivery.Redelivered
+                IsFirst = entry is not null && !received.Delivery.Redelivered
                     && properties.ReadText(HeaderNames.First) is not null,
                 FailedAttempts = failedAttempts,
-                Timeout = arrival.ConsumedQueue.Time.TimeoutAfter(clock.GetElapsedTime(arrival.Time)),
+                Timeout = received.ConsumedQueue.Prefetch.TimeoutAfter(clock.GetElapsedTime(received.Time)),
             };
             try
             {
-                RequireQueue(arrival, envelope);
+                RequireQueue(received, envelope);
                 MessageEnvelope named = envelope;
                 if (entry is null
-                    && await FindOfOthersAsync(arrival, envelope, cancellationToken).ConfigureAwait(false) is { } other)
+                    && await FindOfOthersAsync(received, envelope, cancellationToken).ConfigureAwait(false)
+                        is { } other)
                 {
                     (named, delivery) = (envelope with { Name = other.Name }, delivery with { Entry = other });
                 }
@@ -100,23 +101,24 @@ internal sealed class HandlerInvoker(
 
     // The message may be meant for another application. This application's handlers then get it from their own queues.
     private async Task<IncomingMessage?> FindOfOthersAsync(
-        ReceivedDelivery arrival, MessageEnvelope envelope, CancellationToken cancellationToken)
+        ReceivedDelivery received, MessageEnvelope envelope, CancellationToken cancellationToken)
     {
-        string? name = await others.FindMessageAsync(arrival.Queue, format.NamesOf(arrival.Delivery), cancellationToken)
+        string? name = await siblings
+            .FindMessageAsync(received.Queue, format.NamesOf(received.Delivery), cancellationToken)
             .ConfigureAwait(false);
         Type type = receiver.Messages.FirstOrDefault(message => message.Name == envelope.Name)?.Type ?? typeof(object);
-        return name is null ? null : new(name, type) { Queue = arrival.Queue == queues.Queue ? null : arrival.Queue };
+        return name is null ? null : new(name, type) { Queue = received.Queue == queues.Queue ? null : received.Queue };
     }
 
     // When an operator replays the message, it is meant for the current handlers.
-    private void RequireQueue(ReceivedDelivery arrival, MessageEnvelope envelope)
+    private void RequireQueue(ReceivedDelivery received, MessageEnvelope envelope)
     {
-        if (lanes.Find(arrival.Queue) is null
-            && arrival.Delivery.BasicProperties.ReadText(HeaderNames.ForgivenAttempts) is null)
+        if (consumed.Find(received.Queue) is null
+            && received.Delivery.BasicProperties.ReadText(HeaderNames.ForgivenAttempts) is null)
         {
             throw new UndeliverableMessageException(
                 envelope,
-                $"The message came from the queue '{arrival.Queue}', which this replica does not read. If you resend "
+                $"The message came from the queue '{received.Queue}', which this replica does not read. If you resend "
                 + "it, it goes to all handlers for its type.")
             {
                 IsUnknown = true,

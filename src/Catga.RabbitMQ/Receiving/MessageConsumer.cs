@@ -11,12 +11,12 @@ namespace Catga.RabbitMQ.Receiving;
 /// <summary>Takes messages from the queues, and acknowledges each once it is handled or stored elsewhere.</summary>
 internal sealed class MessageConsumer(
     IMessageReceiver receiver,
-    RetryingMessageProcessor handling,
-    FailedMessageMover moves,
+    RetryingMessageProcessor processor,
+    FailedMessageMover mover,
     QueueTopology queues,
-    ConsumedQueueRegistry lanes,
-    PoisonMessageDetector suspects,
-    SharedServiceNameResolver naming,
+    ConsumedQueueRegistry consumed,
+    PoisonMessageDetector poisonDetector,
+    SharedServiceNameResolver resolver,
     TimeProvider clock,
     ILogger<MessageConsumer> logger) : IBrokerSessionParticipant
 {
@@ -35,7 +35,7 @@ internal sealed class MessageConsumer(
 
     public async Task StartAsync(BrokerSession session, CancellationToken cancellationToken)
     {
-        await naming.AgreeAsync(session, cancellationToken).ConfigureAwait(false);
+        await resolver.AgreeAsync(session, cancellationToken).ConfigureAwait(false);
         if (receiver.Messages.Count == 0)
             return;
 
@@ -43,11 +43,11 @@ internal sealed class MessageConsumer(
         await session.UseChannelAsync(
             channel => queues.DeclareAsync(session, channel, receiver.Messages, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        foreach (ConsumedQueue lane in lanes.All)
+        foreach (ConsumedQueue queue in consumed.All)
         {
             IChannel channel = await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
-            Subscription first = await SubscribeAsync(session, channel, lane, cancellationToken).ConfigureAwait(false);
-            _ = RenewAsync(session, connection, lane, first, cancellationToken);
+            Subscription first = await SubscribeAsync(session, channel, queue, cancellationToken).ConfigureAwait(false);
+            _ = RenewAsync(session, connection, queue, first, cancellationToken);
         }
 
         _ = BindAgainAsync(session, connection, cancellationToken);
@@ -74,14 +74,14 @@ internal sealed class MessageConsumer(
         await Task.WhenAll(_subscriptions.Values.Select(each => each.FlushAsync())).ConfigureAwait(false);
     }
 
-    public Task CompleteAsync() => Task.WhenAll(lanes.All.Select(lane => lane.CompleteAsync()));
+    public Task CompleteAsync() => Task.WhenAll(consumed.All.Select(queue => queue.CompleteAsync()));
 
     private async Task<Subscription> SubscribeAsync(
-        BrokerSession session, IChannel channel, ConsumedQueue lane, CancellationToken cancellationToken)
+        BrokerSession session, IChannel channel, ConsumedQueue queue, CancellationToken cancellationToken)
     {
-        Subscription subscription = _subscriptions[lane] = new(
-            session, channel, lane, (own, delivery) => Receive(session, own, lane, delivery, cancellationToken));
-        await subscription.ConsumeAsync(lane.Time.Prefetch, cancellationToken).ConfigureAwait(false);
+        Subscription subscription = _subscriptions[queue] = new(
+            session, channel, queue, (own, delivery) => Receive(session, own, queue, delivery, cancellationToken));
+        await subscription.ConsumeAsync(queue.Prefetch.Prefetch, cancellationToken).ConfigureAwait(false);
         return subscription;
     }
 
@@ -111,7 +111,7 @@ internal sealed class MessageConsumer(
     private async Task RenewAsync(
         BrokerSession session,
         IConnection connection,
-        ConsumedQueue lane,
+        ConsumedQueue queue,
         Subscription current,
         CancellationToken cancellationToken)
     {
@@ -120,7 +120,7 @@ internal sealed class MessageConsumer(
             while (await Task.WhenAny(current.Retired, session.Ended).WaitAsync(cancellationToken)
                 .ConfigureAwait(false) == current.Retired && !_isStopping)
             {
-                RabbitMqLog.PrefetchChanged(logger, lane.Queue, lane.Time.Prefetch);
+                RabbitMqLog.PrefetchChanged(logger, queue.Queue, queue.Prefetch.Prefetch);
                 Task done = Task.WhenAny(current.Idle, session.Ended);
                 await done.WaitAsync(await current.Retired.ConfigureAwait(false), clock, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -128,7 +128,7 @@ internal sealed class MessageConsumer(
                 IChannel channel =
                     await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
                 await current.CloseAsync(channel).ConfigureAwait(false);
-                current = await SubscribeAsync(session, channel, lane, cancellationToken).ConfigureAwait(false);
+                current = await SubscribeAsync(session, channel, queue, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception failure)
@@ -141,7 +141,7 @@ internal sealed class MessageConsumer(
     private void Receive(
         BrokerSession session,
         Subscription subscription,
-        ConsumedQueue lane,
+        ConsumedQueue source,
         BasicDeliverEventArgs delivery,
         CancellationToken cancellationToken)
     {
@@ -156,14 +156,15 @@ internal sealed class MessageConsumer(
             delivery.Body.ToArray(),
             cancellationToken);
         string queue =
-            (lane.Queue == queues.Queue ? delivery.BasicProperties.ReadText(HeaderNames.Queue) : null) ?? lane.Queue;
-        string? key = queue != lane.Queue ? null
-            : lane.Limit == 1 ? ""
+            (source.Queue == queues.Queue ? delivery.BasicProperties.ReadText(HeaderNames.Queue) : null)
+            ?? source.Queue;
+        string? key = queue != source.Queue ? null
+            : source.Limit == 1 ? ""
             : copy.BasicProperties.ReadText(HeaderNames.Key);
-        ReceivedDelivery arrival = new(copy, lane, key, clock.GetTimestamp(), subscription.Ended) { Queue = queue };
+        ReceivedDelivery received = new(copy, source, key, clock.GetTimestamp(), subscription.Ended) { Queue = queue };
         if (HasCrashCount(copy))
-            _crashResets[copy] = () => ResetCrashesAsync(session, subscription, arrival);
-        suspects.Schedule(arrival, judged => HandleAsync(session, subscription, judged, cancellationToken));
+            _crashResets[copy] = () => ResetCrashesAsync(session, subscription, received);
+        poisonDetector.Schedule(received, judged => HandleAsync(session, subscription, judged, cancellationToken));
     }
 
     private static bool HasCrashCount(BasicDeliverEventArgs delivery) =>
@@ -171,31 +172,32 @@ internal sealed class MessageConsumer(
 
     // The next process would mistake a graceful stop for a crash, so a rolling update could dead-letter a slow message.
     private static async Task ResetCrashesAsync(
-        BrokerSession session, Subscription subscription, ReceivedDelivery arrival)
+        BrokerSession session, Subscription subscription, ReceivedDelivery received)
     {
         if (subscription.Ended.IsCompleted)
             return;
 
-        Publication copy = MessageCopy.CreateAfterCrash(arrival);
+        Publication copy = MessageCopy.CreateAfterCrash(received);
         copy.Properties.Headers!.Remove(HeaderNames.Crashes);
         await session.PublishAsync(copy, requiresQueue: true, CancellationToken.None).ConfigureAwait(false);
-        subscription.AcknowledgementBatcher.Add(arrival.Delivery.DeliveryTag, isRedelivered: true);
+        subscription.AcknowledgementBatcher.Add(received.Delivery.DeliveryTag, isRedelivered: true);
     }
 
     private async Task HandleAsync(
-        BrokerSession session, Subscription subscription, ReceivedDelivery arrival, CancellationToken cancellationToken)
+        BrokerSession session, Subscription subscription, ReceivedDelivery received,
+        CancellationToken cancellationToken)
     {
         if (_isStopping || !subscription.TryBegin())
             return; // The broker delivers the message again.
-        PrefetchLimiter time = arrival.ConsumedQueue.Time;
+        PrefetchLimiter prefetch = received.ConsumedQueue.Prefetch;
         TaskCompletionSource? move = null;
         try
         {
-            FailedMessageReplacement? replacement = await handling
-                .HandleAsync(arrival with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
+            FailedMessageReplacement? replacement = await processor
+                .HandleAsync(received with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
             if (replacement is { Copy: null })
                 return;
-            if (HasCrashCount(arrival.Delivery) && !_crashResets.TryRemove(arrival.Delivery, out _))
+            if (HasCrashCount(received.Delivery) && !_crashResets.TryRemove(received.Delivery, out _))
                 return; // The message was already replaced during shutdown.
             if (replacement is { Copy: { } copy })
             {
@@ -203,15 +205,15 @@ internal sealed class MessageConsumer(
                 move = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 _moves[move.Task] = true;
                 cancellationToken.ThrowIfCancellationRequested();
-                await moves.MoveAsync(session, copy, cancellationToken).ConfigureAwait(false);
-                await handling.ReportAsync(session, arrival, replacement).ConfigureAwait(false);
+                await mover.MoveAsync(session, copy, cancellationToken).ConfigureAwait(false);
+                await processor.ReportAsync(session, received, replacement).ConfigureAwait(false);
             }
 
-            subscription.AcknowledgementBatcher.Add(arrival.Delivery.DeliveryTag, arrival.Delivery.Redelivered);
-            if (arrival.Verdict != CrashVerdict.None)
+            subscription.AcknowledgementBatcher.Add(received.Delivery.DeliveryTag, received.Delivery.Redelivered);
+            if (received.Verdict != CrashVerdict.None)
                 await subscription.ConfirmAcknowledgementsAsync().ConfigureAwait(false);
-            if (time.Complete(clock.GetElapsedTime(arrival.Time), arrival.Delivery.Redelivered))
-                subscription.Retire(time.MaxHoldTime);
+            if (prefetch.Complete(clock.GetElapsedTime(received.Time), received.Delivery.Redelivered))
+                subscription.Retire(prefetch.MaxHoldTime);
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
         {
@@ -231,12 +233,12 @@ internal sealed class MessageConsumer(
 
         bool MayBegin()
         {
-            TimeSpan age = clock.GetElapsedTime(arrival.Time);
-            if (time.IsLate(age))
+            TimeSpan age = clock.GetElapsedTime(received.Time);
+            if (prefetch.IsLate(age))
             {
                 subscription.Retire(
-                    TimeSpan.FromTicks(long.Max((time.MaxHoldTime - age).Ticks, 0)),
-                    () => time.Reduce(arrival.ConsumedQueue.Running));
+                    TimeSpan.FromTicks(long.Max((prefetch.MaxHoldTime - age).Ticks, 0)),
+                    () => prefetch.Reduce(received.ConsumedQueue.Running));
             }
 
             return subscription.IsOpen;

@@ -12,9 +12,9 @@ internal static class MessageCopy
     private const int MaxErrorLength = 4_000;
 
     /// <summary>Creates the copy for the queue of a delay, or for the queue of failed messages.</summary>
-    internal static Publication Create(ReceivedDelivery arrival, string queue, FailureHistory history)
+    internal static Publication Create(ReceivedDelivery received, string queue, FailureHistory history)
     {
-        Publication copy = CreateForOwnQueue(arrival);
+        Publication copy = CreateForOwnQueue(received);
         IDictionary<string, object?> headers = copy.Properties.Headers!;
         headers.Remove(HeaderNames.Crashes);
         headers[HeaderNames.FailedAttempts] = history.FailedAttempts;
@@ -31,21 +31,21 @@ internal static class MessageCopy
     }
 
     /// <summary>Creates the copy for the queue that first received the message.</summary>
-    internal static Publication CreateForOwnQueue(ReceivedDelivery arrival)
+    internal static Publication CreateForOwnQueue(ReceivedDelivery received)
     {
-        BasicDeliverEventArgs delivery = arrival.Delivery;
+        BasicDeliverEventArgs delivery = received.Delivery;
         BasicProperties properties = Copy(delivery.BasicProperties, delivery.RoutingKey, delivery.Exchange);
-        properties.Headers![HeaderNames.Queue] = arrival.Queue;
-        return new("", arrival.Queue, properties, delivery.Body);
+        properties.Headers![HeaderNames.Queue] = received.Queue;
+        return new("", received.Queue, properties, delivery.Body);
     }
 
     /// <summary>Creates the copy for the end of the same queue, after crashes have requeued the message.</summary>
-    internal static Publication CreateAfterCrash(ReceivedDelivery arrival)
+    internal static Publication CreateAfterCrash(ReceivedDelivery received)
     {
-        Publication copy = CreateForOwnQueue(arrival);
-        if (arrival.Verdict == CrashVerdict.Blamed)
+        Publication copy = CreateForOwnQueue(received);
+        if (received.Verdict == CrashVerdict.Blamed)
             copy.Properties.Headers![HeaderNames.Crashes] = copy.Properties.ReadNumber(HeaderNames.Crashes) + 1;
-        return copy with { RoutingKey = arrival.ConsumedQueue.Queue };
+        return copy with { RoutingKey = received.ConsumedQueue.Queue };
     }
 
     /// <summary>Copies a message to the queue of failed messages. The broker counts deliveries from zero.</summary>

@@ -22,14 +22,14 @@ internal sealed class PendingRetryTracker(TimeProvider clock)
 
     internal void CountWaitingHere(int change) => Interlocked.Add(ref _waitingHere, change);
 
-    internal void Add(ReceivedDelivery arrival, MessageEnvelope envelope, FailureHistory history, TimeSpan pause)
+    internal void Add(ReceivedDelivery received, MessageEnvelope envelope, FailureHistory history, TimeSpan pause)
     {
         byte[] content = envelope.Payload[..int.Min(envelope.Payload.Length, MaxBytesEach)].ToArray();
         FailedDelivery message = new(envelope with { Payload = content })
         {
-            FailureId = new(SHA256.HashData(Encoding.UTF8.GetBytes($"{envelope.Id} {arrival.Queue}")).AsSpan(0, 16)),
-            Queue = arrival.Queue,
-            Sender = arrival.Delivery.BasicProperties.AppId,
+            FailureId = new(SHA256.HashData(Encoding.UTF8.GetBytes($"{envelope.Id} {received.Queue}")).AsSpan(0, 16)),
+            Queue = received.Queue,
+            Sender = received.Delivery.BasicProperties.AppId,
             Attempts = history.FailedAttempts,
             LastError = history.Error,
             Details = FailureDetails.Read(history.Details),

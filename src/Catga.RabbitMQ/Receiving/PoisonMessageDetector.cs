@@ -33,14 +33,14 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
     private bool _hasBlamed;
 
     /// <summary>Schedules a message for handling. Must be called in delivery order.</summary>
-    /// <param name="arrival">The message.</param>
+    /// <param name="received">The message.</param>
     /// <param name="handle">Handles the message according to its verdict. It must not throw.</param>
-    internal void Schedule(ReceivedDelivery arrival, Func<ReceivedDelivery, Task> handle)
+    internal void Schedule(ReceivedDelivery received, Func<ReceivedDelivery, Task> handle)
     {
         // With one lock, the order of a key and that of the suspects cannot contradict each other.
         lock (_lock)
         {
-            ReceivedDelivery judged = arrival with { Verdict = Judge(arrival) };
+            ReceivedDelivery judged = received with { Verdict = Classify(received) };
             if (judged.Verdict > CrashVerdict.Suspect)
             {
                 // A handler that began earlier could crash the process before the message has moved.
@@ -57,35 +57,35 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
     }
 
     private static async Task HandleInOrderAsync(
-        ReceivedDelivery arrival, Task ready, Func<ReceivedDelivery, Task> handle)
+        ReceivedDelivery received, Task ready, Func<ReceivedDelivery, Task> handle)
     {
         using KeyedAsyncLock<string>.Ticket? ticket =
-            arrival.Key is { } key ? arrival.ConsumedQueue.Order.Enqueue(key) : null;
+            received.Key is { } key ? received.ConsumedQueue.Order.Enqueue(key) : null;
 
         // The caller takes the next message from the connection, so it must not run the handler itself.
         await (ticket?.Acquired ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         await ready.ConfigureAwait(false);
-        await handle(arrival).ConfigureAwait(false);
+        await handle(received).ConfigureAwait(false);
     }
 
-    private CrashVerdict Judge(ReceivedDelivery arrival)
+    private CrashVerdict Classify(ReceivedDelivery received)
     {
-        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
+        IReadOnlyBasicProperties properties = received.Delivery.BasicProperties;
         int crashes = properties.ReadNumber(HeaderNames.Crashes);
-        if (!arrival.Delivery.Redelivered)
+        if (!received.Delivery.Redelivered)
             return crashes > 0 ? CrashVerdict.Suspect : CrashVerdict.None;
 
         // A classic queue does not count deliveries. There, each startup blames one unordered message.
         int returns = properties.ReadNumber(HeaderNames.Deliveries);
-        bool keepsPlace = options.Value.KeepsOrder && arrival.Key is not null;
+        bool keepsPlace = options.Value.KeepsOrder && received.Key is not null;
         bool isLikely = keepsPlace
             ? returns >= MaxOrderedRedeliveries
-            : crashes > 0 || returns > SuspiciousRedeliveries || (returns == 0 && arrival.Key is null);
-        if (IsNew(arrival) && isLikely && !_hasBlamed)
+            : crashes > 0 || returns > SuspiciousRedeliveries || (returns == 0 && received.Key is null);
+        if (IsNew(received) && isLikely && !_hasBlamed)
         {
             _hasBlamed = true;
             PostAttemptAction next =
-                arrival.ConsumedQueue.Attempts
+                received.ConsumedQueue.Attempts
                     .Decide(AttemptOutcomeKind.Unknown, Guid.Empty, failures: 0, crashes + 1).Step;
             return keepsPlace || next == PostAttemptAction.Fail ? CrashVerdict.Poison : CrashVerdict.Blamed;
         }
@@ -97,11 +97,11 @@ internal sealed class PoisonMessageDetector(IOptions<RabbitMqOptions> options)
     }
 
     // If this process has already seen the message, the cause was a lost connection and not a crash.
-    private bool IsNew(ReceivedDelivery arrival)
+    private bool IsNew(ReceivedDelivery received)
     {
         HashCode hash = new();
-        hash.Add(arrival.Delivery.BasicProperties.MessageId, StringComparer.Ordinal);
-        hash.AddBytes(arrival.Delivery.Body.Span);
+        hash.Add(received.Delivery.BasicProperties.MessageId, StringComparer.Ordinal);
+        hash.AddBytes(received.Delivery.Body.Span);
         if (_seen.Count == MaxRemembered)
             _seen.Clear();
         return _seen.Add(hash.ToHashCode());

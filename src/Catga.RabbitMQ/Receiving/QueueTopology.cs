@@ -14,7 +14,7 @@ namespace Catga.RabbitMQ.Receiving;
 /// queue for its delay, which returns it when the delay expires, even after a broker restart.
 /// </remarks>
 internal sealed class QueueTopology(
-    IOptions<RabbitMqOptions> options, IMessageFormat format, SiblingApplicationBindings others,
+    IOptions<RabbitMqOptions> options, IMessageFormat format, SiblingApplicationBindings siblings,
     IHostEnvironment application)
 {
     // A message that crashes the process each time would otherwise be redelivered forever.
@@ -103,7 +103,7 @@ internal sealed class QueueTopology(
         {
             // Several types can share a binding if the application chooses their exchanges or their keys.
             if (_options.FindRouting(message.Type) is not ({ Exchange: not null } or { BindingKeys: not null })
-                && await others.FindMessageAsync(Queue, format.NamesOf(message), cancellationToken)
+                && await siblings.FindMessageAsync(Queue, format.NamesOf(message), cancellationToken)
                     .ConfigureAwait(false) is null)
             {
                 await format.UnbindAsync(channel, Queue, message, cancellationToken).ConfigureAwait(false);

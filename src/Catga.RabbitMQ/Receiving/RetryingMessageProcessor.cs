@@ -12,12 +12,12 @@ namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Handles a message, and applies its retry policy after a failure.</summary>
 internal sealed class RetryingMessageProcessor(
-    HandlerInvoker attempts,
+    HandlerInvoker invoker,
     IMessageFormat format,
     QueueTopology queues,
-    ConsumedQueueRegistry lanes,
-    SiblingApplicationBindings others,
-    PendingRetryTracker retried,
+    ConsumedQueueRegistry consumed,
+    SiblingApplicationBindings siblings,
+    PendingRetryTracker retries,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock,
     ILogger<MessageHandling> logger)
@@ -27,49 +27,49 @@ internal sealed class RetryingMessageProcessor(
     /// <summary>Makes attempts until the message is handled, or has to wait in another queue.</summary>
     /// <returns>What replaces the message; null when it is handled.</returns>
     internal async Task<FailedMessageReplacement?> HandleAsync(
-        ReceivedDelivery arrival, CancellationToken cancellationToken)
+        ReceivedDelivery received, CancellationToken cancellationToken)
     {
-        BasicDeliverEventArgs delivery = arrival.Delivery;
+        BasicDeliverEventArgs delivery = received.Delivery;
         if (delivery.BasicProperties.ReadText(HeaderNames.GivenUp) is not null)
             return new(MessageCopy.CreateFresh(delivery.BasicProperties, delivery.RoutingKey, delivery.Body, queues));
 
-        if (arrival.Verdict > CrashVerdict.Suspect)
-            return ReplaceAfterCrash(arrival);
+        if (received.Verdict > CrashVerdict.Suspect)
+            return ReplaceAfterCrash(received);
 
         // All retries return to the queue of the service. There, they must not take the slots of that queue's messages.
-        if (arrival.Queue != arrival.ConsumedQueue.Queue && (lanes.Find(arrival.Queue) is not null
-            || await others.ReadsAsync(arrival.Queue, cancellationToken).ConfigureAwait(false)))
+        if (received.Queue != received.ConsumedQueue.Queue && (consumed.Find(received.Queue) is not null
+            || await siblings.ReadsAsync(received.Queue, cancellationToken).ConfigureAwait(false)))
         {
-            return new(MessageCopy.CreateForOwnQueue(arrival));
+            return new(MessageCopy.CreateForOwnQueue(received));
         }
 
         TypedEnvelope[] readings;
         try
         {
-            readings = attempts.Read(arrival);
+            readings = invoker.Read(received);
         }
         catch (FormatException failure)
         {
-            RabbitMqLog.Unreadable(logger, arrival.Queue, failure.Message);
+            RabbitMqLog.Unreadable(logger, received.Queue, failure.Message);
             FailureHistory history = new(FailedAttempts: 0, failure.Message, clock.GetUtcNow(), new());
-            return new(MessageCopy.Create(arrival, queues.FailedQueue, history), FinalCauses: []);
+            return new(MessageCopy.Create(received, queues.FailedQueue, history), FinalCauses: []);
         }
 
-        return await RepeatAsync(arrival, readings, cancellationToken).ConfigureAwait(false);
+        return await RepeatAsync(received, readings, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Counts a message that has failed permanently, and tries to report it to other services.</summary>
     internal async Task ReportAsync(
-        BrokerSession session, ReceivedDelivery arrival, FailedMessageReplacement replacement)
+        BrokerSession session, ReceivedDelivery received, FailedMessageReplacement replacement)
     {
         if (replacement.FinalCauses is not { } causes)
             return;
 
         CatgaInstruments.DeliveryGivenUp.Add(
-            1, new KeyValuePair<string, object?>(CatgaTelemetry.DeliveryOrigin, $"queue {arrival.Queue}"));
+            1, new KeyValuePair<string, object?>(CatgaTelemetry.DeliveryOrigin, $"queue {received.Queue}"));
         try
         {
-            if (causes.Count == 0 || format.WriteFailure(arrival.Delivery, causes) is not { } notice)
+            if (causes.Count == 0 || format.WriteFailure(received.Delivery, causes) is not { } notice)
                 return;
 
             // If the exchanges cannot be declared, some of them may still exist.
@@ -98,30 +98,30 @@ internal sealed class RetryingMessageProcessor(
     }
 
     // The content is not read, because that can be what crashes the process.
-    private FailedMessageReplacement ReplaceAfterCrash(ReceivedDelivery arrival)
+    private FailedMessageReplacement ReplaceAfterCrash(ReceivedDelivery received)
     {
         const string Reason = "The process exited several times while handling this message, for example because of a "
             + "stack overflow or insufficient memory.";
-        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
-        if (arrival.Verdict != CrashVerdict.Poison)
+        IReadOnlyBasicProperties properties = received.Delivery.BasicProperties;
+        if (received.Verdict != CrashVerdict.Poison)
         {
-            RabbitMqLog.Requeued(logger, properties.MessageId, arrival.Queue);
-            return new(MessageCopy.CreateAfterCrash(arrival));
+            RabbitMqLog.Requeued(logger, properties.MessageId, received.Queue);
+            return new(MessageCopy.CreateAfterCrash(received));
         }
 
         RabbitMqLog.Poison(logger, properties.MessageId, queues.FailedQueue, Reason);
         FailureHistory history =
             new(properties.ReadNumber(HeaderNames.FailedAttempts) + 1, Reason, clock.GetUtcNow(), new());
         return new(
-            MessageCopy.Create(arrival, queues.FailedQueue, history),
+            MessageCopy.Create(received, queues.FailedQueue, history),
             [new CatgaException(CatgaError.Permanent(Reason))]);
     }
 
     private async Task<FailedMessageReplacement?> RepeatAsync(
-        ReceivedDelivery arrival, TypedEnvelope[] readings, CancellationToken cancellationToken)
+        ReceivedDelivery received, TypedEnvelope[] readings, CancellationToken cancellationToken)
     {
-        IReadOnlyBasicProperties properties = arrival.Delivery.BasicProperties;
-        ConsumedQueue lane = arrival.ConsumedQueue;
+        IReadOnlyBasicProperties properties = received.Delivery.BasicProperties;
+        ConsumedQueue queue = received.ConsumedQueue;
         int failedAttempts = properties.ReadNumber(HeaderNames.FailedAttempts);
         int forgiven = int.Min(properties.ReadNumber(HeaderNames.ForgivenAttempts), failedAttempts);
         HandlerProgress progress = new()
@@ -132,17 +132,17 @@ internal sealed class RetryingMessageProcessor(
         for (bool isFirst = true; ; isFirst = false)
         {
             List<HandlerFailure> failures;
-            await lane.EnterAsync(cancellationToken).ConfigureAwait(false);
+            await queue.EnterAsync(cancellationToken).ConfigureAwait(false);
             try
             {
-                if (isFirst && !arrival.MayBegin())
+                if (isFirst && !received.MayBegin())
                     return new(Copy: null);
-                failures = await attempts.TryAsync(arrival, readings, failedAttempts, progress, cancellationToken)
+                failures = await invoker.TryAsync(received, readings, failedAttempts, progress, cancellationToken)
                     .ConfigureAwait(false);
             }
             finally
             {
-                lane.Leave();
+                queue.Leave();
             }
 
             // The message is retried if that can help at least one of its handlers.
@@ -150,30 +150,30 @@ internal sealed class RetryingMessageProcessor(
                 return null;
 
             TimeSpan? delay =
-                lane.Attempts.Decide(failure.End, failure.Envelope.Id, failedAttempts - forgiven).RetryAfter;
-            Log(arrival, failure, ++failedAttempts, delay);
+                queue.Attempts.Decide(failure.End, failure.Envelope.Id, failedAttempts - forgiven).RetryAfter;
+            Log(received, failure, ++failedAttempts, delay);
             FailureHistory history =
                 new(failedAttempts, failure.Reason, clock.GetUtcNow(), progress, FailureDetails.Write(failure.Cause));
             if (delay is not { } pause)
             {
                 Exception[] causes = [.. failures.SelectMany(each => each.Causes)];
-                return new(MessageCopy.Create(arrival, queues.FailedQueue, history), causes);
+                return new(MessageCopy.Create(received, queues.FailedQueue, history), causes);
             }
 
             if (pause > TimeSpan.Zero)
-                retried.Add(arrival, failure.Envelope, history, pause);
-            if (!await WaitHereAsync(arrival, failure, pause, cancellationToken).ConfigureAwait(false))
-                return new(MessageCopy.Create(arrival, queues.RetryQueue(pause), history));
-            if (arrival.ChannelEnd.IsCompleted)
+                retries.Add(received, failure.Envelope, history, pause);
+            if (!await WaitHereAsync(received, failure, pause, cancellationToken).ConfigureAwait(false))
+                return new(MessageCopy.Create(received, queues.RetryQueue(pause), history));
+            if (received.ChannelEnd.IsCompleted)
                 return new(Copy: null);
         }
     }
 
-    private void Log(ReceivedDelivery arrival, HandlerFailure failure, int failedAttempts, TimeSpan? delay)
+    private void Log(ReceivedDelivery received, HandlerFailure failure, int failedAttempts, TimeSpan? delay)
     {
         (string name, Guid id) = (failure.Envelope.Name, failure.Envelope.Id);
         using IDisposable? scope =
-            WorkLogScope.OfDelivery(id, name, $"queue {arrival.Queue}", failedAttempts).Begin(logger);
+            WorkLogScope.OfDelivery(id, name, $"queue {received.Queue}", failedAttempts).Begin(logger);
         Exception? thrown = failure.WasThrown ? failure.Cause : null;
         if (delay is { } pause)
             RabbitMqLog.Failed(logger, thrown, name, id, failure.Reason, failedAttempts, pause);
@@ -184,21 +184,21 @@ internal sealed class RetryingMessageProcessor(
     /// <summary>Waits in this process, if the message can or must do that.</summary>
     /// <returns>False if the message has to wait in another queue.</returns>
     private async Task<bool> WaitHereAsync(
-        ReceivedDelivery arrival, HandlerFailure failure, TimeSpan pause, CancellationToken cancellationToken)
+        ReceivedDelivery received, HandlerFailure failure, TimeSpan pause, CancellationToken cancellationToken)
     {
         if (pause == TimeSpan.Zero && !failure.IsUnknown
-            && clock.GetElapsedTime(arrival.Time) < arrival.ConsumedQueue.Time.MaxWait)
+            && clock.GetElapsedTime(received.Time) < received.ConsumedQueue.Prefetch.MaxWait)
         {
             return true;
         }
 
         // If the message waited in another queue, the later ones with its key would overtake it.
-        if (!_options.KeepsOrder || arrival.Key is null)
+        if (!_options.KeepsOrder || received.Key is null)
             return false;
 
-        retried.CountWaitingHere(1);
-        await Task.WhenAny(arrival.ChannelEnd, Task.Delay(pause, clock, cancellationToken)).ConfigureAwait(false);
-        retried.CountWaitingHere(-1);
+        retries.CountWaitingHere(1);
+        await Task.WhenAny(received.ChannelEnd, Task.Delay(pause, clock, cancellationToken)).ConfigureAwait(false);
+        retries.CountWaitingHere(-1);
         return true;
     }
 }

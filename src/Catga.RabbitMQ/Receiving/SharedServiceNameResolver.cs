@@ -20,8 +20,8 @@ internal sealed class SharedServiceNameResolver(
     CommandTargets commands,
     EventTargetResolver events,
     QueueTopology queues,
-    ConsumedQueueRegistry lanes,
-    SiblingApplicationBindings others,
+    ConsumedQueueRegistry consumed,
+    SiblingApplicationBindings siblings,
     IEnumerable<ProcessRole> parts,
     IOptions<RabbitMqOptions> options,
     IHostEnvironment environment,
@@ -69,7 +69,7 @@ internal sealed class SharedServiceNameResolver(
                 || (classes.Length > 0 && !Array.Exists(classes, entry => entry.Differs));
             queues.Queue = await shared.AgreeAsync($"queue of {_application}", joins ? queue : null, cancellationToken)
                 .ConfigureAwait(false) ?? _application;
-            lanes.Arrange();
+            consumed.Arrange();
         }
 
         if (parts.Any(part => part.Kind == ProcessRoleKind.Relay))
@@ -80,7 +80,7 @@ internal sealed class SharedServiceNameResolver(
             _application,
             handlers.Select(each => (each.Target.RecordedName, queues.QueueOf(each.Message))),
             cancellationToken).ConfigureAwait(false);
-        await others.JoinAsync(shared, receiver.Messages.ToLookup(queues.QueueOf), cancellationToken)
+        await siblings.JoinAsync(shared, receiver.Messages.ToLookup(queues.QueueOf), cancellationToken)
             .ConfigureAwait(false);
 
         // Both are only warnings, because an update changes one application before the other.

@@ -15,7 +15,7 @@ internal sealed class Subscription
 
     private readonly BrokerSession _session;
     private readonly IChannel _channel;
-    private readonly ConsumedQueue _lane;
+    private readonly ConsumedQueue _queue;
     private readonly AsyncEventingBasicConsumer _consumer;
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource<TimeSpan> _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -28,12 +28,12 @@ internal sealed class Subscription
     /// message, and must not wait for the handler.
     /// </summary>
     internal Subscription(
-        BrokerSession session, IChannel channel, ConsumedQueue lane,
+        BrokerSession session, IChannel channel, ConsumedQueue queue,
         Action<Subscription, BasicDeliverEventArgs> receive)
     {
-        (_session, _channel, _lane) = (session, channel, lane);
+        (_session, _channel, _queue) = (session, channel, queue);
         Ended = Task.WhenAny(session.Ended, _closed.Task);
-        AcknowledgementBatcher = new(channel, batchSize: int.Min(2 * lane.Limit, lane.Time.Prefetch / 2), Fail);
+        AcknowledgementBatcher = new(channel, batchSize: int.Min(2 * queue.Limit, queue.Prefetch.Prefetch / 2), Fail);
         channel.ChannelShutdownAsync += ExplainAsync;
         _consumer = new(channel);
         _consumer.ReceivedAsync += (_, delivery) =>
@@ -45,7 +45,7 @@ internal sealed class Subscription
         _consumer.UnregisteredAsync += (_, _) =>
         {
             Fail(new IOException(
-                $"The broker stopped delivering from the queue '{lane.Queue}'. The queue may have been deleted."));
+                $"The broker stopped delivering from the queue '{queue.Queue}'. The queue may have been deleted."));
             return Task.CompletedTask;
         };
     }
@@ -68,7 +68,7 @@ internal sealed class Subscription
     {
         await _channel.BasicQosAsync(prefetchSize: 0, (ushort)prefetch, global: false, cancellationToken)
             .ConfigureAwait(false);
-        await _channel.BasicConsumeAsync(_lane.Queue, autoAck: false, _consumer, cancellationToken)
+        await _channel.BasicConsumeAsync(_queue.Queue, autoAck: false, _consumer, cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -115,7 +115,7 @@ internal sealed class Subscription
         // Under load, further acknowledgements keep the sender busy. The broker responds to the request after them.
         await AcknowledgementBatcher.Sent.WaitAsync(TimeToSend, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _ = await _channel.ConsumerCountAsync(_lane.Queue).ConfigureAwait(false);
+        _ = await _channel.ConsumerCountAsync(_queue.Queue).ConfigureAwait(false);
     }
 
     /// <summary>Waits until the queue has all acknowledgements, so that the channel can be closed.</summary>
@@ -139,7 +139,7 @@ internal sealed class Subscription
     internal async Task CloseAsync(IChannel next)
     {
         await AcknowledgementBatcher.Sent.ConfigureAwait(false);
-        uint consumers = await _channel.ConsumerCountAsync(_lane.Queue).ConfigureAwait(false);
+        uint consumers = await _channel.ConsumerCountAsync(_queue.Queue).ConfigureAwait(false);
         _closed.TrySetResult();
         await _channel.CloseAsync().ConfigureAwait(false);
         await _channel.DisposeAsync().ConfigureAwait(false);
@@ -148,7 +148,7 @@ internal sealed class Subscription
         // number from falling. The delay uses real time, even if a test freezes the clock.
         for (int poll = 0; poll < MaxPolls; poll++)
         {
-            if (await next.ConsumerCountAsync(_lane.Queue).ConfigureAwait(false) < consumers)
+            if (await next.ConsumerCountAsync(_queue.Queue).ConfigureAwait(false) < consumers)
                 return;
             await Task.Delay(PollIntervalMilliseconds).ConfigureAwait(false);
         }
@@ -164,7 +164,7 @@ internal sealed class Subscription
     private Task ExplainAsync(object sender, ShutdownEventArgs reason)
     {
         if (BrokerErrors.FindTimeout(reason) is { } timeout)
-            _lane.Time.Learn(timeout);
+            _queue.Prefetch.Learn(timeout);
         Fail(new IOException(BrokerErrors.Describe(reason)));
         return Task.CompletedTask;
     }

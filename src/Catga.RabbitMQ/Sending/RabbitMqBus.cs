@@ -13,7 +13,7 @@ internal sealed class RabbitMqBus(
     BrokerConnection connection,
     IMessageFormat format,
     IMessageRegistry registry,
-    SharedServiceNameResolver naming,
+    SharedServiceNameResolver resolver,
     IOptions<RabbitMqOptions> options) : IMessageBus
 {
     private readonly RabbitMqOptions _options = options.Value;
@@ -30,7 +30,7 @@ internal sealed class RabbitMqBus(
         bool requiresQueue = _options.FindRouting(type)?.RequiresQueue ?? _options.RequiresQueue;
         BrokerSession session = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         if (!_options.UsesMassTransit)
-            publication.Properties.AppId = naming.Sender;
+            publication.Properties.AppId = resolver.Sender;
         try
         {
             await session.PublishAsync(publication, requiresQueue, cancellationToken).ConfigureAwait(false);

@@ -82,7 +82,7 @@ public static class RaftBackup
 
         public void Write(long offset, ReadOnlySpan<byte> bytes) => destination.Write(bytes);
 
-        public void Sync(DiskSyncReason site) => destination.Flush();
+        public void Sync(DiskSyncReason reason) => destination.Flush();
 
         public void Dispose()
         {

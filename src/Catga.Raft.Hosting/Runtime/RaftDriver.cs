@@ -68,7 +68,7 @@ internal sealed class RaftDriver(RaftNode node, IDriverEnvironment environment)
             if (IsStored(effect))
                 Store();
             else
-                Do(_waiting.Dequeue());
+                Execute(_waiting.Dequeue());
         }
 
         _isPerforming = false;
@@ -81,7 +81,7 @@ internal sealed class RaftDriver(RaftNode node, IDriverEnvironment environment)
         environment.Store(_storing);
     }
 
-    private void Do(RaftEffect effect)
+    private void Execute(RaftEffect effect)
     {
         switch (effect)
         {

@@ -13,13 +13,13 @@ internal sealed class RunningNode
 
     private RunningNode(
         NodeServices services, CancellationTokenSource ending, PeerHello self, StoredIdentity identity,
-        SubscriberNotifier<RaftLeadership?> leaderships, SubscriberNotifier<RaftHostStatus> statuses)
+        SubscriberNotifier<RaftLeadership?> leaderships, SubscriberNotifier<RaftHostStatus> notifier)
     {
         (Services, _ending) = (services, ending);
         Lease = new LeadershipLease(() => services.Now, leaderships, services.Logger);
         Membership = new NodeMembershipCoordinator(services, Lease, KnownIncarnations, identity, self);
         StatusPublisher = new StatusPublisher(
-            services, Membership, UnusedNodeFolders.Find(services.Options.PersistentStatePath, identity), statuses);
+            services, Membership, UnusedNodeFolders.Find(services.Options.PersistentStatePath, identity), notifier);
         Loop = new EventLoop(services, Membership, Lease, StatusPublisher);
     }
 
@@ -53,7 +53,7 @@ internal sealed class RunningNode
         ILogger logger,
         Action<Exception> fail,
         SubscriberNotifier<RaftLeadership?> leaderships,
-        SubscriberNotifier<RaftHostStatus> statuses)
+        SubscriberNotifier<RaftHostStatus> notifier)
     {
         try
         {
@@ -82,7 +82,7 @@ internal sealed class RunningNode
             HostLog.Started(logger, self.Self, self.Endpoint, self.Bootstrap.Count);
             if (!self.JoinsExisting && self.Bootstrap.Count % 2 == 0 && options.WarnsOfEvenCount)
                 HostLog.EvenNumber(logger, self.Bootstrap.Count);
-            RunningNode node = new(services, ending, self, identity, leaderships, statuses);
+            RunningNode node = new(services, ending, self, identity, leaderships, notifier);
             services.EventQueue.Post(() => node.Membership.Begin(loaded));
             return node;
         }

@@ -69,12 +69,12 @@ internal sealed class SerialThread
             while (taken.TryDequeue(out Action? work))
             {
                 if (!_isAbandoned)
-                    Do(work);
+                    Execute(work);
             }
         }
     }
 
-    private void Do(Action work)
+    private void Execute(Action work)
     {
         Volatile.Write(ref _begunAt, _clock.GetTimestamp());
         try

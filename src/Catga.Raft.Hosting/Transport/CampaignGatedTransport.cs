@@ -7,16 +7,16 @@ namespace Catga.Raft.Hosting.Transport;
 /// because Raft expects messages to get lost. The node still votes and receives the log, and the only voter of a
 /// cluster needs no message to lead.
 /// </summary>
-internal sealed class CampaignGatedTransport(IRaftTransport transport, CampaignGate port, TimeSpan electionTimeout)
+internal sealed class CampaignGatedTransport(IRaftTransport transport, CampaignGate gate, TimeSpan electionTimeout)
     : IRaftTransport
 {
-    public void Start(ITransportEvents events) => transport.Start(new Events(events, port, electionTimeout));
+    public void Start(ITransportEvents events) => transport.Start(new Events(events, gate, electionTimeout));
 
     public void SetPeers(IReadOnlyCollection<Uri> endpoints) => transport.SetPeers(endpoints);
 
     public void Send(MemberId to, RaftMessage message)
     {
-        if (message is not PreVoteRequest || port.MayCampaign(electionTimeout))
+        if (message is not PreVoteRequest || gate.MayCampaign(electionTimeout))
             transport.Send(to, message);
     }
 
@@ -26,7 +26,7 @@ internal sealed class CampaignGatedTransport(IRaftTransport transport, CampaignG
 
     public ValueTask DisposeAsync() => transport.DisposeAsync();
 
-    private sealed class Events(ITransportEvents events, CampaignGate port, TimeSpan electionTimeout) : ITransportEvents
+    private sealed class Events(ITransportEvents events, CampaignGate gate, TimeSpan electionTimeout) : ITransportEvents
     {
         public PeerHello DescribeSelf() => events.DescribeSelf();
 
@@ -38,7 +38,7 @@ internal sealed class CampaignGatedTransport(IRaftTransport transport, CampaignG
 
         public void MessageReceived(MemberId from, RaftMessage message)
         {
-            if (message is not TimeoutNow || port.MayCampaign(electionTimeout))
+            if (message is not TimeoutNow || gate.MayCampaign(electionTimeout))
                 events.MessageReceived(from, message);
         }
 

@@ -10,49 +10,51 @@ internal sealed class ConnectionNegotiator(
     Func<PeerHello, ConnectionTieBreakCandidate, PeerCheckResult> checkPeer)
 {
     public Task<OpenedStream> DialAsync(Uri at, Stream stream, PeerHello self, CancellationToken cancellationToken) =>
-        GuardAsync(async () =>
+        MapErrorsAsync(async () =>
         {
-            HandshakeChannel wire = new(stream);
+            HandshakeChannel channel = new(stream);
             Handshake handshake = new(secret, isDialer: true);
-            HandshakePreamble own = await SendPreambleAsync(wire, handshake, cancellationToken).ConfigureAwait(false);
+            HandshakePreamble own =
+                await SendPreambleAsync(channel, handshake, cancellationToken).ConfigureAwait(false);
             HandshakePreamble other =
-                await ReceivePreambleAsync(wire, handshake, cancellationToken).ConfigureAwait(false);
+                await ReceivePreambleAsync(channel, handshake, cancellationToken).ConfigureAwait(false);
             CheckVersions(own, other);
-            await SendProofAsync(wire, handshake, self, cancellationToken).ConfigureAwait(false);
-            PeerHello peer = await ReceiveProofAsync(wire, handshake, cancellationToken).ConfigureAwait(false);
-            return await DecideAsync(stream, wire, handshake, peer, at, cancellationToken)
+            await SendProofAsync(channel, handshake, self, cancellationToken).ConfigureAwait(false);
+            PeerHello peer = await ReceiveProofAsync(channel, handshake, cancellationToken).ConfigureAwait(false);
+            return await ExchangeChecksAsync(stream, channel, handshake, peer, at, cancellationToken)
                 .ConfigureAwait(false);
         });
 
     public Task<OpenedStream> AcceptAsync(Stream stream, PeerHello self, CancellationToken cancellationToken) =>
-        GuardAsync(async () =>
+        MapErrorsAsync(async () =>
         {
-            HandshakeChannel wire = new(stream);
+            HandshakeChannel channel = new(stream);
             Handshake handshake = new(secret, isDialer: false);
             HandshakePreamble other =
-                await ReceivePreambleAsync(wire, handshake, cancellationToken).ConfigureAwait(false);
-            HandshakePreamble own = await SendPreambleAsync(wire, handshake, cancellationToken).ConfigureAwait(false);
+                await ReceivePreambleAsync(channel, handshake, cancellationToken).ConfigureAwait(false);
+            HandshakePreamble own =
+                await SendPreambleAsync(channel, handshake, cancellationToken).ConfigureAwait(false);
             CheckVersions(own, other);
-            PeerHello peer = await ReceiveProofAsync(wire, handshake, cancellationToken).ConfigureAwait(false);
-            await SendProofAsync(wire, handshake, self, cancellationToken).ConfigureAwait(false);
-            return await DecideAsync(stream, wire, handshake, peer, null, cancellationToken)
+            PeerHello peer = await ReceiveProofAsync(channel, handshake, cancellationToken).ConfigureAwait(false);
+            await SendProofAsync(channel, handshake, self, cancellationToken).ConfigureAwait(false);
+            return await ExchangeChecksAsync(stream, channel, handshake, peer, null, cancellationToken)
                 .ConfigureAwait(false);
         });
 
     private async Task<HandshakePreamble> SendPreambleAsync(
-        HandshakeChannel wire, Handshake handshake, CancellationToken cancellationToken)
+        HandshakeChannel channel, Handshake handshake, CancellationToken cancellationToken)
     {
         HandshakePreamble own = HandshakePreamble.Draw(options.Versions.Oldest, options.Versions.Newest);
         byte[] sent = own.Encode();
         handshake.Add(sent);
-        await wire.WriteAsync(sent, cancellationToken).ConfigureAwait(false);
+        await channel.WriteAsync(sent, cancellationToken).ConfigureAwait(false);
         return own;
     }
 
     private static async Task<HandshakePreamble> ReceivePreambleAsync(
-        HandshakeChannel wire, Handshake handshake, CancellationToken cancellationToken)
+        HandshakeChannel channel, Handshake handshake, CancellationToken cancellationToken)
     {
-        byte[] received = await wire.ReadAsync(HandshakePreamble.Bytes, HandshakePreamble.Bytes, cancellationToken)
+        byte[] received = await channel.ReadAsync(HandshakePreamble.Bytes, HandshakePreamble.Bytes, cancellationToken)
             .ConfigureAwait(false);
         handshake.Add(received);
         return HandshakePreamble.Decode(received);
@@ -70,22 +72,22 @@ internal sealed class ConnectionNegotiator(
     }
 
     private static async Task SendProofAsync(
-        HandshakeChannel wire, Handshake handshake, PeerHello self, CancellationToken cancellationToken)
+        HandshakeChannel channel, Handshake handshake, PeerHello self, CancellationToken cancellationToken)
     {
         byte[] hello = HelloCodec.Encode(self);
         handshake.Add(hello);
         byte[] proof = handshake.Prove();
-        await wire.WriteAsync((byte[])[.. hello, .. proof], cancellationToken).ConfigureAwait(false);
+        await channel.WriteAsync((byte[])[.. hello, .. proof], cancellationToken).ConfigureAwait(false);
     }
 
     // The content of the hello is not used before its proof has been checked.
     private static async Task<PeerHello> ReceiveProofAsync(
-        HandshakeChannel wire, Handshake handshake, CancellationToken cancellationToken)
+        HandshakeChannel channel, Handshake handshake, CancellationToken cancellationToken)
     {
         byte[] received;
         try
         {
-            received = await wire
+            received = await channel
                 .ReadAsync(Handshake.ProofBytes, WireLimits.HelloBytes + Handshake.ProofBytes, cancellationToken)
                 .ConfigureAwait(false);
         }
@@ -109,8 +111,8 @@ internal sealed class ConnectionNegotiator(
     }
 
     // Both sides always send their decision and read the other one, so that both know why a connection is rejected.
-    private async Task<OpenedStream> DecideAsync(
-        Stream stream, HandshakeChannel wire, Handshake handshake, PeerHello peer, Uri? dialledAt,
+    private async Task<OpenedStream> ExchangeChecksAsync(
+        Stream stream, HandshakeChannel channel, Handshake handshake, PeerHello peer, Uri? dialledAt,
         CancellationToken cancellationToken)
     {
         SessionKeys keys = handshake.DeriveKeys();
@@ -119,7 +121,7 @@ internal sealed class ConnectionNegotiator(
             Peer = peer,
             Keys = keys,
             DialledAt = dialledAt,
-            Reader = new FrameReader(wire.Source, new FrameCipher(keys.ReceiveFrames), options.MaxFrameBytes),
+            Reader = new FrameReader(channel.Source, new FrameCipher(keys.ReceiveFrames), options.MaxFrameBytes),
             Writer = new FrameWriter(stream, new FrameCipher(keys.SendFrames)),
         };
         try
@@ -161,7 +163,7 @@ internal sealed class ConnectionNegotiator(
             throw new PeerConnectionException(failure.Failure, failure.Reason) { Peer = peer };
     }
 
-    private static async Task<OpenedStream> GuardAsync(Func<Task<OpenedStream>> open)
+    private static async Task<OpenedStream> MapErrorsAsync(Func<Task<OpenedStream>> open)
     {
         try
         {

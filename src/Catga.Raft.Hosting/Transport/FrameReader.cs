@@ -3,7 +3,7 @@ using Catga.Raft.Hosting.Security;
 namespace Catga.Raft.Hosting.Transport;
 
 /// <summary>Reads encrypted frames.</summary>
-internal sealed class FrameReader(BufferedStreamReader source, FrameCipher seal, int maxFrameBytes) : IDisposable
+internal sealed class FrameReader(BufferedStreamReader source, FrameCipher cipher, int maxFrameBytes) : IDisposable
 {
     public async ValueTask<(FrameKind Kind, ReadOnlyMemory<byte> Payload)> ReadAsync(
         CancellationToken cancellationToken)
@@ -15,16 +15,16 @@ internal sealed class FrameReader(BufferedStreamReader source, FrameCipher seal,
 
         // Every frame gets its own memory, because the commands in it are kept without a copy.
         byte[] payload = GC.AllocateUninitializedArray<byte>(length - FrameCipher.OverheadBytes);
-        FrameKind kind = seal.Open(frame.Span, payload);
+        FrameKind kind = cipher.Open(frame.Span, payload);
         source.Advance(length);
         return (kind, payload);
     }
 
-    public void Dispose() => seal.Dispose();
+    public void Dispose() => cipher.Dispose();
 }
 
 /// <summary>Writes encrypted frames, each with one write. Only one thread at a time can use it.</summary>
-internal sealed class FrameWriter(Stream stream, FrameCipher seal) : IDisposable
+internal sealed class FrameWriter(Stream stream, FrameCipher cipher) : IDisposable
 {
     private const int UsualBytes = 80 * 1024;
 
@@ -35,12 +35,12 @@ internal sealed class FrameWriter(Stream stream, FrameCipher seal) : IDisposable
         int length = payload.Length + FrameCipher.OverheadBytes;
         if (length > _frame.Length || (_frame.Length > UsualBytes && length <= UsualBytes))
             _frame = new byte[Math.Max(length, Math.Min(UsualBytes, length * 2))];
-        seal.Seal(kind, payload.Span, _frame);
+        cipher.Seal(kind, payload.Span, _frame);
         await stream.WriteAsync(_frame.AsMemory(0, length), cancellationToken).ConfigureAwait(false);
         await stream.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    public void Dispose() => seal.Dispose();
+    public void Dispose() => cipher.Dispose();
 }
 
 /// <summary>Reads a stream in large blocks, and returns the requested number of bytes.</summary>

@@ -22,13 +22,13 @@ internal static class Http2Fallback
             && failure.HttpRequestError is HttpRequestError.ResponseEnded or HttpRequestError.Unknown)
         {
             // With TLS, such a server closes the connection without a response.
-            if (await TryAsync(send, isAccepted).ConfigureAwait(false) is { } accepted)
+            if (await TryHttp2Async(send, isAccepted).ConfigureAwait(false) is { } accepted)
                 return accepted;
             throw;
         }
 
         if (first.StatusCode != HttpStatusCode.BadRequest
-            || await TryAsync(send, isAccepted).ConfigureAwait(false) is not { } second)
+            || await TryHttp2Async(send, isAccepted).ConfigureAwait(false) is not { } second)
         {
             return first;
         }
@@ -41,7 +41,7 @@ internal static class Http2Fallback
     public static void UseHttp2(this HttpRequestMessage request) =>
         (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
 
-    private static async Task<HttpResponseMessage?> TryAsync(
+    private static async Task<HttpResponseMessage?> TryHttp2Async(
         Func<bool, Task<HttpResponseMessage>> send, Func<HttpResponseMessage, bool> isAccepted)
     {
         try

@@ -9,7 +9,7 @@ namespace Catga.Raft.Hosting.Transport;
 /// A remembered address may belong to another process by now, so it is verified for each connection. Its failures are
 /// never reported, because they say nothing about the node.
 /// </remarks>
-internal sealed class NodeConnector(FailFastTcpConnector hosts, INodeAddressVerifier verifier, TimeProvider clock)
+internal sealed class NodeConnector(FailFastTcpConnector connector, INodeAddressVerifier verifier, TimeProvider clock)
 {
     /// <summary>How long only the name is tried. The callers' timeouts start at 150 ms.</summary>
     public static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(100);
@@ -34,7 +34,7 @@ internal sealed class NodeConnector(FailFastTcpConnector hosts, INodeAddressVeri
         context.InitialRequestMessage.RequestUri is { } target && DnsLookups.AreNeededFor(target.IdnHost)
         && (target.IdnHost, target.Port) == (context.DnsEndPoint.Host, context.DnsEndPoint.Port)
             ? ConnectAsync(new Uri(target.GetLeftPart(UriPartial.Authority)), cancellationToken)
-            : hosts.ConnectAsync(context.DnsEndPoint, cancellationToken);
+            : connector.ConnectAsync(context.DnsEndPoint, cancellationToken);
 
     private static IPAddress Unmap(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
@@ -43,8 +43,8 @@ internal sealed class NodeConnector(FailFastTcpConnector hosts, INodeAddressVeri
         using CancellationTokenSource limit = new(Timeout.InfiniteTimeSpan, clock);
         using CancellationTokenSource race =
             CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        Task<IPAddress[]> lookup = hosts.LookUpAsync(endpoint.IdnHost, race.Token);
-        Task<Socket> byName = hosts.ConnectAsync(lookup, endpoint.Port, race.Token);
+        Task<IPAddress[]> lookup = connector.LookUpAsync(endpoint.IdnHost, race.Token);
+        Task<Socket> byName = connector.ConnectAsync(lookup, endpoint.Port, race.Token);
         List<Task<Socket>> running = [byName];
         try
         {
@@ -56,7 +56,7 @@ internal sealed class NodeConnector(FailFastTcpConnector hosts, INodeAddressVeri
                 foreach (IPAddress address in known.OfType<IPAddress>().Except(tried))
                 {
                     Task<IPAddress[]> verified = VerifyAsync(endpoint, address, race.Token);
-                    running.Add(hosts.ConnectAsync(verified, endpoint.Port, race.Token));
+                    running.Add(connector.ConnectAsync(verified, endpoint.Port, race.Token));
                 }
             }
 

@@ -13,14 +13,14 @@ internal sealed class PeerConnector : IDisposable
     private readonly RaftTransportOptions _options;
     private readonly SharedSecret _secret;
     private readonly PeerCertificates _certificates;
-    private readonly FailFastTcpConnector _hosts;
+    private readonly FailFastTcpConnector _connector;
     private readonly NodeConnector? _nodes;
 
     public PeerConnector(
-        RaftTransportOptions options, SharedSecret secret, PeerCertificates certificates, FailFastTcpConnector hosts,
-        NodeConnector? nodes = null)
+        RaftTransportOptions options, SharedSecret secret, PeerCertificates certificates,
+        FailFastTcpConnector connector, NodeConnector? nodes = null)
     {
-        _hosts = hosts;
+        _connector = connector;
         _nodes = nodes;
         _options = options;
         _secret = secret;
@@ -51,7 +51,7 @@ internal sealed class PeerConnector : IDisposable
             CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await AskAsync(endpoint, linked.Token).ConfigureAwait(false);
+            return await RequestStreamAsync(endpoint, linked.Token).ConfigureAwait(false);
         }
         catch (Exception broken) when (broken is HttpRequestException or IOException or SocketException)
         {
@@ -68,7 +68,7 @@ internal sealed class PeerConnector : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<DialledConnection> AskAsync(Uri endpoint, CancellationToken cancellationToken)
+    private async Task<DialledConnection> RequestStreamAsync(Uri endpoint, CancellationToken cancellationToken)
     {
         if (_options.Secret is null && endpoint.Scheme != Uri.UriSchemeHttps)
         {
@@ -137,7 +137,7 @@ internal sealed class PeerConnector : IDisposable
     {
         Socket socket = _nodes is not null
             ? await _nodes.ConnectAsync(context, cancellationToken).ConfigureAwait(false)
-            : await _hosts.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
+            : await _connector.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
         try
         {
             socket.Tune();

@@ -13,7 +13,7 @@ internal sealed class PeerEndpoint
     private readonly ActiveRequestCounter _requests;
     private readonly ILogger<PeerEndpoint> _logger;
     private readonly IHostApplicationLifetime? _lifetime;
-    private readonly CampaignGate? _port;
+    private readonly CampaignGate? _gate;
     private readonly AuthenticationThrottle _authenticationThrottle;
     private readonly LogThrottle _logThrottle;
 
@@ -24,7 +24,7 @@ internal sealed class PeerEndpoint
         TimeProvider clock,
         ILogger<PeerEndpoint> logger,
         IHostApplicationLifetime? lifetime = null,
-        CampaignGate? port = null)
+        CampaignGate? gate = null)
     {
         _options = options;
         _transport = transport;
@@ -32,7 +32,7 @@ internal sealed class PeerEndpoint
         _requests = requests;
         _logger = logger;
         _lifetime = lifetime;
-        _port = port;
+        _gate = gate;
         _authenticationThrottle = new AuthenticationThrottle(clock, options.FailedAuthenticationBurst);
         _logThrottle = new LogThrottle(clock);
     }
@@ -40,7 +40,7 @@ internal sealed class PeerEndpoint
     /// <summary>Handles a request, and returns when the connection ends.</summary>
     public async Task InvokeAsync(HttpContext context)
     {
-        _port?.RecordRequest();
+        _gate?.RecordRequest();
         IPAddress? address = context.Connection.RemoteIpAddress;
         if (PeerCertificates.ReadNotice(context) is { } problem)
         {

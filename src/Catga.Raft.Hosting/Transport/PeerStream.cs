@@ -25,7 +25,7 @@ internal sealed class PeerStream
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastHeard;
     private volatile bool _isPingDue = true;
-    private ConnectionCloseReason? _end;
+    private ConnectionCloseReason? _closeReason;
 
     public PeerStream(
         OpenedStream opened,
@@ -67,7 +67,7 @@ internal sealed class PeerStream
 
     public TimeSpan Silence => _clock.GetElapsedTime(Volatile.Read(ref _lastHeard));
 
-    private bool IsEnding => Volatile.Read(ref _end) is not null;
+    private bool IsEnding => Volatile.Read(ref _closeReason) is not null;
 
     /// <summary>Returns true if the peer is reached at an endpoint, according to one of the two nodes.</summary>
     public bool IsReachedAt(Uri endpoint) => Peer.Endpoint == endpoint || DialledAt == endpoint;
@@ -104,7 +104,7 @@ internal sealed class PeerStream
         Task writing = Task.Run(WriteAllAsync);
         await Task.WhenAll(reading, writing).ConfigureAwait(false);
         _opened.Dispose();
-        return _end ?? new ConnectionCloseReason("the connection ended", IsFault: false, ClosingMessage: null);
+        return _closeReason ?? new ConnectionCloseReason("the connection ended", IsFault: false, ClosingMessage: null);
     }
 
     public void MarkEnded() => _ended.TrySetResult();
@@ -197,7 +197,7 @@ internal sealed class PeerStream
             while (await _queue.WaitAsync(_dead.Token).ConfigureAwait(false))
                 await WriteWaitingAsync().ConfigureAwait(false);
 
-            if (Volatile.Read(ref _end) is { ClosingMessage: { } closingMessage })
+            if (Volatile.Read(ref _closeReason) is { ClosingMessage: { } closingMessage })
             {
                 await _opened.Writer
                     .WriteAsync(FrameKind.Closing, PeerCheckResult.EncodeReason(closingMessage), _dead.Token)
@@ -239,7 +239,8 @@ internal sealed class PeerStream
         _queue.Wake();
     }
 
-    private bool TryEnd(ConnectionCloseReason end) => Interlocked.CompareExchange(ref _end, end, null) is null;
+    private bool TryEnd(ConnectionCloseReason closeReason) =>
+        Interlocked.CompareExchange(ref _closeReason, closeReason, null) is null;
 
     private static bool IsBroken(Exception failure) =>
         failure is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException;

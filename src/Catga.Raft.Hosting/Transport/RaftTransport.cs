@@ -271,11 +271,11 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         }
     }
 
-    private void LogEnd(PeerStream stream, ConnectionCloseReason end)
+    private void LogEnd(PeerStream stream, ConnectionCloseReason closeReason)
     {
-        if (end.IsFault)
-            TransportLog.BrokenOff(_logger, stream.Member, stream.Peer.Endpoint, end.Reason);
+        if (closeReason.IsFault)
+            TransportLog.BrokenOff(_logger, stream.Member, stream.Peer.Endpoint, closeReason.Reason);
         else
-            TransportLog.Closed(_logger, stream.Member, stream.Peer.Endpoint, end.Reason);
+            TransportLog.Closed(_logger, stream.Member, stream.Peer.Endpoint, closeReason.Reason);
     }
 }

@@ -44,11 +44,11 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         if (await validation.FindRejectionAsync(command, context).ConfigureAwait(false) is { } rejection)
             return rejection;
 
-        ClientRunIdScheme owner = new(context, PathOf(context));
+        ClientRunIdScheme scheme = new(context, PathOf(context));
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
-        CatgaResult<Guid> enqueued = key.IsGiven && owner.HasCallers
-            ? await EnqueueForCallerAsync(jobs, command, owner, key, context.RequestAborted).ConfigureAwait(false)
-            : await jobs.EnqueueAsync(command, owner.CreateId(key), context.RequestAborted).ConfigureAwait(false);
+        CatgaResult<Guid> enqueued = key.IsGiven && scheme.HasCallers
+            ? await EnqueueForCallerAsync(jobs, command, scheme, key, context.RequestAborted).ConfigureAwait(false)
+            : await jobs.EnqueueAsync(command, scheme.CreateId(key), context.RequestAborted).ConfigureAwait(false);
         if (enqueued.Error?.Code == CatgaErrorCodes.Conflict)
             return ClusterErrors.IdReused(typeof(TCommand).Name).ToHttpResult();
 
@@ -58,10 +58,10 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
 
     /// <summary>Enqueues a command with the usual ID of its key, unless another caller's run has that ID.</summary>
     private static async ValueTask<CatgaResult<Guid>> EnqueueForCallerAsync(
-        IJobScheduler jobs, TCommand command, ClientRunIdScheme owner, IdempotencyKey key,
+        IJobScheduler jobs, TCommand command, ClientRunIdScheme scheme, IdempotencyKey key,
         CancellationToken cancellationToken)
     {
-        (Guid usual, Guid alternate) = (owner.CreateId(key), owner.CreateAlternateId(key));
+        (Guid usual, Guid alternate) = (scheme.CreateId(key), scheme.CreateAlternateId(key));
 
         // The other caller's run may have expired since the first attempt, so the alternate ID is checked first.
         CatgaResult<bool> needsAlternate = await FindAsync(alternate, static _ => true).ConfigureAwait(false);
@@ -81,7 +81,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             ? await jobs.EnqueueAsync(command, alternate, cancellationToken).ConfigureAwait(false)
             : needsAlternate.Error;
 
-        Task<CatgaResult<bool>> IsTakenAsync() => FindAsync(usual, run => !owner.IsCallerOf(run));
+        Task<CatgaResult<bool>> IsTakenAsync() => FindAsync(usual, run => !scheme.IsCallerOf(run));
 
         async Task<CatgaResult<bool>> FindAsync(Guid id, Func<JobRun, bool> matches) =>
             (await jobs.FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false))
@@ -92,15 +92,15 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
     {
         context.Response.Headers.CacheControl = "no-store";
         CatgaError unknown = CatgaError.NotFound($"There is no run with the ID {id}.");
-        ClientRunIdScheme owner = OwnerOfStatus(context);
-        if (!owner.Matches(id))
+        ClientRunIdScheme scheme = OwnerOfStatus(context);
+        if (!scheme.Matches(id))
             return unknown.ToHttpResult();
 
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
         CatgaResult<JobRun> found = await jobs.FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
         if (!found.TryGetValue(out JobRun? run, out CatgaError? error))
             return (error.Code == CatgaErrorCodes.NotFound ? unknown : error).ToHttpResult();
-        if (!owner.IsCallerOf(run))
+        if (!scheme.IsCallerOf(run))
             return unknown.ToHttpResult();
 
         BackgroundStatus<TResponse> status = new(NameOf(run.State), run.Progress, Result: default, Error: null);

@@ -10,7 +10,7 @@ namespace Catga.Service.Web;
 /// <summary>Decides how the status of a run shows the response of its handler.</summary>
 internal sealed class RunStatusFormatter<TResponse>
 {
-    private readonly HttpResponseMapper<TResponse> _rules;
+    private readonly HttpResponseMapper<TResponse> _mapper;
     private readonly bool _unwraps;
 
     /// <summary>Chooses the format, and warns if the application has not confirmed a whole result type.</summary>
@@ -19,13 +19,13 @@ internal sealed class RunStatusFormatter<TResponse>
         RuntimeWarnings runtimeWarnings = services.GetRequiredService<RuntimeWarnings>();
         JsonSerializerOptions json = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
         bool? chosen = services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.UnwrapsBackgroundResults;
-        _rules = new(command) { RuntimeWarnings = runtimeWarnings };
-        _unwraps = chosen == true || _rules.MustUnwrap(json);
+        _mapper = new(command) { RuntimeWarnings = runtimeWarnings };
+        _unwraps = chosen == true || _mapper.MustUnwrap(json);
         if (_unwraps)
         {
-            _rules.WarnOfDefaults(json);
+            _mapper.WarnOfDefaults(json);
         }
-        else if (chosen is null && _rules.IsRecognized)
+        else if (chosen is null && _mapper.IsRecognized)
         {
             runtimeWarnings.Warn(
                 WarningCode.BackgroundResultNotUnwrapped,
@@ -37,8 +37,8 @@ internal sealed class RunStatusFormatter<TResponse>
 
     /// <summary>The type of the status in the OpenAPI document.</summary>
     internal Type BodyType => typeof(BackgroundStatus<>).MakeGenericType(
-        _unwraps && _rules.BodyType == typeof(Unit) ? typeof(object)
-        : _unwraps ? AllowNull(_rules.BodyType)
+        _unwraps && _mapper.BodyType == typeof(Unit) ? typeof(object)
+        : _unwraps ? AllowNull(_mapper.BodyType)
         : ShowsNull ? AllowNull(typeof(TResponse))
         : typeof(TResponse));
 
@@ -47,7 +47,7 @@ internal sealed class RunStatusFormatter<TResponse>
     private bool ShowsNull => _unwraps || (typeof(TResponse).IsValueType && ResultType.For<TResponse>.Type is not null);
 
     internal IResult WithResult(BackgroundStatus<TResponse> status) => _unwraps
-        ? Replace(status, _rules.BodyOf(status.Result!) is { } body and not Unit ? body : null)
+        ? Replace(status, _mapper.BodyOf(status.Result!) is { } body and not Unit ? body : null)
         : TypedResults.Ok(status);
 
     internal IResult WithoutResult(BackgroundStatus<TResponse> status) =>

@@ -16,7 +16,7 @@ internal sealed class StoreOutbox(
     StoreLogClient log,
     AmbientStoreTransaction current,
     StoreCapacity capacity,
-    MissingOutboxRelayDetector watch,
+    MissingOutboxRelayDetector detector,
     CustomRelayMonitor customRelay,
     IOptions<StoreOptions> options,
     TimeProvider clock,
@@ -153,7 +153,7 @@ internal sealed class StoreOutbox(
         int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
-        watch.MarkAsRead();
+        detector.MarkAsRead();
         StoreState state = await ReadAsync(cancellationToken).ConfigureAwait(false);
 
         // This does the same as a claim, but the changed state is discarded.
@@ -232,7 +232,7 @@ internal sealed class StoreOutbox(
             Pending = state[StoreTable.Messages].Count,
             Published = state.Counters.Published,
             Dead = state[StoreTable.Dead].Count,
-            HasNoSender = watch.HasNoSender,
+            HasNoSender = detector.HasNoSender,
 
             // The estimated time of a follower can be behind that of the leader, which must not lead to a negative age.
             OldestAge = state[StoreTable.Messages].First() is { } first

@@ -56,14 +56,14 @@ internal sealed class StoreTransactionRunner(
                 bool hasSucceeded = request is null ? result.IsSuccess : result.FindError(request) is null;
                 if (!hasSucceeded)
                     transaction.Undo();
-                using CommitGracePeriod finished = new(
+                using CommitGracePeriod grace = new(
                     !hasSucceeded || !HasFinished(request, cancellationToken),
                     commands.Leadership?.Lost,
                     cancellationToken);
                 bool isLast = attempt >= options.Value.MaxAttempts;
                 TurnTaker? next = isLast || transaction.SkipsTurns ? null : turn;
                 CatgaError? error =
-                    await EndAsync(transaction, hasSucceeded, next, finished, cancellationToken).ConfigureAwait(false);
+                    await EndAsync(transaction, hasSucceeded, next, grace, cancellationToken).ConfigureAwait(false);
                 if (error is null && hasSucceeded && transaction.UndoneWriter is { } undone)
                     undo?.WarnOfUndoneWrites(undone);
                 if (error is null)
@@ -141,7 +141,7 @@ internal sealed class StoreTransactionRunner(
     }
 
     private async ValueTask<CatgaError?> EndAsync(
-        StoreTransaction transaction, bool hasSucceeded, TurnTaker? turn, CommitGracePeriod finished,
+        StoreTransaction transaction, bool hasSucceeded, TurnTaker? turn, CommitGracePeriod grace,
         CancellationToken cancellationToken)
     {
         KeyFence? lost = commands.Context.Fence is { } fence ? StoreKeyFences.FindLost(transaction, fence) : null;
@@ -150,7 +150,7 @@ internal sealed class StoreTransactionRunner(
         // Confirm before rejecting: a new leader may have read the fence before it applied the newest one.
         CatgaError? error =
             command.WritesNothing ? await ConfirmAsync(command, hasSucceeded, cancellationToken).ConfigureAwait(false)
-            : lost is null ? await CommitAsync(command, turn, finished.Token).ConfigureAwait(false)
+            : lost is null ? await CommitAsync(command, turn, grace.Token).ConfigureAwait(false)
             : await ConfirmAsync(command, hasSucceeded: true, cancellationToken).ConfigureAwait(false) ?? lost.Refuse();
         if (error?.Code == CatgaErrorCodes.Conflict)
             turn?.OnConflict(command);

@@ -45,7 +45,7 @@ internal sealed class TransactionalHandlerRunner(
     }
 
     public async ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
-        Attempt attempt,
+        HandlerAttempt attempt,
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         CancellationToken cancellationToken)
     {
@@ -127,22 +127,23 @@ internal sealed class TransactionalHandlerRunner(
                 : command.Withdraw();
         }
 
-        if (RecordingOf(command) is not { } recording)
+        if (RecordingOf(command) is not { } deduplication)
             return await HandleAsync().ConfigureAwait(false);
 
-        byte[] key = ReplyFormat.KeyOf(recording.Key);
+        byte[] key = ReplyFormat.KeyOf(deduplication.Key);
         if (ReplyTable.Commands.Find(key, transaction.State, log.Time) is { } reply)
         {
             command.Reach(CommandProgress.Answered);
-            return Read<TResponse>(recording, reply);
+            return Read<TResponse>(deduplication, reply);
         }
 
-        if (FindRefusal(command, recording, key, transaction.State) is { } refusal)
+        if (FindRefusal(command, deduplication, key, transaction.State) is { } refusal)
             return refusal;
 
         CatgaResult<TResponse> answer = await HandleAsync().ConfigureAwait(false);
         if (IsFinal(command, answer.FindError(command.MessageType)))
-            transaction.RecordCommand(Write(recording, key, answer), recording.MayHaveRun || recording.IsOfEvent);
+            transaction.RecordCommand(
+                Write(deduplication, key, answer), deduplication.MayHaveRun || deduplication.IsOfEvent);
         return answer;
     }
 
@@ -155,41 +156,42 @@ internal sealed class TransactionalHandlerRunner(
 
     /// <summary>Returns an error if an earlier attempt may have run and its reply may have been removed.</summary>
     private CatgaError? FindRefusal(
-        RunningCommand command, DeduplicationContext recording, byte[] key, StoreState state)
+        RunningCommand command, DeduplicationContext deduplication, byte[] key, StoreState state)
     {
-        if (!recording.History.MayBeIncomplete(ReplyTable.Commands.FindLastRemoval(state))
+        if (!deduplication.History.MayBeIncomplete(ReplyTable.Commands.FindLastRemoval(state))
             || ReplyTable.FindHandled(key, state, log.Time) is not null)
         {
             return null;
         }
 
         // If the command cannot have run, it was delayed for a long time, or its sender's commit index is stale.
-        return recording.MayHaveRun
+        return deduplication.MayHaveRun
             ? ClusterErrors.OutcomeUnknown(
-                recording.Key.MessageId, "The responses from the time of the first attempt are no longer stored.")
+                deduplication.Key.MessageId, "The responses from the time of the first attempt are no longer stored.")
             : command.Withdraw();
     }
 
-    private CatgaResult<TResponse> Read<TResponse>(DeduplicationContext recording, StoredReply reply)
+    private CatgaResult<TResponse> Read<TResponse>(DeduplicationContext deduplication, StoredReply reply)
     {
-        if (!reply.Digest.Span.SequenceEqual(recording.Key.Digest.Span))
-            return ClusterErrors.IdReused(recording.Key.MessageName);
+        if (!reply.Digest.Span.SequenceEqual(deduplication.Key.Digest.Span))
+            return ClusterErrors.IdReused(deduplication.Key.MessageName);
         return reply.Reply.IsEmpty
             ? ClusterErrors.OutcomeUnknown(
-                recording.Key.MessageId,
+                deduplication.Key.MessageId,
                 "The command was executed before, but its response was not stored, because it was larger than "
                 + "StoreOptions.MaxReplyBytes.")
             : ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer);
     }
 
-    private RecordedReply Write<TResponse>(DeduplicationContext recording, byte[] key, CatgaResult<TResponse> answer)
+    private RecordedReply Write<TResponse>(
+        DeduplicationContext deduplication, byte[] key, CatgaResult<TResponse> answer)
     {
         byte[] reply = ReplyFormat.Write(answer, serializer);
         return new()
         {
             Kind = ReplyKind.Command,
             Key = key,
-            Digest = recording.Key.Digest.ToArray(),
+            Digest = deduplication.Key.Digest.ToArray(),
             Reply = reply.Length <= options.Value.MaxReplyBytes ? reply : ReadOnlyMemory<byte>.Empty,
             Window = options.Value.ReplyWindow,
             MaxBytes = options.Value.InternalReplyBytes,

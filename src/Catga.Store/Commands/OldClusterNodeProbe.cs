@@ -18,7 +18,7 @@ internal static class OldClusterNodeProbe
     /// <returns>A sentence with the nodes to stop, in their order; null if no node runs.</returns>
     internal static async Task<string?> FindAsync(IEnumerable<Uri> addresses, string? secret)
     {
-        ProbeResponse?[] answers = await Task.WhenAll(addresses.Distinct().Select(address => AskAsync(address, secret)))
+        ProbeResponse?[] answers = await Task.WhenAll(addresses.Distinct().Select(each => ProbeNodeAsync(each, secret)))
             .ConfigureAwait(false);
 
         // The leader is the last one, so that no other node takes its place and accepts changes meanwhile.
@@ -30,7 +30,7 @@ internal static class OldClusterNodeProbe
                 + "Then run the command again. The --force option starts a second cluster alongside them.";
     }
 
-    private static async Task<ProbeResponse?> AskAsync(Uri address, string? secret)
+    private static async Task<ProbeResponse?> ProbeNodeAsync(Uri address, string? secret)
     {
         try
         {

@@ -70,7 +70,8 @@ internal sealed class KeyAssignmentWaiter(TestCluster cluster, Type type)
         yield return $"The keys of {type.Name} are still being rebalanced.";
         foreach (KeyedTaskCoordinator task in Hosts.SelectMany(host => host.Tasks))
         {
-            string keys = KeyListFormatter.Join([.. task.Runs.Where(run => run.WaitsForFence).Select(run => run.Key)]);
+            string keys =
+                KeyListFormatter.Join([.. task.Runs.Where(each => each.WaitsForFence).Select(each => each.Key)]);
             if (keys.Length > 0)
                 yield return $"The store has not accepted the fencing tokens of these keys: {keys}.";
             foreach (string problem in task.Problems)

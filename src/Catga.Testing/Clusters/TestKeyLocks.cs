@@ -61,8 +61,8 @@ internal sealed class TestKeyLocks
                 IEnumerable<LocksOfNode> byNode = all._held.Where(each => HolderList.Includes(each.Key))
                     .GroupBy(each => each.Value.Node.Name.Value, each => each.Key, StringComparer.Ordinal)
                     .Select(each => new LocksOfNode(each.Key, [.. each]));
-                KeyHoldersSnapshot view = new(KeyHolders.Read(byNode), IsInGracePeriod: false);
-                return Task.FromResult(CatgaResult.Success(view));
+                KeyHoldersSnapshot snapshot = new(KeyHolders.Read(byNode), IsInGracePeriod: false);
+                return Task.FromResult(CatgaResult.Success(snapshot));
             }
         }
 

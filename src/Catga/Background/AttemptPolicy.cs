@@ -28,12 +28,12 @@ internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backof
         new(delays.Count + 1, failures => delays[int.Min(failures, delays.Count) - 1]);
 
     /// <summary>Decides what follows an attempt.</summary>
-    /// <param name="end">How the attempt has ended.</param>
+    /// <param name="outcome">How the attempt has ended.</param>
     /// <param name="id">The ID of the run or the message, which seeds the jitter.</param>
     /// <param name="failures">How many attempts have failed before this one.</param>
     /// <param name="unknownOutcomes">How many attempts have begun and not failed, including this one.</param>
     internal AttemptDecision Decide(
-        AttemptOutcomeKind end, Guid id, int failures, int unknownOutcomes = 1) => end switch
+        AttemptOutcomeKind outcome, Guid id, int failures, int unknownOutcomes = 1) => outcome switch
     {
         AttemptOutcomeKind.Succeeded or AttemptOutcomeKind.Committed => new(PostAttemptAction.Done),
         AttemptOutcomeKind.Failed when failures + 1 < MaxAttempts => Retry(Backoff(failures + 1), id, failures),

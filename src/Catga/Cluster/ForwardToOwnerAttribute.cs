@@ -60,7 +60,7 @@ public sealed class ForwardToOwnerBehavior<
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
-    private readonly IKeyOwnerRouter _gate = services.GetService<IKeyOwnerRouter>()
+    private readonly IKeyOwnerRouter _router = services.GetService<IKeyOwnerRouter>()
         ?? throw new InvalidOperationException(
             "A handler uses [ForwardToOwner], but the application does not call AddCatgaCluster(). Add this call where "
             + "you register the services.");
@@ -69,7 +69,7 @@ public sealed class ForwardToOwnerBehavior<
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse> =>
-        _gate.SendUnlessAdmitted<TResponse>(request, typeof(TRequest), cancellationToken) is { } forwarded
+        _router.SendUnlessAdmitted<TResponse>(request, typeof(TRequest), cancellationToken) is { } forwarded
             ? forwarded
             : next.InvokeAsync(request, cancellationToken);
 }

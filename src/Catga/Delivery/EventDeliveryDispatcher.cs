@@ -130,7 +130,8 @@ internal sealed class EventDeliveryDispatcher(
                 if (succeeded.Contains(target.Name) && (target.IsSeparate || !shared.HasUnsavedChanges))
                     continue;
 
-                if (await TryAsync(arrived, target, shared, cancellationToken).ConfigureAwait(false) is not { } failure)
+                if (await TryHandleAsync(arrived, target, shared, cancellationToken).ConfigureAwait(false)
+                    is not { } failure)
                 {
                     if (target.IsSeparate)
                         succeeded.Add(target.Name);
@@ -154,7 +155,7 @@ internal sealed class EventDeliveryDispatcher(
         }
     }
 
-    private async ValueTask<Exception?> TryAsync(
+    private async ValueTask<Exception?> TryHandleAsync(
         ArrivedEvent arrived, EventTarget target, SharedScope shared, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();

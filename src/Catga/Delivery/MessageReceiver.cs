@@ -95,7 +95,7 @@ internal sealed class MessageReceiver(
             return await SubmitAsync(command, message, received, cancellationToken).ConfigureAwait(false);
         }
 
-        EventTarget[] targets = isUnread ? [] : Choose(events.Of(message.GetType()), envelope, delivery);
+        EventTarget[] targets = isUnread ? [] : SelectTargets(events.Of(message.GetType()), envelope, delivery);
         using IDisposable? ofEvent =
             await deliveries.EnterAsync(delivery.Origin, name: null, targets, cancellationToken).ConfigureAwait(false);
         ArrivedEvent arrived = new(envelope, delivery, headers.Choose(envelope), (INotification)message)
@@ -105,7 +105,7 @@ internal sealed class MessageReceiver(
         return await deliveries.DeliverAsync(arrived, targets, cancellationToken).ConfigureAwait(false);
     }
 
-    private EventTarget[] Choose(EventTarget[] all, MessageEnvelope envelope, MessageDelivery delivery)
+    private EventTarget[] SelectTargets(EventTarget[] all, MessageEnvelope envelope, MessageDelivery delivery)
     {
         HashSet<string> meant = delivery.Progress?.Meant ?? [];
         foreach (string owed in delivery.Progress?.Owed.ToArray() ?? [])

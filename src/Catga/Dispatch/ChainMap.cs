@@ -27,9 +27,9 @@ internal static class ChainMap
     internal static readonly Chain[] Unused = [Chain.None];
 
     internal static Chain[] Add(Chain[] chains, Chain added) =>
-        ReferenceEquals(chains, Unused) ? Empty : Keep(chains, added);
+        ReferenceEquals(chains, Unused) ? Empty : AddOrGrow(chains, added);
 
-    private static Chain[] Keep(Chain[] chains, Chain added)
+    private static Chain[] AddOrGrow(Chain[] chains, Chain added)
     {
         if (ReferenceEquals(chains, Empty))
         {

@@ -12,12 +12,12 @@ internal interface IPublicationObserver
 
 /// <summary>Reports each event to an <see cref="IPublicationObserver"/> before its handlers run.</summary>
 internal sealed class ObservedNotificationChain<TNotification>(
-    NotificationChain<TNotification> handlers, IPublicationObserver watch) : NotificationChain<TNotification>
+    NotificationChain<TNotification> handlers, IPublicationObserver observer) : NotificationChain<TNotification>
     where TNotification : INotification
 {
     public override ValueTask PublishAsync(TNotification notification, CancellationToken cancellationToken)
     {
-        watch.OnPublished?.Invoke(notification);
+        observer.OnPublished?.Invoke(notification);
         return handlers.PublishAsync(notification, cancellationToken);
     }
 }

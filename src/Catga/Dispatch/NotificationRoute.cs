@@ -113,13 +113,13 @@ public class NotificationRoute<TNotification> : NotificationRoute
             }
         }
 
-        IPublicationObserver? watch = bound.IsWatched ? services.GetRequiredService<IPublicationObserver>() : null;
-        watch?.Watch(MessageType);
+        IPublicationObserver? observer = bound.IsWatched ? services.GetRequiredService<IPublicationObserver>() : null;
+        observer?.Watch(MessageType);
 
         INotificationPublisher publisher = services.GetRequiredService<INotificationPublisher>();
         NotificationChain<TNotification> chain = GeneratedChainFor(instances, handlers, publisher)
-            ?? new PublisherChain<TNotification>([.. handlers], publisher);
-        return watch is null ? chain : new ObservedNotificationChain<TNotification>(chain, watch);
+            ?? new PublisherNotificationChain<TNotification>([.. handlers], publisher);
+        return observer is null ? chain : new ObservedNotificationChain<TNotification>(chain, observer);
     }
 
     internal override Chain CreateScopeOpeningChain(BoundRoute bound, IServiceScopeFactory scopes) =>

@@ -19,7 +19,7 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
         HashSet<Type> reached = [];
         try
         {
-            Follow(handler, isInScope: true, reached);
+            AddReachable(handler, isInScope: true, reached);
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {
@@ -43,7 +43,7 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
         .. service.IsConstructedGenericType ? _registered[service.GetGenericTypeDefinition()] : [],
     ];
 
-    private void Follow(Type service, bool isInScope, HashSet<Type> reached)
+    private void AddReachable(Type service, bool isInScope, HashSet<Type> reached)
     {
         ServiceDescriptor[] found = Find(service);
         if (IsStateless(service) || found.Any(isLeftOut) || (found.Length == 0 && !isInScope) || !reached.Add(service))
@@ -58,7 +58,7 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
             if (!each.IsKeyedService && each.ImplementationType is { } implementation)
             {
                 foreach (ParameterInfo need in implementation.GetConstructors().SelectMany(one => one.GetParameters()))
-                    Follow(need.ParameterType, staysInScope, reached);
+                    AddReachable(need.ParameterType, staysInScope, reached);
             }
             else if (staysInScope)
             {

@@ -26,13 +26,13 @@ internal sealed class CommandExecutor(
         CancellationToken cancellationToken)
     {
         CommandContext context = received.Context;
-        DeduplicationContext? recording = received.History is { } history
+        DeduplicationContext? deduplication = received.History is { } history
             ? new(received.Key, received.Policy, history, received.MayHaveRun, context.IsFirst)
             {
                 IsOfEvent = received.Target.IsEvent,
             }
             : null;
-        RunningCommand command = new(context, received.Target.Type, received.Leadership, recording)
+        RunningCommand command = new(context, received.Target.Type, received.Leadership, deduplication)
         {
             EndRun = received.EndRun, Owner = received.Owner,
         };
@@ -120,10 +120,10 @@ internal sealed class CommandExecutor(
             bool isValid = command.HasCertainResult
                 || (!command.IsWithdrawn && !IsFencedOut(command, result.Error)
                     && (leadership is null || await leadership.IsHeldAsync().ConfigureAwait(false)));
-            CommandOutcomeKind end =
+            CommandOutcomeKind outcome =
                 result.Error?.Code == ClusterErrorCodes.OutcomeUnknown
                     ? CommandOutcomeKind.Unknown : CommandOutcomeKind.Answered;
-            return isValid ? new(end, result, command.HasCertainResult) : RoleLost<T>(command);
+            return isValid ? new(outcome, result, command.HasCertainResult) : RoleLost<T>(command);
         }
         catch (Exception failure) when (Cancellations.IsCancellation(failure)
             && lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

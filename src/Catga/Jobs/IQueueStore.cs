@@ -16,7 +16,7 @@ internal interface IQueueStore
     Guid CreateId(DateTimeOffset now) => Guid.CreateVersion7(now);
 
     /// <summary>Finds the first runs that match a query, in the order of <see cref="JobRun.StartAt"/>.</summary>
-    ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery line, CancellationToken cancellationToken);
+    ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery query, CancellationToken cancellationToken);
 
     /// <summary>Finds the time of the first run in each of the stages that need a worker.</summary>
     ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
@@ -25,7 +25,7 @@ internal interface IQueueStore
     /// <summary>Atomically claims the first matching runs, skipping those that another process is claiming.</summary>
     /// <returns>The runs; null if the store has no such step, so that the caller has to compare versions.</returns>
     ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
-        RunQuery line, string worker, string node, CancellationToken cancellationToken) => default;
+        RunQuery query, string worker, string node, CancellationToken cancellationToken) => default;
 
     /// <summary>Adds many runs, of which some can replace others. It stores all or none.</summary>
     /// <returns>False if a run exists, or one that is replaced has changed.</returns>
@@ -34,8 +34,8 @@ internal interface IQueueStore
     /// <summary>Stores a success in its handler's transaction, unless the run has changed since its claim.</summary>
     /// <remarks>A store can also return true, and then reject the commit.</remarks>
     /// <param name="ended">The run in its final state.</param>
-    /// <param name="handover">Asks to claim the next run with its key in the same commit. A store can decline.</param>
-    ValueTask<bool> TryEndAsync(JobRun ended, NextRunClaimRequest? handover = null);
+    /// <param name="nextClaim">Asks to claim the next run with its key in the same commit. A store can decline.</param>
+    ValueTask<bool> TryEndAsync(JobRun ended, NextRunClaimRequest? nextClaim = null);
 
     /// <summary>Reads which worker has claimed each running run.</summary>
     ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken);
@@ -43,7 +43,7 @@ internal interface IQueueStore
     ValueTask<IReadOnlyList<CoordinationRecord>> ReadCoordinationRecordsAsync(CancellationToken cancellationToken);
 
     /// <summary>Removes the runs that match a query, except for the newest ones.</summary>
-    ValueTask RemoveAsync(RunQuery line, int kept, CancellationToken cancellationToken);
+    ValueTask RemoveAsync(RunQuery query, int kept, CancellationToken cancellationToken);
 }
 
 /// <summary>The next step for a queued run. Stores persist and index the numeric values.</summary>

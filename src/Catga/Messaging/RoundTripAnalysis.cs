@@ -34,19 +34,19 @@ internal sealed record RoundTripAnalysis(string? Refusal, bool IsCertain)
         bool isGuessed = false;
         foreach (JsonPropertyInfo member in contract.Properties)
         {
-            BackingFieldAccessor stored = new(member.AttributeProvider);
-            if (stored.Field is not null)
-                known.Add(stored.Field);
+            BackingFieldAccessor accessor = new(member.AttributeProvider);
+            if (accessor.Field is not null)
+                known.Add(accessor.Field);
             if (member is { Get: null, Set: null })
             {
-                RestoreMessageId(contract, member, stored);
+                RestoreMessageId(contract, member, accessor);
             }
             else if (member is { Set: null, IsExtensionData: false }
                 && (member.AssociatedParameter is null || !usesParameters))
             {
-                member.Set = stored.FindSetter();
+                member.Set = accessor.FindSetter();
                 isComputed |= member.Set is null;
-                isGuessed |= member.Set is not null && !stored.IsCertain;
+                isGuessed |= member.Set is not null && !accessor.IsCertain;
             }
         }
 
@@ -88,13 +88,13 @@ internal sealed record RoundTripAnalysis(string? Refusal, bool IsCertain)
     /// Makes an ID with [JsonIgnore] deserializable. It is never serialized, but a forwarded command receives the ID
     /// that it was sent with.
     /// </summary>
-    private static void RestoreMessageId(JsonTypeInfo contract, JsonPropertyInfo member, BackingFieldAccessor stored)
+    private static void RestoreMessageId(JsonTypeInfo contract, JsonPropertyInfo member, BackingFieldAccessor accessor)
     {
-        if (stored.Name == nameof(IIdentified.MessageId)
+        if (accessor.Name == nameof(IIdentified.MessageId)
             && member.PropertyType == typeof(Guid)
             && contract.Type.IsAssignableTo(typeof(IIdentified)))
         {
-            member.Set = stored.FindSetter() ?? (member.AssociatedParameter is null ? null : static (_, _) => { });
+            member.Set = accessor.FindSetter() ?? (member.AssociatedParameter is null ? null : static (_, _) => { });
         }
     }
 

@@ -11,24 +11,24 @@ namespace Catga.Outbox;
 /// <summary>Undoes a failed handler before the behaviors inside its transaction see the failure.</summary>
 /// <remarks>Such a behavior can retry the handler or return a fallback, and the transaction then commits.</remarks>
 internal sealed class AttemptBehavior<TRequest, TResponse>(
-    IAttemptRunner attempts, CommandScope commands, FailedAttemptUndoPolicy rules,
+    IAttemptRunner attempts, CommandScope commands, FailedAttemptUndoPolicy policy,
     RuntimeWarnings? runtimeWarnings = null)
     : IPipelineBehavior<TRequest, TResponse>
 {
-    private readonly List<Attempt> _running = [];
-    private readonly AsyncLocal<Attempt?> _outer = new();
-    private Attempt? _lastSuccess;
+    private readonly List<HandlerAttempt> _running = [];
+    private readonly AsyncLocal<HandlerAttempt?> _outer = new();
+    private HandlerAttempt? _lastSuccess;
 
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse> =>
-        rules.IsEnabled ? RunAsync(request, next, cancellationToken) : next.InvokeAsync(request, cancellationToken);
+        policy.IsEnabled ? RunAsync(request, next, cancellationToken) : next.InvokeAsync(request, cancellationToken);
 
     private async ValueTask<CatgaResult<TResponse>> RunAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        Attempt attempt = new(typeof(TRequest), request!, commands.Context, _outer.Value);
+        HandlerAttempt attempt = new(typeof(TRequest), request!, commands.Context, _outer.Value);
         _outer.Value = attempt;
         try
         {
@@ -56,11 +56,11 @@ internal sealed class AttemptBehavior<TRequest, TResponse>(
     }
 
     /// <summary>Returns whether the attempt repeats one that has not failed.</summary>
-    private bool Begin(Attempt attempt)
+    private bool Begin(HandlerAttempt attempt)
     {
         lock (_running)
         {
-            List<Attempt> others = _running.FindAll(attempt.IsSibling);
+            List<HandlerAttempt> others = _running.FindAll(attempt.IsSibling);
             others.ForEach(other => other.Overlaps = attempt.Overlaps = true);
             _running.Add(attempt);
             return others.Append(_lastSuccess).Any(

@@ -92,10 +92,10 @@ internal sealed class MessagePublisher(
     {
         _streaks.Extend(message.Name);
         int attempts = message.Attempts + 1;
-        AttemptOutcomeKind end = thrown is BusUnavailableException ? AttemptOutcomeKind.Unavailable
+        AttemptOutcomeKind outcome = thrown is BusUnavailableException ? AttemptOutcomeKind.Unavailable
             : RedeliveryPolicy.Event.IsFinal(thrown) ? AttemptOutcomeKind.PermanentFailure
             : AttemptOutcomeKind.Failed;
-        TimeSpan? retryAfter = Policy.Decide(end, message.Id, message.Attempts).RetryAfter;
+        TimeSpan? retryAfter = Policy.Decide(outcome, message.Id, message.Attempts).RetryAfter;
         using IDisposable? scope =
             WorkLogScope.OfDelivery(message.Id, message.Name, CommandContext.OutboxOrigin, attempts).Begin(logger);
         if (logger is not null && retryAfter is { } delay)
@@ -109,7 +109,7 @@ internal sealed class MessagePublisher(
             CatgaInstruments.OutboxDead.Add(1, name);
 
         string error = Failures.Describe(thrown);
-        string details = AddsDetails && end != AttemptOutcomeKind.Unavailable ? FailureDetails.Write(thrown) : "";
+        string details = AddsDetails && outcome != AttemptOutcomeKind.Unavailable ? FailureDetails.Write(thrown) : "";
         error = error[..int.Min(error.Length, MaxErrorLength)];
         return new OutboxFailure(message.Id, error + details, retryAfter);
     }

@@ -40,8 +40,8 @@ public sealed class OutboxBehavior<TRequest, TResponse>(OutboxBuffer outbox, IOu
                 return result;
 
             // A handler without a transaction has saved its changes, so store its messages even if the caller cancels.
-            using CommitGracePeriod work = new(wasCancelled: false, leadershipLost: null, cancellationToken);
-            CatgaResult<Unit> stored = await store.AppendAsync(messages, work.Token).ConfigureAwait(false);
+            using CommitGracePeriod grace = new(wasCancelled: false, leadershipLost: null, cancellationToken);
+            CatgaResult<Unit> stored = await store.AppendAsync(messages, grace.Token).ConfigureAwait(false);
             return stored.IsSuccess ? result : stored.Error;
         }
         finally

@@ -21,7 +21,7 @@ internal sealed class RelayQueue(
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, OutboxMessage> _messages = [];
     private readonly HashSet<Guid> _reserved = [];
-    private readonly PreclaimedMessages _expected = new();
+    private readonly PreclaimedMessages _preclaimed = new();
 
     // The messages that wait behind the one being published, by key; null after a failure, until it is reported.
     private readonly Dictionary<string, Queue<OutboxMessage>?> _keys = new(StringComparer.Ordinal);
@@ -87,7 +87,7 @@ internal sealed class RelayQueue(
                 if (_reserved.Remove(message.Id))
                     _lanes.Add(_messages[message.Id]);
                 else if (!_messages.ContainsKey(message.Id))
-                    AddInOrder(_expected.Receive(message));
+                    AddInOrder(_preclaimed.Receive(message));
             }
 
             StartPublishers();
@@ -130,7 +130,7 @@ internal sealed class RelayQueue(
     internal bool TryExpect(EnqueuedMessage message)
     {
         lock (_lock)
-            return !_isClosed && _expected.TryAdd(message.Envelope.Id);
+            return !_isClosed && _preclaimed.TryAdd(message.Envelope.Id);
     }
 
     /// <summary>Publishes an expected message that is committed, and has no predecessor with its key.</summary>
@@ -146,7 +146,7 @@ internal sealed class RelayQueue(
             }
 
             // If it is no longer expected, the relay has read it already.
-            if (_expected.Remove(message.Envelope.Id))
+            if (_preclaimed.Remove(message.Envelope.Id))
                 AddInOrder(new(message.Envelope) { CreatedAt = now, IsFirst = true });
             StartPublishers();
             return true;
@@ -157,7 +157,7 @@ internal sealed class RelayQueue(
     internal void StopExpecting(Guid messageId)
     {
         lock (_lock)
-            _expected.Remove(messageId);
+            _preclaimed.Remove(messageId);
     }
 
     /// <summary>Publishes a message that has a reservation, or releases its slot.</summary>

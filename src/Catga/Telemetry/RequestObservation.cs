@@ -32,7 +32,7 @@ internal readonly struct RequestObservation : IDisposable
             Report(new RequestFailure(_requestName, error, Exception: null));
         }
 
-        Finish(error is null ? "success" : "failure", error?.Code);
+        RecordOutcome(error is null ? "success" : "failure", error?.Code);
     }
 
     internal void Fail(Exception failure, CancellationToken cancellationToken)
@@ -40,14 +40,14 @@ internal readonly struct RequestObservation : IDisposable
         // A request that its caller cancelled is not an error.
         if (Cancellations.IsCancellation(failure) && cancellationToken.IsCancellationRequested)
         {
-            Finish("cancelled", errorType: null);
+            RecordOutcome("cancelled", errorType: null);
             return;
         }
 
         _activity?.AddException(failure);
         _activity?.SetStatus(ActivityStatusCode.Error, failure.Message);
         Report(new RequestFailure(_requestName, Error: null, failure));
-        Finish("exception", failure.GetType().FullName);
+        RecordOutcome("exception", failure.GetType().FullName);
     }
 
     public void Dispose() => _activity?.Dispose();
@@ -60,7 +60,7 @@ internal readonly struct RequestObservation : IDisposable
             CatgaInstruments.Failures.Write(nameof(RequestFailure), failure);
     }
 
-    private void Finish(string outcome, string? errorType)
+    private void RecordOutcome(string outcome, string? errorType)
     {
         TagList tags = new()
         {

@@ -172,9 +172,9 @@ public sealed class SilenceSimulation
 
     private sealed class Watcher(LeaseLeaderElector node) : IExtendsLocksDuringElection
     {
-        public void OnLocksInUse(TimeSpan timeToLive) => node.Silence.OnLocksInUse(timeToLive);
+        public void OnLocksInUse(TimeSpan timeToLive) => node.RenewalGaps.OnLocksInUse(timeToLive);
 
-        public TimeSpan CountAgainstLock(TimeSpan sinceRenewal) => node.Silence.CountAgainstLock(sinceRenewal);
+        public TimeSpan CountAgainstLock(TimeSpan sinceRenewal) => node.RenewalGaps.CountAgainstLock(sinceRenewal);
 
         public Task<TimeSpan?> ConfirmSilenceAsync() => node.ConfirmSilenceAsync(CancellationToken.None);
     }

@@ -17,7 +17,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// completion: the line's signature, a space, and a <see cref="ForwardedCommandResponse"/> as JSON.
 /// </remarks>
 internal sealed class CommandEndpoint(
-    IncomingCommandDispatcher remote,
+    IncomingCommandDispatcher dispatcher,
     RequestSigner signer,
     AuthenticationFailureTracker failedCallers,
     IOptions<RaftClusterConfiguration> cluster,
@@ -178,7 +178,7 @@ internal sealed class CommandEndpoint(
     private async Task<ForwardedCommandResponse> RunAsync(
         ForwardedCommand command, int index, CancellationToken cancellationToken)
     {
-        ForwardedCommandResponse answer = await remote.RunAsync(command, cancellationToken).ConfigureAwait(false);
+        ForwardedCommandResponse answer = await dispatcher.RunAsync(command, cancellationToken).ConfigureAwait(false);
         return answer.Index == index ? answer : answer with { Index = index };
     }
 

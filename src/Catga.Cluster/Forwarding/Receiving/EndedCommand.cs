@@ -13,18 +13,18 @@ internal readonly struct EndedCommand
     private readonly ForwardedCommandResponse? _failure;
     private readonly bool _isFinal;
 
-    public EndedCommand(CachedResponse record, ForwardedCommandResponse answer)
+    public EndedCommand(CachedResponse cached, ForwardedCommandResponse answer)
     {
-        record.Key.Digest.Span.CopyTo(_digest);
-        (_value, _node, _isFinal) = (answer.Value.GetValueOrDefault(), answer.Node, record.IsFinal);
+        cached.Key.Digest.Span.CopyTo(_digest);
+        (_value, _node, _isFinal) = (answer.Value.GetValueOrDefault(), answer.Node, cached.IsFinal);
         _failure = answer.Outcome == ForwardedOutcome.Succeeded ? null : answer;
     }
 
     public CachedResponse ToRecord(InboxKey key)
     {
-        CachedResponse record = new(key with { Digest = _digest[..].ToArray() }, begunAt: 0) { IsFinal = _isFinal };
-        record.Complete(_failure ?? new() { Outcome = ForwardedOutcome.Succeeded, Value = _value, Node = _node });
-        return record;
+        CachedResponse cached = new(key with { Digest = _digest[..].ToArray() }, begunAt: 0) { IsFinal = _isFinal };
+        cached.Complete(_failure ?? new() { Outcome = ForwardedOutcome.Succeeded, Value = _value, Node = _node });
+        return cached;
     }
 
     [InlineArray(SHA256.HashSizeInBytes)]

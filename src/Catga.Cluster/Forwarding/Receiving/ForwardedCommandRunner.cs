@@ -19,8 +19,8 @@ internal sealed class ForwardedCommandRunner(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messages,
     ForwardedExceptionSerializer exceptions,
-    VersionMismatchReporter releases,
-    SerializationLossCheck values,
+    VersionMismatchReporter versions,
+    SerializationLossCheck lossCheck,
     TimeProvider clock,
     ILogger<ForwardedCommandRunner> logger,
     IRecordsReplies? transactions = null,
@@ -31,8 +31,8 @@ internal sealed class ForwardedCommandRunner(
     private readonly Lock _lock = new();
     private readonly ResponseCache _answersOfThisNode = new(term: 0, cluster.Value.Forwarding, clock);
     private readonly ResponseCache _answersOfOwners = new(term: 0, cluster.Value.Forwarding, clock);
-    private readonly ForwardedResponseFactory _writer = new(environment, exceptions, logger);
-    private ResponseCache? _answers;
+    private readonly ForwardedResponseFactory _factory = new(environment, exceptions, logger);
+    private ResponseCache? _cache;
     private int _running;
 
     /// <summary>Runs a command, or returns its recorded response if it has already run.</summary>
@@ -155,15 +155,15 @@ internal sealed class ForwardedCommandRunner(
                 $"{target.Type.Name} cannot be read from JSON: {failure.Message}"));
         }
 
-        IReadOnlyList<string>? differences = releases.CompareReceived(command.Message, target.Type, command.Body.Span);
-        if (differences is not null && (command.RefusesLostValues || values.RefusesLostValues(target.Type)))
+        IReadOnlyList<string>? differences = versions.CompareReceived(command.Message, target.Type, command.Body.Span);
+        if (differences is not null && (command.RefusesLostValues || lossCheck.RefusesLostValues(target.Type)))
             return ForwardedCommandResponse.NotExecuted(VersionMismatchReporter.Refuse(command.Message, differences));
 
         ForwardedCommandResponse answer =
             await RunOnceAsync(command, target, message, status, owner, cancellationToken).ConfigureAwait(false);
         if (differences is null)
             return answer;
-        releases.Report(command.Message, differences);
+        versions.Report(command.Message, differences);
         return answer with { Differences = differences };
     }
 
@@ -186,19 +186,19 @@ internal sealed class ForwardedCommandRunner(
             History = command.RecordedSince is { } since ? new(since) : null,
             MayHaveRun = command.BegunTerm is not null,
         };
-        ResponseCache answers = owner is not null ? _answersOfOwners
+        ResponseCache cache = owner is not null ? _answersOfOwners
             : command.IsForThisNode ? _answersOfThisNode
             : AnswersOf(status.Term);
-        if (answers.TryBegin(command, received.Key, out CachedResponse? record))
-            _ = CompleteAsync(received, message, command, record!, answers);
-        else if (record is null)
+        if (cache.TryBegin(command, received.Key, out CachedResponse? cached))
+            _ = CompleteAsync(received, message, command, cached!, cache);
+        else if (cached is null)
             return ForwardedCommandResponse.Unknown(
                 command, "An earlier attempt may have run; this node has no record of it.");
-        else if (!record.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
+        else if (!cached.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
             return ForwardedCommandResponse.NotExecuted(ClusterErrors.IdReused(command.Message));
-        else if (record is { Answer.IsCompleted: true, IsFinal: false })
+        else if (cached is { Answer.IsCompleted: true, IsFinal: false })
             WarnOfRepeatedFailure(command, target);
-        return await record!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return await cached!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     // Only warn, because existing programs may rely on a leader or a single node returning the recorded failure.
@@ -217,7 +217,7 @@ internal sealed class ForwardedCommandRunner(
     // A node finishes its commands when it hands over. Unless a transaction records the reply, only this node has it.
     private CachedResponse? FindStarted(ForwardedCommand command, CommandTarget target) =>
         command is { BegunTerm: not null, RecordedSince: null, IsForThisNode: false }
-            ? (command.Owner is null ? Volatile.Read(ref _answers) : _answersOfOwners)
+            ? (command.Owner is null ? Volatile.Read(ref _cache) : _answersOfOwners)
                 ?.Find(command, new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
             : null;
 
@@ -226,37 +226,37 @@ internal sealed class ForwardedCommandRunner(
         ReceivedCommand received,
         object message,
         ForwardedCommand command,
-        CachedResponse record,
-        ResponseCache answers)
+        CachedResponse cached,
+        ResponseCache cache)
     {
         CommandOutcome<byte[]> outcome = received is { Target.NeedsLeader: true, Leadership: null }
             ? new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged)
             : await executor.ExecuteAsync(
                 received,
-                (services, token) => SendAsync(received.Target, message, command, record, services, token),
+                (services, token) => SendAsync(received.Target, message, command, cached, services, token),
                 CancellationToken.None).ConfigureAwait(false);
         if (outcome.End == CommandOutcomeKind.NothingDone)
         {
             // Another attempt may run it.
-            answers.Withdraw(record, ForwardedResponseFactory.Redirect(command, coordinator.Status));
+            cache.Withdraw(cached, ForwardedResponseFactory.Redirect(command, coordinator.Status));
             return;
         }
 
         ForwardedCommandResponse answer =
-            _writer.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
+            _factory.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
 
         // A queue repeats a failed message with the same ID, and so does a bus if the handler has a transaction.
         bool isRepeated = command.IsDelivery || (command.Delivery is not null && received.History is not null);
         if (message is IIdempotentRequest || (isRepeated && answer.Outcome == ForwardedOutcome.Failed))
-            answers.Withdraw(record, answer);
-        else if (received.History is null && command.SendId is not null && !record.IsFinal)
-            answers.CompleteSends(record, answer);
+            cache.Withdraw(cached, answer);
+        else if (received.History is null && command.SendId is not null && !cached.IsFinal)
+            cache.CompleteSends(cached, answer);
         else if (received.History is null)
-            answers.Complete(record, answer);
+            cache.Complete(cached, answer);
         else if (!received.MayHaveRun || outcome.IsCertain)
-            answers.Withdraw(record, answer); // If the command has changed anything, the transaction has recorded it.
+            cache.Withdraw(cached, answer); // If the command has changed anything, the transaction has recorded it.
         else
-            answers.Withdraw(record, ForwardedCommandResponse.Unknown(
+            cache.Withdraw(cached, ForwardedCommandResponse.Unknown(
                 command, "An earlier attempt may have run, and this attempt's response could not be recorded."));
     }
 
@@ -265,7 +265,7 @@ internal sealed class ForwardedCommandRunner(
         CommandTarget target,
         object message,
         ForwardedCommand command,
-        CachedResponse record,
+        CachedResponse cached,
         IServiceProvider services,
         CancellationToken cancellationToken)
     {
@@ -277,13 +277,13 @@ internal sealed class ForwardedCommandRunner(
 
             // If this node has forwarded the command to an owner, the handler's exception arrives as an error.
             CatgaError? error = command.SendId is null ? result.Error : target.FindError(result);
-            record.IsFinal = RedeliveryPolicy.IsReusable(error);
+            cached.IsFinal = RedeliveryPolicy.IsReusable(error);
 
             // A response may still need the services of its scope while it is serialized.
             if (!result.IsSuccess)
                 return result.Error;
             if (command.Origin is null)
-                values.CheckResponse(target.Type, result.Value, target.ResponseType);
+                lossCheck.CheckResponse(target.Type, result.Value, target.ResponseType);
             return ForwardedPayloadSerializer.WriteResponse(
                 command.CommandId, result.Value, target.ResponseType, _json);
         }
@@ -297,9 +297,9 @@ internal sealed class ForwardedCommandRunner(
     {
         lock (_lock)
         {
-            return _answers is { } known && known.Term >= term
+            return _cache is { } known && known.Term >= term
                 ? known
-                : _answers = new ResponseCache(term, _options, clock);
+                : _cache = new ResponseCache(term, _options, clock);
         }
     }
 }

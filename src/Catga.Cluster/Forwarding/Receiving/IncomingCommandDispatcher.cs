@@ -2,7 +2,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 
 /// <summary>Runs the commands that arrive from other nodes, regardless of the transport.</summary>
 internal sealed class IncomingCommandDispatcher(
-    ForwardedCommandRunner runner, RetryShutdownDelay senders, ILogger<CommandEndpoint> logger)
+    ForwardedCommandRunner runner, RetryShutdownDelay shutdownDelay, ILogger<CommandEndpoint> logger)
 {
     /// <summary>Runs a command. Throws only if the sender has stopped waiting.</summary>
     public async Task<ForwardedCommandResponse> RunAsync(ForwardedCommand command, CancellationToken cancellationToken)
@@ -21,7 +21,7 @@ internal sealed class IncomingCommandDispatcher(
         {
             if (cancellationToken.IsCancellationRequested)
             {
-                senders.OnSenderLeft();
+                shutdownDelay.OnSenderLeft();
                 ForwardingLog.SenderLeft(logger, command.Message, command.CommandId);
             }
         }

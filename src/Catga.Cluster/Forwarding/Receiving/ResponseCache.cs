@@ -33,19 +33,19 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     /// <summary>Finds the record of a command, or creates one.</summary>
     /// <param name="command">The command.</param>
     /// <param name="key">Its id, its message and its caller, and a digest of its body.</param>
-    /// <param name="record">
+    /// <param name="cached">
     /// The record. Null when the command must not run here, because an earlier attempt may have run without leaving a
     /// record.
     /// </param>
     /// <returns>True when the record is new, and the caller has to run the command.</returns>
-    public bool TryBegin(ForwardedCommand command, InboxKey key, out CachedResponse? record)
+    public bool TryBegin(ForwardedCommand command, InboxKey key, out CachedResponse? cached)
     {
         long now = clock.GetTimestamp();
         lock (_lock)
         {
             ForgetOld(now);
-            record = Join(command, key);
-            if (record is not null)
+            cached = Join(command, key);
+            if (cached is not null)
                 return false;
 
             // With RecordedSince set, the replicated store knows whether the command has run before, under any leader.
@@ -55,8 +55,8 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
                 return false;
             }
 
-            _running[key] = record = new(key, now);
-            record.AddSend(command);
+            _running[key] = cached = new(key, now);
+            cached.AddSend(command);
             MakeRoom();
             return true;
         }
@@ -67,40 +67,40 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     {
         lock (_lock)
         {
-            CachedResponse? record = Join(command, key);
-            return record?.Key.Digest.Span.SequenceEqual(key.Digest.Span) == true ? record : null;
+            CachedResponse? cached = Join(command, key);
+            return cached?.Key.Digest.Span.SequenceEqual(key.Digest.Span) == true ? cached : null;
         }
     }
 
-    public void Complete(CachedResponse record, ForwardedCommandResponse answer)
+    public void Complete(CachedResponse cached, ForwardedCommandResponse answer)
     {
         lock (_lock)
         {
-            _running.Remove(record.Key);
-            AddEnded(record.Key, record, answer);
+            _running.Remove(cached.Key);
+            AddEnded(cached.Key, cached, answer);
         }
 
-        record.Complete(answer);
+        cached.Complete(answer);
     }
 
     /// <summary>Caches a response only for the sends that waited for it. A later send runs the command.</summary>
-    public void CompleteSends(CachedResponse record, ForwardedCommandResponse answer)
+    public void CompleteSends(CachedResponse cached, ForwardedCommandResponse answer)
     {
         lock (_lock)
         {
-            Withdraw(record, answer);
-            foreach (Guid send in record.Sends)
-                AddEnded(record.Key with { MessageId = send }, record, answer);
+            Withdraw(cached, answer);
+            foreach (Guid send in cached.Sends)
+                AddEnded(cached.Key with { MessageId = send }, cached, answer);
         }
     }
 
     /// <summary>Completes and removes a command's record, so that another attempt can run the command.</summary>
-    public void Withdraw(CachedResponse record, ForwardedCommandResponse refusal)
+    public void Withdraw(CachedResponse cached, ForwardedCommandResponse refusal)
     {
         lock (_lock)
-            _running.Remove(record.Key);
+            _running.Remove(cached.Key);
 
-        record.Complete(refusal);
+        cached.Complete(refusal);
     }
 
     private CachedResponse? Join(ForwardedCommand command, InboxKey key)
@@ -108,22 +108,22 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
         if (command.SendId is { } send && FindEnded(key with { MessageId = send }) is { } own)
             return own;
 
-        CachedResponse? record = _running.GetValueOrDefault(key);
-        record?.AddSend(command);
-        return record ?? FindEnded(key);
+        CachedResponse? cached = _running.GetValueOrDefault(key);
+        cached?.AddSend(command);
+        return cached ?? FindEnded(key);
     }
 
     private CachedResponse? FindEnded(InboxKey key) =>
         _ended.TryGetValue(Identity.Of(key), out EndedCommand ended) ? ended.ToRecord(key) : null;
 
     // The new response stays until the next command, even if it exceeds the size limit by itself.
-    private void AddEnded(InboxKey key, CachedResponse record, ForwardedCommandResponse answer)
+    private void AddEnded(InboxKey key, CachedResponse cached, ForwardedCommandResponse answer)
     {
         int bytes = answer.Value?.Length ?? FailureDetails.TraceIn(answer.Error)?.Length ?? 0;
-        _ended[Identity.Of(key)] = new(record, answer);
+        _ended[Identity.Of(key)] = new(cached, answer);
         _bytes += bytes;
         MakeRoom();
-        _byEnd.Enqueue(new(Identity.Of(key), record.BegunAt, clock.GetTimestamp(), bytes));
+        _byEnd.Enqueue(new(Identity.Of(key), cached.BegunAt, clock.GetTimestamp(), bytes));
     }
 
     private bool IsForgotten(TimeSpan age, long now) =>

@@ -8,7 +8,7 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
     IClusterCoordinator coordinator,
     CommandSerializer serializer,
     CommandTargets targets,
-    CommandSender leader,
+    CommandSender sender,
     ForwardedCommandRunner runner)
     : ICommandReceiver, IEventForwarder
 {
@@ -28,7 +28,7 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
             ? await runner.RunOwnAsync(
                 runner.RequireRecordedReply(written, coordinator.Status) with { IsForThisNode = true },
                 cancellationToken).ConfigureAwait(false)
-            : await leader.SendAsync(written, leader: null, cancellationToken).ConfigureAwait(false);
+            : await sender.SendAsync(written, leader: null, cancellationToken).ConfigureAwait(false);
         return serializer.Read<TResponse>(written, answer);
     }
 
@@ -40,6 +40,6 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
 
         ForwardedCommand command = written! with { Message = handler.Name, HasNoMessageId = true };
         return serializer.Read<Unit>(
-            command, await leader.SendAsync(command, leader: null, cancellationToken).ConfigureAwait(false));
+            command, await sender.SendAsync(command, leader: null, cancellationToken).ConfigureAwait(false));
     }
 }

@@ -26,15 +26,15 @@ internal sealed class SerializationLossCheck(
         if (RulesOf(type) is not { IsChecked: true } rules)
             return null;
 
-        SerializationInspector walk = new(_shapes);
-        double bytes = walk.Run(request, type);
-        if (walk.Problems is { } problems && rules.Refuses)
+        SerializationInspector inspector = new(_shapes);
+        double bytes = inspector.Run(request, type);
+        if (inspector.Problems is { } problems && rules.Refuses)
         {
             return CatgaError.Invalid(
                 $"{type.Name} was rejected because a follower could not forward it. {string.Join(' ', problems)}");
         }
 
-        Warn(type, walk.Problems);
+        Warn(type, inspector.Problems);
         if (bytes > _options.MaxRequestBytes)
             WarnOfLimit(type, $"It is about {bytes:F0} bytes", "MaxRequestBytes", _options.MaxRequestBytes);
         return null;
@@ -54,9 +54,9 @@ internal sealed class SerializationLossCheck(
         if (!RulesOf(request).IsChecked)
             return;
 
-        SerializationInspector walk = new(_shapes);
-        double bytes = walk.Run(response, declared);
-        Warn(request, walk.Problems);
+        SerializationInspector inspector = new(_shapes);
+        double bytes = inspector.Run(response, declared);
+        Warn(request, inspector.Problems);
         if (bytes > _options.MaxReplyBytes)
             WarnOfLimit(request, $"Its response is about {bytes:F0} bytes", "MaxReplyBytes", _options.MaxReplyBytes);
     }

@@ -90,7 +90,7 @@ internal sealed class DiskFiles : IFileSystem
 
     public void Delete(string name) => File.Delete(PathOf(name));
 
-    public void SyncNames(DiskSyncReason site)
+    public void SyncNames(DiskSyncReason reason)
     {
         NativeSync.SyncNames(_folderHandle, Folder);
         foreach (string name in _renamed)
@@ -197,10 +197,10 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
 
     public void Write(long offset, ReadOnlySpan<byte> bytes) => RandomAccess.Write(handle, bytes, offset);
 
-    public void Sync(DiskSyncReason site)
+    public void Sync(DiskSyncReason reason)
     {
         NativeSync.SyncContent(handle, path);
-        if (site == DiskSyncReason.Batch)
+        if (reason == DiskSyncReason.Batch)
             StorageInstruments.LogSyncs.Add(1);
     }
 

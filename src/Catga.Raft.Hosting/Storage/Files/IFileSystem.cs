@@ -29,7 +29,7 @@ internal interface IFileSystem : IDisposable
     void DeleteObsolete(string name) => Delete(name);
 
     /// <summary>Makes all changes of file names durable.</summary>
-    void SyncNames(DiskSyncReason site);
+    void SyncNames(DiskSyncReason reason);
 }
 
 /// <summary>An open file. Only one thread at a time can write to it.</summary>
@@ -44,7 +44,7 @@ internal interface IFile : IDisposable
     void Write(long offset, ReadOnlySpan<byte> bytes);
 
     /// <summary>Makes all earlier writes durable.</summary>
-    void Sync(DiskSyncReason site);
+    void Sync(DiskSyncReason reason);
 }
 
 /// <summary>The reason for a sync. Tests skip each sync and check that data is then lost.</summary>

@@ -46,7 +46,7 @@ internal sealed class MemoryFiles : IFileSystem
             _files.Remove(name);
     }
 
-    public void SyncNames(DiskSyncReason site)
+    public void SyncNames(DiskSyncReason reason)
     {
     }
 
@@ -111,7 +111,7 @@ internal sealed class MemoryFile : IFile
         }
     }
 
-    public void Sync(DiskSyncReason site)
+    public void Sync(DiskSyncReason reason)
     {
     }
 

@@ -40,7 +40,7 @@ internal sealed class RetryingFiles(IFileSystem files, SharingRetry retry) : IFi
         NodeStorageLog.DeletionPostponed(retry.Logger, Folder, name);
     }
 
-    public void SyncNames(DiskSyncReason site) => retry.Run(Folder, () => files.SyncNames(site));
+    public void SyncNames(DiskSyncReason reason) => retry.Run(Folder, () => files.SyncNames(reason));
 
     public void Dispose() => files.Dispose();
 
@@ -107,7 +107,7 @@ internal sealed class RetryingFiles(IFileSystem files, SharingRetry retry) : IFi
         }
 
         // A failed sync is never repeated, because the system may have dropped the changed pages.
-        public void Sync(DiskSyncReason site) => file.Sync(site);
+        public void Sync(DiskSyncReason reason) => file.Sync(reason);
 
         public void Dispose() => file.Dispose();
     }

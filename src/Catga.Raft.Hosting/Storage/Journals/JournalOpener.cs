@@ -68,7 +68,7 @@ internal sealed class JournalOpener(IFileSystem files, StorageSettings settings,
         int batches = 0;
         while (reader.ReadBatch())
         {
-            _replay.Take(segment, reader);
+            _replay.ApplyRecord(segment, reader);
             batches++;
         }
 

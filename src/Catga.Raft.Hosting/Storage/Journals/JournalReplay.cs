@@ -34,7 +34,7 @@ internal sealed class JournalReplay
     }
 
     /// <summary>Processes the batch that was just read.</summary>
-    public void Take(Segment segment, SegmentReader reader)
+    public void ApplyRecord(Segment segment, SegmentReader reader)
     {
         ReadOnlyMemory<byte> content = reader.Content;
         for (int at = 0; at < content.Length;)
@@ -58,11 +58,11 @@ internal sealed class JournalReplay
         if (Successor is not null)
             throw new InvalidDataException("There is a record after the end of the segment.");
 
-        Take(new ByteReader(rest.Slice(RecordReader.LengthBytes, length)), location);
+        ApplyRecord(new ByteReader(rest.Slice(RecordReader.LengthBytes, length)), location);
         return RecordReader.LengthBytes + length;
     }
 
-    private void Take(ByteReader record, RecordLocation location)
+    private void ApplyRecord(ByteReader record, RecordLocation location)
     {
         RecordKind kind = (RecordKind)record.Byte();
         switch (kind)

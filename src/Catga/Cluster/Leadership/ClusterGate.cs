@@ -114,8 +114,8 @@ public sealed class ClusterGate
         IForwardabilityValidator? check = canForward && _commands.Leadership is null ? _check : null;
         if (check?.CheckRequest(request) is { } refusal)
             return refusal;
-        if (canForward && FormerLeaderCommandCheck is { } late && request is not IQuery<TResponse>)
-            await late.CheckAsync(typeof(TRequest)).ConfigureAwait(false);
+        if (canForward && FormerLeaderCommandCheck is { } formerLeaders && request is not IQuery<TResponse>)
+            await formerLeaders.CheckAsync(typeof(TRequest)).ConfigureAwait(false);
 
         CommandContext context = CommandContext.Of(request, _timeout, _caller, _clock);
         long start = _clock.GetTimestamp();

@@ -5,9 +5,9 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
 {
     private const int RemovalBatchSize = 200;
 
-    public ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery line, CancellationToken cancellationToken) =>
+    public ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery query, CancellationToken cancellationToken) =>
         store.ReadAsync(
-            entries => KeysOf(entries, line).Take(line.Max).Select(key => entries.RunOf(key, isQueued: true)),
+            entries => KeysOf(entries, query).Take(query.Max).Select(key => entries.RunOf(key, isQueued: true)),
             cancellationToken);
 
     public ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
@@ -19,12 +19,12 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
     public ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken) =>
         store.SaveAsync(changes, cancellationToken);
 
-    public async ValueTask<bool> TryEndAsync(JobRun ended, NextRunClaimRequest? handover = null)
+    public async ValueTask<bool> TryEndAsync(JobRun ended, NextRunClaimRequest? nextClaim = null)
     {
-        if (handover is not null
+        if (nextClaim is not null
             && await store.ReadCommittedAsync(entries => FindSuccessor(entries, ended), CancellationToken.None)
                 .ConfigureAwait(false) is [var next]
-            && handover.Messages.Contains(next.Message) && store.CanEndInTransaction(next)
+            && nextClaim.Messages.Contains(next.Message) && store.CanEndInTransaction(next)
             && !await IsPausedByCallerAsync(ended.Queue!).ConfigureAwait(false))
         {
             next = next.Claim(ended.Worker!, ended.Node!, ended.EndedAt!.Value) with
@@ -34,7 +34,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
             };
             if (await store.SaveAsync(new() { Runs = [ended with { HoldsKey = false }, next] }).ConfigureAwait(false))
             {
-                handover.Successor = next with { Version = next.Version + 1 };
+                nextClaim.Successor = next with { Version = next.Version + 1 };
                 return true;
             }
         }
@@ -56,15 +56,15 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
                     entry.Key[JobKeys.CoordinationRecords.Length..], entry.Value)),
         cancellationToken);
 
-    public async ValueTask RemoveAsync(RunQuery line, int kept, CancellationToken cancellationToken)
+    public async ValueTask RemoveAsync(RunQuery query, int kept, CancellationToken cancellationToken)
     {
         IReadOnlyList<Guid> old = await store
-            .ReadAsync(entries => KeysOf(entries, line).SkipLast(kept).Select(JobKeys.IdIn), cancellationToken)
+            .ReadAsync(entries => KeysOf(entries, query).SkipLast(kept).Select(JobKeys.IdIn), cancellationToken)
             .ConfigureAwait(false);
         foreach (Guid[] some in old.Chunk(RemovalBatchSize))
         {
             IReadOnlyList<JobRun> runs = await store.FindRunsAsync(some, cancellationToken).ConfigureAwait(false);
-            JobRun[] removed = [.. runs.Where(run => run.Queue == line.Queue && run.Stage == line.Stage)];
+            JobRun[] removed = [.. runs.Where(run => run.Queue == query.Queue && run.Stage == query.Stage)];
             await store.SaveAsync(new() { RemovedRuns = removed }, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -85,22 +85,22 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
             .Any(stage => KeysOf(entries, new(ended.Queue!, stage, 1) { Until = before }).Any())
         select entries.RunOf(key, isQueued: true);
 
-    private static IEnumerable<string> KeysOf(IOrderedKeyValueView entries, RunQuery line)
+    private static IEnumerable<string> KeysOf(IOrderedKeyValueView entries, RunQuery query)
     {
-        if (line.IsForWorker && IsPaused(entries, line.Queue))
+        if (query.IsForWorker && IsPaused(entries, query.Queue))
             return [];
 
-        HashSet<string> except = new(line.Except, StringComparer.Ordinal);
-        return line.Stages
-            .SelectMany(stage => line.Keys is null || stage == RunStage.AsksForKey
-                ? [JobKeys.OfQueueStage(line.Queue, stage)]
-                : line.Keys.Select(key => JobKeys.OfQueueStage(line.Queue, stage, key)))
+        HashSet<string> except = new(query.Except, StringComparer.Ordinal);
+        return query.Stages
+            .SelectMany(stage => query.Keys is null || stage == RunStage.AsksForKey
+                ? [JobKeys.OfQueueStage(query.Queue, stage)]
+                : query.Keys.Select(key => JobKeys.OfQueueStage(query.Queue, stage, key)))
             .SelectMany(prefix =>
-                entries.Scan<string>(prefix).TakeWhile(entry => !(JobKeys.TimeIn(entry.Key) > line.Until)))
+                entries.Scan<string>(prefix).TakeWhile(entry => !(JobKeys.TimeIn(entry.Key) > query.Until)))
             .Where(entry => !except.Contains(entry.Value))
 
             // The runs that ask for a key have no index of their keys.
-            .Where(entry => !line.IsOfOpen || line.Keys!.Contains(entries.RunOf(entry.Key, isQueued: true).Key))
+            .Where(entry => !query.IsOfOpen || query.Keys!.Contains(entries.RunOf(entry.Key, isQueued: true).Key))
             .Select(entry => entry.Key);
     }
 }

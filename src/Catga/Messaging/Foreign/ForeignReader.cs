@@ -30,27 +30,27 @@ internal sealed class ForeignReader(
             return envelope;
         }
 
-        ForeignJsonRewriter adapter = new(
+        ForeignJsonRewriter rewriter = new(
             _options.Json, each => _members.GetOrAdd(each, static known => new(known)),
             prefersUtc: defaults is { PrefersUtc: true })
         {
             KeepsSentNames = !IsStrict,
             ChecksDerivedTypes = defaults is { ChecksDerivedTypes: true },
         };
-        ReadOnlyMemory<byte> content = adapter.Adapt(envelope.Payload, contract);
-        RefuseOtherContent(envelope, adapter);
-        if (adapter.HasShiftedTime && !IsStrict && logger is not null && _warnings.IsNew((envelope.Name, "UTC")))
+        ReadOnlyMemory<byte> content = rewriter.Adapt(envelope.Payload, contract);
+        RefuseOtherContent(envelope, rewriter);
+        if (rewriter.HasShiftedTime && !IsStrict && logger is not null && _warnings.IsNew((envelope.Name, "UTC")))
             MessagingLog.ArrivesInUtc(logger, envelope.Name);
 
-        if (adapter.Problems.Count > 0 && _options.RefusesIncompleteMessages)
+        if (rewriter.Problems.Count > 0 && _options.RefusesIncompleteMessages)
         {
             throw new UndeliverableMessageException(
                 envelope,
-                $"Its content does not match {type.Name}: {string.Join(' ', adapter.Problems)} If a sender may omit a "
+                $"Its content does not match {type.Name}: {string.Join(' ', rewriter.Problems)} If a sender may omit a "
                 + "member, make it nullable or give it a default value.");
         }
 
-        foreach (string problem in adapter.Problems)
+        foreach (string problem in rewriter.Problems)
         {
             if (logger is not null && _warnings.IsNew((envelope.Name, problem)))
                 MessagingLog.Incomplete(logger, envelope.Name, envelope.Id, problem);
@@ -59,13 +59,13 @@ internal sealed class ForeignReader(
         return envelope with { Payload = content };
     }
 
-    private void RefuseOtherContent(MessageEnvelope envelope, ForeignJsonRewriter adapter)
+    private void RefuseOtherContent(MessageEnvelope envelope, ForeignJsonRewriter rewriter)
     {
-        if (adapter.Refusal is not { } refusal)
+        if (rewriter.Refusal is not { } refusal)
             return;
         if (IsStrict || _options.RefusesIncompleteMessages)
             throw new UndeliverableMessageException(envelope, refusal);
-        if (!adapter.LacksOnlyZeros && !_options.AcceptsAnyContent)
+        if (!rewriter.LacksOnlyZeros && !_options.AcceptsAnyContent)
         {
             throw new UndeliverableMessageException(
                 envelope, $"{refusal} To handle it anyway, set Catga:Messages:RefusesIncompleteMessages to false.");

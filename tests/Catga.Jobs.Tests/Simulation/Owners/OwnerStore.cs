@@ -70,7 +70,7 @@ internal sealed class OwnerStore(OwnerScenario scenario, OwnerNode node, Command
             return closed.Refuse();
         }
 
-        if (command.Recording is { } recording)
+        if (command.Deduplication is { } recording)
             scenario.Replies.Add(recording.Key, result);
         scenario.Ledger.TakeEffect(send, (Owner)command.Owner!.State);
         return result;
@@ -78,7 +78,7 @@ internal sealed class OwnerStore(OwnerScenario scenario, OwnerNode node, Command
 
     private CatgaResult<TResponse>? FindReply<TResponse>(RunningCommand command)
     {
-        if (command.Recording is null || !scenario.Replies.TryGetValue(command.Recording.Key, out object? reply))
+        if (command.Deduplication is null || !scenario.Replies.TryGetValue(command.Deduplication.Key, out object? reply))
             return null;
 
         scenario.Tally.Add(OwnerCoverageCounter.RecordedReplies);

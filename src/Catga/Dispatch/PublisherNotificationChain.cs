@@ -4,7 +4,7 @@ namespace Catga.Dispatch;
 /// The chain of a notification when its handlers are in several assemblies or when the application chose another
 /// publisher.
 /// </summary>
-internal sealed class PublisherChain<TNotification>(
+internal sealed class PublisherNotificationChain<TNotification>(
     INotificationHandler<TNotification>[] handlers, INotificationPublisher publisher) : NotificationChain<TNotification>
     where TNotification : INotification
 {

@@ -7,7 +7,7 @@ namespace Catga.Outbox;
 /// <param name="request">The request, which can carry entities.</param>
 /// <param name="context">The context in which the behaviors run.</param>
 /// <param name="outer">The attempt whose handler has sent the request.</param>
-internal sealed class Attempt(Type requestType, object request, HandlerContext context, Attempt? outer)
+internal sealed class HandlerAttempt(Type requestType, object request, HandlerContext context, HandlerAttempt? outer)
 {
     internal Type RequestType => requestType;
 
@@ -21,16 +21,16 @@ internal sealed class Attempt(Type requestType, object request, HandlerContext c
 
     private HandlerContext Context => context;
 
-    private Attempt? Outer => outer;
+    private HandlerAttempt? Outer => outer;
 
-    internal bool IsSibling(Attempt other) => ReferenceEquals(context, other.Context) && outer == other.Outer;
+    internal bool IsSibling(HandlerAttempt other) => ReferenceEquals(context, other.Context) && outer == other.Outer;
 }
 
 /// <summary>Runs a handler in the current transaction of a store, and undoes its changes if it fails.</summary>
 internal interface IAttemptRunner
 {
     ValueTask<CatgaResult<TResponse>> RunAsync<TResponse>(
-        Attempt attempt,
+        HandlerAttempt attempt,
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         CancellationToken cancellationToken);
 }
