@@ -53,7 +53,7 @@ internal sealed class DeferredConventions : IEndpointConventionBuilder
 
     public void Add(Action<EndpointBuilder> convention)
     {
-        // ASP.NET Core rejects conventions that are added too late.
+        // ASP.NET Core rejects conventions that are added too late, so let it throw.
         if (_isBuilt)
             _endpoint.Add(convention);
         else

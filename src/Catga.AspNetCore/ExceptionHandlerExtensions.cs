@@ -76,7 +76,7 @@ internal sealed class CatgaExceptionHandler(IProblemDetailsService problems) : I
         if (await problems.TryWriteAsync(problem).ConfigureAwait(false))
             return true;
 
-        // The service writes nothing for a client that does not accept JSON.
+        // The service writes nothing for a client that does not accept JSON, so write the problem here.
         if (isExplained)
             await TypedResults.Problem(problem.ProblemDetails).ExecuteAsync(httpContext).ConfigureAwait(false);
         return isExplained;

@@ -12,7 +12,7 @@ internal sealed class HttpIdempotencyKeyOwner : IdempotencyKeyOwner
 {
     private static readonly string[] OtherIds = ["oid", ClaimTypes.Email, "email"];
 
-    // These claims change when a client renews its token between two attempts.
+    // These claims change when a client renews its token between two attempts, so ignore them.
     private static readonly string[] OfToken = ["exp", "iat", "nbf", "jti", "auth_time", "nonce", "sid"];
 
     private Lazy<string?>? _name;
@@ -61,7 +61,7 @@ internal sealed class HttpIdempotencyKeyOwner : IdempotencyKeyOwner
             .Order(StringComparer.Ordinal));
     }
 
-    // A context that a test has created has no services.
+    // A context that a test has created has no services, so check for null.
     private static T? Find<T>(HttpContext context)
         where T : class => ((IServiceProvider?)context.RequestServices)?.GetService<T>();
 }

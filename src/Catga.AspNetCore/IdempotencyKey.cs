@@ -67,7 +67,7 @@ public readonly record struct IdempotencyKey(Guid Id, bool IsGiven) : IBindAsync
 
     internal static bool IsIn(HttpContext context) => context.Request.Headers.ContainsKey(HeaderFor(context));
 
-    // A context that a test has created has no services.
+    // A context that a test has created has no services, so check for null.
     internal static string HeaderFor(HttpContext context) =>
         ((IServiceProvider?)context.RequestServices)?.GetService<IOptions<CatgaHttpOptions>>()?.Value.IdempotencyHeader
             ?? Header;

@@ -47,7 +47,7 @@ internal sealed class ValuePath
         return path.Length == 0 || member.Length == 0 ? path + member : $"{path}.{member}";
     }
 
-    // A key comes from the client, and can be as long as the whole request.
+    // A key comes from the client, and can be as long as the whole request, so shorten it.
     private static string KeyOf(object key)
     {
         string text = key as string ?? $"{key}";

@@ -107,7 +107,7 @@ internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
         bool IsService(ITypeSymbol type) => services.Contains(type, SymbolEqualityComparer.Default);
     }
 
-    // A test replaces services in many ways.
+    // A test replaces services in many ways, so the analyzers skip test projects.
     internal static bool IsTestProject(AnalyzerOptions options) =>
         options.AnalyzerConfigOptionsProvider.GlobalOptions.TryGetValue(
             "build_property.IsTestProject", out string? isTest)

@@ -160,7 +160,7 @@ internal sealed class SnapshotReader(
         CatgaResult<IReadOnlyList<HeldLock>> answer =
             await queries.TryAsync(operations.GetLocksAsync, cancellationToken).ConfigureAwait(false);
 
-        // A leader of an earlier release also lists the locks of keyed tasks.
+        // A leader of an earlier release also lists the locks of keyed tasks, so filter them out.
         return answer.TryGetValue(out IReadOnlyList<HeldLock>? held, out CatgaError? error)
             ? [.. held.Where(each => !HolderList.Includes(each.Resource))]
             : error.Code == CatgaErrorCodes.Invalid ? null // This engine has no locks.

@@ -49,7 +49,7 @@ internal sealed class WriteAuthorizationPolicy(string name)
 
     private static async Task<bool> AsksOnlyForLoginAsync(IServiceProvider services, ActionEndpoints actions)
     {
-        // The provider of the application can be scoped.
+        // The provider of the application can be scoped, so resolve it in a scope.
         AsyncServiceScope scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {

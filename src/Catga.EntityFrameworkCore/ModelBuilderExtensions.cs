@@ -39,7 +39,7 @@ public static class ModelBuilderExtensions
         if (version is not (1 or 2))
             throw new ArgumentOutOfRangeException(nameof(version), version, "The version must be 1 or 2.");
 
-        // Databases truncate long names, including index names.
+        // Databases truncate long names, including index names, so limit the prefix.
         if (prefix.Length > MaxPrefixLength
             || !prefix.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
         {

@@ -50,7 +50,7 @@ internal static class CommonServiceRegistrar
             static (jobs, host) => jobs.ShutdownTimeout = host.Value.ShutdownTimeout);
         DefaultBehaviors.AddTo(services);
 
-        // The options of the application are applied later.
+        // The options of the application are applied later, so they override these.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<MessageSerializerOptions>>(
             new ConfigureOptions<MessageSerializerOptions>(static each => each.RefusesIncompleteMessages = true)));
 

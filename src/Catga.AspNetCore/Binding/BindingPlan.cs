@@ -119,7 +119,7 @@ internal sealed class BindingPlan
             return;
         }
 
-        // A body that is read as a whole can fill a list without a setter.
+        // A body that is read as a whole can fill a list without a setter, so do not report it.
         bool isWhole = HasBody && !HasOwnParameters;
         foreach (MemberInfo member in _activator.Ignored.Where(member => !isWhole || !IsPopulated(member)))
             Problems.CannotBeSet(member.Name, request.Name);

@@ -75,7 +75,7 @@ internal sealed class IgnoredValueFinder(JsonSerializerOptions json, Func<Member
         ? declared == value.GetType() && RuntimeHelpers.Equals(value, RuntimeHelpers.GetUninitializedObject(declared))
         : value is "" || (IsInMemory(value.GetType()) && value is ICollection { Count: 0 });
 
-    // A wrapper such as ReadOnlyCollection<T> can call a lazy list of the application.
+    // A wrapper such as ReadOnlyCollection<T> can call a lazy list of the application, so skip it.
     private static bool IsInMemory(Type type) =>
         BackingFieldAccessor.IsInMemory(type) && type.Namespace != "System.Collections.ObjectModel";
 

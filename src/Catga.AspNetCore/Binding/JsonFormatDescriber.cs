@@ -31,7 +31,7 @@ internal static partial class JsonFormatDescriber
         if (parents is [{ PolymorphismOptions: { } derived }] && steps[^1] == derived.TypeDiscriminatorPropertyName)
             return DescribeDiscriminator(derived, root.Options);
 
-        // Derived types can have members with the same name and different types.
+        // Derived types can have members with the same name and different types, so require one description.
         if (Find(root, steps).Select(type => DescribeType(type, describesItems: true)).Distinct().ToArray()
             is not [var value])
         {
@@ -183,7 +183,7 @@ internal static partial class JsonFormatDescriber
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            // A naming policy of the application can throw anything.
+            // A naming policy of the application can throw anything, so give no description.
             return null;
         }
     }

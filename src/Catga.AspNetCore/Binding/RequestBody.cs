@@ -94,7 +94,7 @@ internal static class RequestBody
         }
         catch (IOException failure) when (failure is not BadHttpRequestException)
         {
-            // The exception message can reveal a temporary file path on the server.
+            // The exception message can reveal a temporary file path on the server, so replace it.
             throw BindingErrorFactory.Of(CatgaError.Invalid("The form cannot be read completely."));
         }
     }
@@ -114,7 +114,7 @@ internal static class RequestBody
         return isPresent;
     }
 
-    // A small body cannot contain a name that is too long.
+    // A small body cannot contain a name that is too long, so skip the check.
     private static Stream JsonOf(HttpContext context) =>
         context.Request.ContentLength <= JsonNameLengthLimitStream.MaxBytes
             ? Utf8Of(context)

@@ -12,7 +12,7 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Finds the members of an enqueued command whose values exist only during the HTTP request.</summary>
 internal sealed class RequestScopedMemberCheck(Type command, IServiceProvider services)
 {
-    // A generic type can contain ever larger versions of itself.
+    // A generic type can contain ever larger versions of itself, so limit the depth.
     private const int MaxDepth = 5;
 
     private const string FileRemedy =
@@ -69,7 +69,7 @@ internal sealed class RequestScopedMemberCheck(Type command, IServiceProvider se
 
     private Type? FindIn(Type type, int level, HashSet<Type> seen)
     {
-        // The handler check reports a ClaimsPrincipal.
+        // The handler check reports a ClaimsPrincipal, so skip it here.
         if (level > MaxDepth || !seen.Add(type) || type == typeof(ClaimsPrincipal)
             || _json.Converters.Any(converter => converter.CanConvert(type)))
         {

@@ -12,7 +12,7 @@ internal sealed class TextSource(RequestMember member, ValueLocation location, s
 
     internal override bool IsRequired => Member.IsRequired && !IsCheckbox;
 
-    // A browser sends nothing for an unchecked checkbox.
+    // A browser sends nothing for an unchecked checkbox, so a missing value means false.
     private bool IsCheckbox =>
         Location == ValueLocation.Form && Member.Type == typeof(bool) && Member.Parameter is not null;
 

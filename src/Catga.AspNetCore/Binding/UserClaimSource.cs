@@ -35,7 +35,7 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
     /// <summary>Finds a member with the attribute in these types, or in the objects that they contain.</summary>
     internal static string? FindInside(IEnumerable<Type> types)
     {
-        // A generic type can have a member of an ever larger type.
+        // A generic type can have a member of an ever larger type, so limit the search.
         const int MaxTypes = 1000;
         HashSet<Type> seen = [];
         for (Queue<Type> open = new(types); seen.Count < MaxTypes && open.TryDequeue(out Type? type);)

@@ -13,7 +13,7 @@ internal sealed class EndpointAttributeSelector(
 {
     private const string Setting = "CatgaHttpOptions.Attributes (Catga:Http:Attributes)";
 
-    // ASP.NET Core builds an endpoint several times.
+    // ASP.NET Core builds an endpoint several times, so log each warning once.
     private readonly WarningDeduplicator _warnings = new();
 
     private EndpointAttributeMode Mode => services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.Attributes;

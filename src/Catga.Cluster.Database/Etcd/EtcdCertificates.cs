@@ -18,7 +18,7 @@ internal sealed class EtcdCertificates(IReadOnlyList<Uri> members) : IValidateOp
 
         if (options.CertificateFile is not null)
         {
-            // Windows cannot use a key that exists only in memory for TLS.
+            // Windows cannot use a key that exists only in memory for TLS, so import it again.
             using var read = X509Certificate2.CreateFromPemFile(options.CertificateFile, options.KeyFile);
             tls.ClientCertificateContext = SslStreamCertificateContext.Create(
                 X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), password: null),

@@ -23,7 +23,7 @@ internal sealed class EtcdLeases(EtcdClient etcd, string cluster, ILogger<EtcdLe
         List<LeaseRecord> records = [];
         foreach (KeyValue pair in reply.Kvs ?? [])
         {
-            // The range of the cluster "shop" also contains the keys of "shop/europe".
+            // The range of the cluster "shop" also contains the keys of "shop/europe", so compare the whole key.
             LeaseRecord record = Read(pair);
             if (!pair.Key.AsSpan().SequenceEqual(KeyOf(record.Name)))
                 continue;

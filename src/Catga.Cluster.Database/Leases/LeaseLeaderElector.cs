@@ -150,7 +150,7 @@ internal sealed class LeaseLeaderElector
                     : CatgaError.Invalid($"{successor} is not running or cannot lead, so it did not take over.");
             }
 
-            // The others need a moment to see that the lease is free.
+            // The others need a moment to see that the lease is free, so do not take it again at once.
             _ineligibleUntil = Now + (_policy.SlowPollInterval * 3);
             await _leader.ReleaseAsync(successor is null ? null : next, limited).ConfigureAwait(false);
             return (CatgaError?)null;

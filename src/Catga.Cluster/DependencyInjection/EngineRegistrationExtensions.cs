@@ -96,7 +96,7 @@ public static class EngineRegistrationExtensions
     /// <summary>Removes a placeholder registration that only throws an error about a missing call.</summary>
     internal static void RemovePlaceholder(this IServiceCollection services, Func<IServiceProvider, object> placeholder)
     {
-        // Two delegates for one method are not equal if their types differ.
+        // Two delegates for one method are not equal if their types differ, so compare the methods.
         if (services.FirstOrDefault(service =>
             !service.IsKeyedService && service.ImplementationFactory?.Method == placeholder.Method) is { } missing)
         {

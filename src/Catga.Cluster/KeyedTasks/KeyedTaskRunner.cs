@@ -194,7 +194,7 @@ internal sealed class KeyedTaskRunner : IDisposable
 
     private bool TryMarkRunning(CancellationToken cancellationToken)
     {
-        // After a pause of the process, the timer of the lock may not have fired yet.
+        // After a pause of the process, the timer of the lock may not have fired yet, so check the lock.
         if (!Held.IsValid)
             End();
         if (Ending is not null || IsPaused || cancellationToken.IsCancellationRequested)

@@ -84,7 +84,7 @@ internal sealed class CertificateExpiry(
 
     private void RecordExpiry(string usage, X509Certificate2? certificate)
     {
-        // The application may have disposed a certificate that it is replacing.
+        // The application may have disposed a certificate that it is replacing, so check its handle.
         if (certificate is not { Handle: not 0 })
             return;
 

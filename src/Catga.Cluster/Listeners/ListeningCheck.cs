@@ -25,7 +25,7 @@ internal sealed class ListeningCheck(
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // The server knows its actual addresses only after it has started.
+    // The server knows its actual addresses only after it has started, so check them here.
     public Task StartedAsync(CancellationToken cancellationToken)
     {
         // No other node connects to a single node, and a test server has no addresses.

@@ -123,7 +123,7 @@ internal sealed class LockTable(
         return _queues[resource] = new LockQueue(timeToLive, clock, engine);
     }
 
-    // Holders that crashed leave queues that nobody may ever ask for again.
+    // Holders that crashed leave queues that nobody may ever ask for again, so remove them.
     private void RemoveEmptyQueues()
     {
         if (clock.GetElapsedTime(_cleanedAt) < timeToLive)

@@ -6,7 +6,7 @@ namespace Catga.Cluster.Locks;
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRenewals, RenewLocks>
 {
-    // A request with more locks could exceed the size limit of the leader.
+    // A request with more locks could exceed the size limit of the leader, so split it.
     private const int MaxPerRequest = 1000;
 
     private readonly ConcurrentDictionary<Guid, (DistributedLock Lock, LockRequest Renewal)> _held = new();

@@ -36,7 +36,7 @@ internal sealed class StateSizeGauge(IClusterEngine engine, Func<string, string?
 
         try
         {
-            // A snapshot can delete a file after it was listed.
+            // A snapshot can delete a file after it was listed, so check that it still exists.
             IEnumerable<FileInfo> files = new DirectoryInfo(path).EnumerateFiles("*", AllFiles);
             long size = files.Sum(file => file.Exists ? file.Length : 0);
             return [new(size, KeyValuePair.Create<string, object?>(ClusterTelemetry.Node, node))];

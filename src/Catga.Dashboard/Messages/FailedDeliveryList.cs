@@ -138,7 +138,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
             new("Sender", message.Sender),
             new("Queue", message.Queue));
 
-    // After a failure of the broker, a message can be there twice.
+    // After a failure of the broker, a message can be there twice, so remove duplicates.
     private async Task<IReadOnlyList<FailedDelivery>> ReadAsync(
         ListSearch search, int most, CancellationToken cancellationToken) =>
         [

@@ -38,7 +38,7 @@ internal sealed class FailedDeliveryReader(IFailedDeliveries deliveries)
             ? oldest.Count
             : await deliveries.CountAsync(cancellationToken).ConfigureAwait(false);
 
-        // After a failure of the broker, a message can be there twice.
+        // After a failure of the broker, a message can be there twice, so remove duplicates.
         return new(
             count,
             [

@@ -84,7 +84,7 @@ internal static class EntityReloader
 
     private static void Apply(EntityEntry entry, IProperty[] columns, object?[] row, Func<IEntityType, bool> takesToken)
     {
-        // The application may have turned the automatic detection off.
+        // The application may have turned the automatic detection off, so detect changes here.
         entry.DetectChanges();
         bool isUnchanged = entry.State == EntityState.Unchanged;
         foreach ((IProperty column, object? value) in columns.Zip(row))

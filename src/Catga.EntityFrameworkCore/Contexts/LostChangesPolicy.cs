@@ -80,7 +80,7 @@ internal sealed class LostChangesPolicy(
             + "transaction, you can set Catga:UndoesFailedAttempts to false, but its retries then keep the rows and "
             + "events of failed attempts.";
 
-        // A behavior that retries can swallow the exception.
+        // A behavior that retries can swallow the exception, so also log the problem.
         ContextLog.ChangedDetached(_filter.For(WarningCode.DetachedEntityChanged, logger), problem);
         if (isCertain && defaults.RestoresEntities && WatchesUnsavedChanges)
             throw new InvalidOperationException(problem);

@@ -62,7 +62,7 @@ internal sealed class ObjectSnapshot
     {
         foreach ((IEnumerable collection, object?[] items) in _collections)
         {
-            // The caller may be enumerating a collection that has not changed.
+            // The caller may be enumerating a collection that has not changed, so leave it alone.
             if (collection.Cast<object?>().SequenceEqual(items))
                 continue;
 

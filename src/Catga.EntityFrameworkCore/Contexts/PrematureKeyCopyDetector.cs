@@ -100,7 +100,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
         member.Name.EndsWith("Id", StringComparison.OrdinalIgnoreCase) && member.GetMethod is { IsStatic: false } getter
         && getter.IsDefined(typeof(CompilerGeneratedAttribute));
 
-    // The Equals method of the application can throw for an uninitialized value.
+    // The Equals method of the application can throw for an uninitialized value, so compare the bits.
     private static bool IsEmpty(object? id) =>
         id is ValueType && RuntimeHelpers.Equals(id, RuntimeHelpers.GetUninitializedObject(id.GetType()));
 }

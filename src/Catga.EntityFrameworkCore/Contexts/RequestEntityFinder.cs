@@ -6,7 +6,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Finds the entities in a command. A save sets their keys and versions, and removes their events.</summary>
 internal static class RequestEntityFinder
 {
-    // A command can refer to a service, and through it to the whole application.
+    // A command can refer to a service, and through it to the whole application, so limit the depth.
     private const int MaxDepth = 4;
 
     internal static IEnumerable<(object Entity, IEntityType Type)> Find(object request, IModel model)
@@ -27,7 +27,7 @@ internal static class RequestEntityFinder
         }
     }
 
-    // Other sequences can be queries, or can be read only once.
+    // Other sequences can be queries, or can be read only once, so do not enumerate them.
     private static IEnumerable<object?> PartsOf(object value, IEntityType? type) => value switch
     {
         IDictionary map when type is null => ItemsOf(map.Values),

@@ -77,7 +77,7 @@ internal static class RunQueries
         .Where(run => run.Stage == (int)RunStage.Running)
         .Select(run => new { run.Id, run.Worker, run.Version, run.Queue });
 
-    // An application can store its ids as texts or bytes.
+    // An application can store its ids as texts or bytes, so accept each form.
     internal static RunClaim ReadClaim(DbDataReader row) => new(
         row.GetValue(0) switch
         {
@@ -97,7 +97,7 @@ internal static class RunQueries
                     || run.State == JobRunState.Failed)
                 .GroupBy(run => new
                 {
-                    // The application can store enums as texts.
+                    // The application can store enums as texts, so do not cast the column.
                     State = run.State == JobRunState.Waiting ? (int)JobRunState.Waiting
                         : run.State == JobRunState.Running ? (int)JobRunState.Running : (int)JobRunState.Failed,
                     Retried = run.State == JobRunState.Waiting && run.Failures > 0 ? 1 : 0,

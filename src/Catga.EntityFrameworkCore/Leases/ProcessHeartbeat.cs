@@ -100,7 +100,7 @@ internal sealed class ProcessHeartbeat(
         await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // A host that fails at startup is disposed without being stopped.
+    // A host that fails at startup is disposed without being stopped, so stop the loop here too.
     public void Dispose() => _stopped.Cancel();
 
     private void Begin()

@@ -40,7 +40,7 @@ internal sealed class CrossProcessWakeUpNotifier(
     private static readonly TimeSpan NotifyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ListenTimeout = TimeSpan.FromSeconds(30);
 
-    // A message can be stored before the service runs.
+    // A message can be stored before the service runs, so subscribe now.
     private Task _stored = poller.StoredForOthers.Next;
 
     /// <summary>For each queue, the session whose notification has not come back yet.</summary>

@@ -19,10 +19,10 @@ internal sealed class MissingRelayCheck(
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
-    // A message can be stored before the service runs.
+    // A message can be stored before the service runs, so subscribe now.
     private Task _stored = poller.StoredForOthers.Next;
 
-    // The services that need the database already report that it is down.
+    // The services that need the database already report that it is down, so log nothing.
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         new RestartingTaskRunner(GracePeriod, logFailure: static (_, _) => { }, clock)
             .RunAsync(CheckAsync, stoppingToken);

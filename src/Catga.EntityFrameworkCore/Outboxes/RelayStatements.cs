@@ -128,7 +128,7 @@ internal sealed class RelayStatements(
         foreach (Guid messageId in messageIds)
             _blocking.TryRemove(messageId, out _);
 
-        // The relay in this process may be sleeping until a later due time.
+        // The relay in this process may be sleeping until a later due time, so wake it.
         poller.Changed.Fire();
         return completed;
     }

@@ -144,7 +144,7 @@ internal sealed class DatabaseCheck(
                 + "in StartAsync, because the host does not wait for ExecuteAsync of a BackgroundService.");
         }
 
-        // A new version of an application can start before its own migration has run.
+        // A new version of an application can start before its own migration has run, so only warn.
         if (missing[false].Any())
             report.Warn(WarningCode.MissingTable, $"{Describe(missing[false])} Add a migration and apply it.");
 

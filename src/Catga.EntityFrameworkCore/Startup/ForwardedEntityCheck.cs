@@ -22,7 +22,7 @@ internal sealed class ForwardedEntityCheck(
     private const string Consequence = "handler gets an untracked copy, so a change is lost or the entity is inserted "
         + "again. Pass the entity's ID or its values, and load or create it in the handler.";
 
-    // A generic type can contain itself with ever longer type arguments.
+    // A generic type can contain itself with ever longer type arguments, so limit the search.
     private const int MaxTypes = 1000;
 
     public async ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ namespace Catga.EntityFrameworkCore.Startup;
 /// <param name="service">The name of this service.</param>
 internal sealed class TableOwnership(DbContext context, string service)
 {
-    // Many databases ignore the case of a key.
+    // Many databases ignore the case of a key, so the digest ignores it too.
     private readonly long _digest = long.MaxValue
         & BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(service.ToUpperInvariant())));
 

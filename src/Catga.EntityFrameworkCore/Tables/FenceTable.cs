@@ -41,7 +41,7 @@ internal static class FenceTable
                     .ConfigureAwait(false);
                 if (accepted < 0 && context.Dialect().ShowRowCounts is not null)
                 {
-                    // The handler has turned the row counts of its session off.
+                    // The handler has turned the row counts of its session off, so turn them on and retry.
                     await RowCountInterceptor.ShowAsync(context, cancellationToken).ConfigureAwait(false);
                     return await EnterAsync(context, names, token, cancellationToken).ConfigureAwait(false);
                 }

@@ -16,7 +16,7 @@ internal sealed class QuietLoggerFactory(ILoggerFactory application, Application
 
     public void Dispose()
     {
-        // The loggers belong to the application.
+        // The loggers belong to the application, so do not dispose them.
     }
 
     private sealed class Logger(ILogger inner, ApplicationDatabase database) : ILogger

@@ -36,7 +36,7 @@ internal static class SessionCommands
         Type driver = owner.DbConnection.GetType();
         driver.GetMethod("ClearPool", [driver])?.Invoke(obj: null, [owner.DbConnection]);
 
-        // An Npgsql data source has its own pool.
+        // An Npgsql data source has its own pool, so clear that one too.
         if (owner.GetType().GetProperty("DataSource")?.GetValue(owner) is DbDataSource source)
             source.GetType().GetMethod("Clear", [])?.Invoke(source, []);
     }

@@ -66,7 +66,7 @@ internal sealed class TableCreation(DbContext context)
         }
         catch (DbException)
         {
-            // Another process may have created the tables at the same time.
+            // Another process may have created the tables at the same time, so check again.
             if ((await FindMissingAsync(cancellationToken).ConfigureAwait(false)).Length > 0)
                 throw;
         }

@@ -22,7 +22,7 @@ internal sealed class CommitFenceInterceptor(
     private readonly ConditionalWeakTable<DbContext, IdleTransactionTimeout> _limits = [];
     private readonly bool _warns = new WarningFilter(services).Allows(WarningCode.LateLeaderCommit);
 
-    // Creating the engine opens a context, which needs this interceptor.
+    // Creating the engine opens a context, which needs this interceptor, so resolve it lazily.
     private readonly Lazy<ITransactionFence?> _leader =
         new(services.GetService<ITransactionFence>, LazyThreadSafetyMode.PublicationOnly);
 

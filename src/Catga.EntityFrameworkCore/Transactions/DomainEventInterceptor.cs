@@ -37,7 +37,7 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
 
     private async Task PublishAsync(DbContext context, CancellationToken cancellationToken)
     {
-        // The handlers can catch the error of a save, and continue.
+        // The handlers can catch the error of a save, and continue, so each save needs a savepoint.
         using AutoSavepointSettingScope savepoints = new(context, isEnabled: true);
         for (int round = 1; TakeEvents(context) is { Count: > 0 } events; round++)
         {

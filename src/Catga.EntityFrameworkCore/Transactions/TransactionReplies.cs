@@ -31,7 +31,7 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
             }
             catch (Exception failure) when (failure is JsonException or NotSupportedException)
             {
-                // The save has set navigations, which can form a cycle.
+                // The save has set navigations, which can form a cycle, so record the earlier reply.
                 ContextLog.RecordsEarlyReply(shared.Warnings, failure, typeof(TResponse).Name);
                 return before;
             }

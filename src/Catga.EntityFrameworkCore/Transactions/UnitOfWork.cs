@@ -60,7 +60,7 @@ internal sealed class UnitOfWork(
     /// <summary>The actions that the handlers have passed to <see cref="IAfterCommit"/>.</summary>
     internal List<Func<Task>> Actions { get; } = [];
 
-    /// <summary>Whether the handler and its behaviors have returned, and the commit is being prepared.</summary>
+    /// <summary>Whether the handler and its behaviors have returned, whichever state the transaction is in.</summary>
     internal bool HasCommandReturned { get; private set; }
 
     /// <summary>A request whose handler uses its token, and has succeeded after a cancellation.</summary>
@@ -143,7 +143,7 @@ internal sealed class UnitOfWork(
     {
         _rollbackCause ??= cause;
 
-        // A task that the handler has left running can fail after the end.
+        // A task that the handler has left running can fail after the end, so a rejected transition is no error.
         _ = TryMoveTo(UnitOfWorkState.Doomed);
         return _rollbackCause;
     }
@@ -328,7 +328,7 @@ internal sealed class UnitOfWork(
         if (TryMoveTo(next))
             return;
 
-        // A task that the handler has left running can prevent the commit at any time.
+        // A task that the handler has left running can prevent the commit at any time, so throw its cause.
         if (_state == UnitOfWorkState.Doomed)
             ExceptionDispatchInfo.Throw(_rollbackCause!);
         throw new InvalidOperationException($"The transaction of {Request.Name} cannot go from {_state} to {next}.");

@@ -11,7 +11,7 @@ internal static class TypeDeclarationConverter
             return;
         }
 
-        // The interfaces of Catga are invariant.
+        // The interfaces of Catga are invariant, so remove in and out.
         foreach (TypeParameterSyntax parameter in declaration.TypeParameterList?.Parameters ?? [])
         {
             if (parameter.VarianceKeyword.RawKind > 0

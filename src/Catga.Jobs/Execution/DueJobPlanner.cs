@@ -50,7 +50,7 @@ internal sealed class DueJobPlanner(
                 Plan(job, timing, queued, isBusy, pass);
         }
 
-        // There can be more in the store than fits into the limit.
+        // There can be more in the store than fits into the limit, so plan again at once.
         if (stored.Count == limit && stored[^1].NextRun <= pass.Now && pass.Changes.Count > before)
             pass.NextJob = pass.Now;
     }

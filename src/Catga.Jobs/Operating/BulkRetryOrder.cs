@@ -42,7 +42,7 @@ internal sealed class BulkRetryOrder
             if (page.Count < search.Max)
                 return all.Values;
 
-            // More than a page of runs can have the same time.
+            // More than a page of runs can have the same time, so enlarge a page that makes no progress.
             DateTimeOffset oldest = page[^1].StartAt;
             search = search with { Until = oldest, Max = oldest == search.Until ? search.Max * 2 : PageSize };
         }

@@ -19,7 +19,7 @@ internal sealed class RunEventFactory(
     IRunStore store, BackgroundHandlerRegistry handlers, IOptions<MessageSerializerOptions> options,
     TimeProvider clock, IServiceProvider services) : IRunEventFactory
 {
-    // These services need the mediator, whose handlers need this class.
+    // These services need the mediator, whose handlers need this class, so resolve them lazily.
     private EventTargetResolver Targets => field ??= services.GetRequiredService<EventTargetResolver>();
 
     private IDeliveryQueue Deliveries => field ??= services.GetRequiredService<IDeliveryQueue>();

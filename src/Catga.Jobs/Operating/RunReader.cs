@@ -75,7 +75,7 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
             found.AddRange(await store.SearchAsync(part, cancellationToken).ConfigureAwait(false));
         }
 
-        // A run may have changed its state between two reads.
+        // A run may have changed its state between two reads, so keep its newest version.
         return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Identity));
     }
 

@@ -39,7 +39,7 @@ internal sealed class TimerHandler(
                 ? request.CallerId
                 : null;
 
-            // An operator could still retry a failed run.
+            // An operator could still retry a failed run, so it counts as open.
             open = [.. stored.Where(run => run.Id != own && (run.EndedAt is null || run.State == JobRunState.Failed))];
 
             // Two running handlers could each overwrite the other's run. If each also frees its own ID, they conflict.

@@ -143,7 +143,7 @@ internal sealed class QueueRunSource(
         await EndAsync(ended, cancellationToken).ConfigureAwait(false);
         DateTimeOffset now = clock.GetUtcNow();
 
-        // The response to a commit that has claimed the next run can get lost too.
+        // The response to a commit that has claimed the next run can get lost too, so look for such a run.
         if (ended.Any(each => each.Run.HoldsKey))
             _reconcileUntil = now + ReconciliationWindow;
         string[] except = ForLeader;

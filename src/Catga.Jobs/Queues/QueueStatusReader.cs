@@ -28,7 +28,7 @@ internal sealed class QueueStatusReader(
                 await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false))
             : [];
 
-        // The process that has held a queue may be gone.
+        // The process that has held a queue may be gone, so record the hold here too.
         foreach ((string name, QueuePause pause) in pauses)
             holds.RecordHold(name, pause.Until);
         List<QueueStatus> all = [];

@@ -8,7 +8,7 @@ internal static class MassTransitFaultWriter
 {
     private const string Name = "MassTransit:Fault";
 
-    // The sender chooses the names, and each of them gets an exchange.
+    // The sender chooses the names, and each of them gets an exchange, so limit their number.
     private const int MaxNames = 20;
     private const int MaxTextLength = 8_000;
     private const int MaxCauseDepth = 5;

@@ -23,7 +23,7 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
     /// <summary>Counts the messages that no consumer currently holds.</summary>
     internal async Task<int> CountAsync(CancellationToken cancellationToken)
     {
-        // The first connection can change the name of the queue.
+        // The first connection can change the name of the queue, so connect first.
         _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
         return await CountAsync(queues.FailedQueue, cancellationToken).ConfigureAwait(false);
     }

@@ -145,7 +145,7 @@ internal sealed class MessageConsumer(
         BasicDeliverEventArgs delivery,
         CancellationToken cancellationToken)
     {
-        // The content of the delivery is valid only until this method returns.
+        // The content of the delivery is valid only until this method returns, so copy it.
         BasicDeliverEventArgs copy = new(
             delivery.ConsumerTag,
             delivery.DeliveryTag,

@@ -165,7 +165,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         _ => "canceled",
     };
 
-    // These messages can contain the text of an exception, which is for operators.
+    // These messages can contain the text of an exception, which is for operators, so replace them.
     private static CatgaError Show(CatgaError error, HttpContext context) => error.Code switch
     {
         CatgaErrorCodes.HandlerFailed => new(error.Code, "The command failed because of an internal error."),

@@ -23,7 +23,7 @@ internal sealed class StoreOutbox(
     RuntimeWarnings? runtimeWarnings = null)
     : IOutboxStore, IOutboxOperations, IOutboxStatistics, IFairOutbox, IListedOutbox, IDisposable
 {
-    // Timers support at most 49 days, but a message can have a longer delay.
+    // Timers support at most 49 days, but a message can have a longer delay, so limit each wait.
     private static readonly TimeSpan MaxSleep = TimeSpan.FromDays(1);
 
     /// <summary>Held while messages are claimed, or while a dead letter is discarded.</summary>

@@ -83,7 +83,7 @@ internal sealed class ReplyTable(StoreTable replies, StoreTable order, bool trac
 
     private void Add(RecordedReply reply, StoreStateBuilder update)
     {
-        // The table can still contain an expired reply to the same message.
+        // The table can still contain an expired reply to the same message, so remove its index entry.
         if (update[replies].TryGet(reply.Key, out StoredRecord expired))
             update.Remove(order, TableKeys.Of(expired.Version));
 

@@ -41,7 +41,7 @@ internal static class StoreKeys
         if (ByteKeyComparer.Instance.Compare(from, first) < 0)
             from = first;
 
-        // The reserved keys come before all others.
+        // The reserved keys come before all others, so start after them.
         if (!first.AsSpan().StartsWith(ReservedBytes) && ByteKeyComparer.Instance.Compare(from, AfterReserved) < 0)
             from = AfterReserved;
         return (from, ByteKeyComparer.AfterPrefix(first));

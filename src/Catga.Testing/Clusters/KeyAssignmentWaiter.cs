@@ -15,7 +15,7 @@ internal sealed class KeyAssignmentWaiter(TestCluster cluster, Type type)
             .Where(each => each.host?.Tasks.Any(task => task.Definition.Type == type) == true),
     ];
 
-    // A node can die between two rounds.
+    // A node can die between two rounds, so filter the nodes each time.
     private IEnumerable<KeyedTaskHost> Hosts => _nodes.Where(each => each.Node.IsRunning).Select(each => each.Host);
 
     public async Task<IReadOnlyDictionary<string, TestNode>> RunAsync(TimeSpan timeout)

@@ -8,7 +8,7 @@ namespace Catga.Background;
 internal sealed class RestartingTaskRunner(
     TimeSpan firstDelay, Action<Exception, TimeSpan> logFailure, TimeProvider clock, StallTracker? progress = null)
 {
-    // Timers support at most 49 days.
+    // Timers support at most 49 days, so cap the delay.
     private readonly TimeSpan _maxDelay = ExponentialBackoff.After(2, firstDelay, TimeSpan.FromDays(49), factor: 30);
 
     /// <summary>Runs work that needs no permit, until it returns or the process stops.</summary>

@@ -29,7 +29,7 @@ internal sealed class InFlightWorkTracker
     /// <returns>An object to dispose when the work is done; null if the work is rejected.</returns>
     public IDisposable? TryEnter()
     {
-        // The linked token is cancelled a moment after the first one.
+        // The linked token is cancelled a moment after the first one, so check both.
         lock (_lock)
             return _lost.IsCancellationRequested || Ending.IsCancellationRequested ? null : Enter();
     }

@@ -1,8 +1,8 @@
 namespace Catga.Dispatch;
 
 /// <summary>
-/// The chain of a notification when its handlers are in several assemblies or when the application chose another
-/// publisher.
+/// Passes a notification and its handlers to an <see cref="INotificationPublisher"/>. It replaces the generated calls
+/// when the handlers are in several assemblies, or when the application chose another publisher.
 /// </summary>
 internal sealed class PublisherNotificationChain<TNotification>(
     INotificationHandler<TNotification>[] handlers, INotificationPublisher publisher) : NotificationChain<TNotification>

@@ -79,7 +79,7 @@ internal sealed record RoundTripAnalysis(string? Refusal, bool IsCertain)
                 IsCertain: false);
         }
 
-        // A stack is written from the top, and filled from the bottom.
+        // A stack is written from the top, and filled from the bottom, so a round trip reverses it.
         bool keepsOrder = !type.Name.Contains("Stack", StringComparison.Ordinal);
         return new(Refusal: null, IsCertain: BackingFieldAccessor.IsOfTheFramework(type) && keepsOrder);
     }

@@ -72,7 +72,7 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
     {
         lock (_lock)
         {
-            // TakeMessages replaces the list.
+            // TakeMessages replaces the list, so capture the current one.
             (List<EnqueuedMessage> list, int count) = (_messages, _messages.Count);
             return owner != request ? null : () =>
             {

@@ -27,7 +27,7 @@ internal sealed class RelayLookAhead(
 
     internal Task WaitAsync(CancellationToken cancellationToken)
     {
-        // Timers count whole milliseconds.
+        // Timers count whole milliseconds, so round up.
         double rest = Math.Ceiling(double.Max((_delay - clock.GetElapsedTime(_delayStart)).TotalMilliseconds, 0));
         return _waiting.IsCompleted
             ? _waiting = Task.Delay(TimeSpan.FromMilliseconds(rest), clock, cancellationToken)

@@ -33,7 +33,7 @@ internal sealed class RelayLoop(
     private readonly IRelayedOutbox? _relayed = store as IRelayedOutbox;
     private readonly TimeProvider _real = clock.Real();
 
-    // With a parallelism of 1, applications rely on the order of all messages.
+    // With a parallelism of 1, applications rely on the order of all messages, so do not read ahead.
     private readonly RelayLookAhead? _lookAhead =
         store is IFairOutbox fair && options.Parallelism > 1 ? new(fair, queue, token, options, clock.Real()) : null;
 

@@ -112,7 +112,7 @@ internal class ResultType(Type type)
     protected static bool IsEmpty(Type value) => value.FullName
         is "ErrorOr.Success" or "ErrorOr.Created" or "ErrorOr.Updated" or "ErrorOr.Deleted" or "OneOf.Types.Success";
 
-    // GetProperty throws if a derived class hides a property of its base class.
+    // GetProperty throws if a derived class hides a property of its base class, so search all.
     protected static PropertyInfo? FindProperty(Type owner, string name) =>
         Array.Find(owner.GetProperties(), member => member.Name == name);
 

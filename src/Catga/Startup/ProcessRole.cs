@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Startup;
 
-/// <summary>A role of this process, such as the store or the relay. Catga logs all of them at startup.</summary>
+/// <summary>A part of Catga that this process runs, such as the store or the relay. Startup logs them all.</summary>
 /// <param name="Kind">What the part is for. A process has at most one of each kind.</param>
 /// <param name="Describe">Says in a few words how the process does it.</param>
 internal sealed record ProcessRole(ProcessRoleKind Kind, Func<IServiceProvider, string> Describe)

@@ -6,7 +6,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// <remarks>Only this node has the response to a command that it has run without a transaction.</remarks>
 internal sealed class RetryShutdownDelay(IOptions<RaftClusterConfiguration> cluster) : IHostedLifecycleService
 {
-    // The application's clock may be a test clock that never advances.
+    // The application's clock may be a test clock that never advances, so use a real one.
     private readonly TimeProvider _clock = BootClock.Best;
     private long _leftAt;
 

@@ -46,7 +46,7 @@ internal sealed class ExpectedJsonShape
     public static ExpectedJsonShape Of(
         JsonTypeInfo contract, ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> known)
     {
-        // The contract of a nullable struct does not list the members.
+        // The contract of a nullable struct does not list the members, so use the underlying type.
         if (Nullable.GetUnderlyingType(contract.Type) is { } type)
             contract = contract.Options.GetTypeInfo(type);
         return known.GetOrAdd(contract, static (each, known) => new(each, known), known);

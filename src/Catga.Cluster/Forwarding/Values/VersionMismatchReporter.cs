@@ -40,7 +40,7 @@ internal sealed class VersionMismatchReporter(
             ValuesLog.ResponsesDiffer(logger, message, problem);
     }
 
-    // Catga's own messages are designed to work between nodes of different versions.
+    // Catga's own messages are designed to work between nodes of different versions, so skip them.
     private List<string>? Compare(string message, JsonTypeInfo contract, ReadOnlySpan<byte> json) =>
         contract.Kind == JsonTypeInfoKind.None || message.StartsWith("catga.", StringComparison.Ordinal)
             ? null

@@ -140,7 +140,7 @@ internal sealed class DiskFiles : IFileSystem
         }
     }
 
-    // Some network drives ignore locks, and a .NET setting can disable them.
+    // Some network drives ignore locks, and a .NET setting can disable them, so test the lock.
     private static void CheckLock(string folder)
     {
         try

@@ -99,7 +99,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
                 entries.Scan<string>(prefix).TakeWhile(entry => !(JobKeys.TimeIn(entry.Key) > query.Until)))
             .Where(entry => !except.Contains(entry.Value))
 
-            // The runs that ask for a key have no index of their keys.
+            // The runs that ask for a key have no index of their keys, so filter them here.
             .Where(entry => !query.IsOfOpen || query.Keys!.Contains(entries.RunOf(entry.Key, isQueued: true).Key))
             .Select(entry => entry.Key);
     }

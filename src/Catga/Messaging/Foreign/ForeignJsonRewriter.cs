@@ -173,7 +173,7 @@ internal sealed class ForeignJsonRewriter(
         HashSet<JsonPropertyInfo?> given = [.. value.EnumerateObject().Select(each => members.Find(each.Name))];
         writer.WriteStartObject();
 
-        // The serializer accepts the discriminator only as the first member.
+        // The serializer accepts the discriminator only as the first member, so write it first.
         if (discriminator is not null && value.TryGetProperty(discriminator, out JsonElement sent))
         {
             writer.WritePropertyName(discriminator);
