@@ -21,18 +21,11 @@ internal abstract class ClusterAnalyzer(DiagnosticDescriptor rule) : DiagnosticA
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(start =>
         {
-            if (ClusterSymbols.From(start.Compilation) is not { } symbols)
-                return;
-            start.RegisterSymbolAction(
-                symbol =>
-                {
-                    if (symbol.Symbol is INamedTypeSymbol { TypeKind: TypeKind.Class } type)
-                        Analyze(symbol, type, symbols);
-                },
-                SymbolKind.NamedType);
+            if (ClusterSymbols.From(start.Compilation) is { } symbols)
+                Start(start, symbols);
         });
     }
 
-    /// <summary>Analyzes one class of a project that references the cluster package.</summary>
-    protected abstract void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols);
+    /// <summary>Registers the actions of the analyzer.</summary>
+    protected abstract void Start(CompilationStartAnalysisContext start, ClusterSymbols symbols);
 }

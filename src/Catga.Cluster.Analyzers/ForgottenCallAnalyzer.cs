@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -12,7 +11,7 @@ namespace Catga.Cluster.Analyzers;
 /// may register the service: in a library, in a test project, and if another project references the service's package.
 /// </remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
+internal sealed class ForgottenCallAnalyzer() : ClusterAnalyzer(Rule)
 {
     private const string RegistersHandlers = "AddCatga";
 
@@ -20,7 +19,7 @@ internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
         ClusterDiagnosticIds.ForgottenCall,
         "A service registration call is missing",
         "'{0}' needs {1}, but the program does not call {2}(). Add this call when you register services.",
-        "Catga.Cluster",
+        Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
         description: "The application cannot create the handler without the service.",
@@ -39,24 +38,13 @@ internal sealed class ForgottenCallAnalyzer : DiagnosticAnalyzer
         new(["AddJobs", "AddSchedule", .. OneCalls], "Catga.Jobs", ["Catga.Jobs.IJobScheduler"]),
     ];
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
-
-    public override void Initialize(AnalysisContext context)
+    protected override void Start(CompilationStartAnalysisContext start, ClusterSymbols symbols)
     {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(static start =>
-        {
-            if (start.Compilation.Options.OutputKind == OutputKind.DynamicallyLinkedLibrary
-                || IsTestProject(start.Options)
-                || ClusterSymbols.From(start.Compilation) is not { } symbols)
-            {
-                return;
-            }
+        if (start.Compilation.Options.OutputKind == OutputKind.DynamicallyLinkedLibrary || IsTestProject(start.Options))
+            return;
 
-            foreach (RegisteringCall call in Calls.Where(call => !IsUsedByOthers(call.Package, start.Compilation)))
-                Analyze(start, call, symbols);
-        });
+        foreach (RegisteringCall call in Calls.Where(call => !IsUsedByOthers(call.Package, start.Compilation)))
+            Analyze(start, call, symbols);
     }
 
     private static void Analyze(CompilationStartAnalysisContext start, RegisteringCall call, ClusterSymbols symbols)

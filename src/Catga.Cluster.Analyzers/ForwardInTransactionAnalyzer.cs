@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -9,57 +8,47 @@ namespace Catga.Cluster.Analyzers;
 /// <summary>CATGA107: code in a transaction sends a command that a follower forwards to the leader.</summary>
 /// <remarks>The analyzer reports only what is certain. CATGA7907 reports the other cases at run time.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class ForwardInTransactionAnalyzer : DiagnosticAnalyzer
+internal sealed class ForwardInTransactionAnalyzer() : ClusterAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.ForwardInTransaction,
         "A forwarded command is sent in a transaction",
         "'{0}' joins this transaction on the leader, but commits separately when a follower forwards it. {1}, enqueue "
             + "the command, or send it after the commit.",
-        "Catga.Cluster",
+        Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
         description: "A rollback on a follower does not undo the changes that the command has made on the leader.",
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.ForwardInTransaction + ".md",
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
-
-    public override void Initialize(AnalysisContext context)
+    protected override void Start(CompilationStartAnalysisContext start, ClusterSymbols symbols)
     {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(static start =>
-        {
-            // A test project sets up many applications, so its calls do not show which one a handler belongs to.
-            if (ForgottenCallAnalyzer.IsTestProject(start.Options)
-                || ClusterSymbols.From(start.Compilation) is not { } symbols)
-            {
-                return;
-            }
+        // A test project sets up many applications, so its calls do not show which one a handler belongs to.
+        if (ForgottenCallAnalyzer.IsTestProject(start.Options))
+            return;
 
-            HandlerRegistrationCollector registrations = new(start.Compilation, symbols);
-            ConcurrentQueue<CommandSendCall> sends = new();
-            start.RegisterOperationAction(
-                each =>
-                {
-                    registrations.Record(each.Operation);
-                    if (each.Operation is IInvocationOperation call
-                        && CommandSendCall.From(call, each.ContainingSymbol) is { } send)
-                    {
-                        sends.Enqueue(send);
-                    }
-                },
-                OperationKind.Invocation,
-                OperationKind.TypeOf);
-            start.RegisterCompilationEndAction(end =>
+        HandlerRegistrationCollector registrations = new(start.Compilation, symbols);
+        ConcurrentQueue<CommandSendCall> sends = new();
+        start.RegisterOperationAction(
+            each =>
             {
-                foreach (CommandSendCall send in sends)
+                registrations.Record(each.Operation);
+                if (each.Operation is IInvocationOperation call
+                    && CommandSendCall.From(call, each.ContainingSymbol) is { } send)
                 {
-                    if (FindRemedy(send, registrations) is { } remedy)
-                        end.ReportDiagnostic(Diagnostic.Create(Rule, send.Location, send.Command.Name, remedy));
+                    sends.Enqueue(send);
                 }
-            });
+            },
+            OperationKind.Invocation,
+            OperationKind.TypeOf);
+        start.RegisterCompilationEndAction(end =>
+        {
+            foreach (CommandSendCall send in sends)
+            {
+                if (FindRemedy(send, registrations) is { } remedy)
+                    end.ReportDiagnostic(Diagnostic.Create(Rule, send.Location, send.Command.Name, remedy));
+            }
         });
     }
 

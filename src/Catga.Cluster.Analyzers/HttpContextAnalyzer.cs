@@ -5,7 +5,7 @@ namespace Catga.Cluster.Analyzers;
 
 /// <summary>CATGA103: for a forwarded handler, the HTTP context contains only the user.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class HttpContextAnalyzer() : ClusterAnalyzer(Rule)
+internal sealed class HttpContextAnalyzer() : ClassAnalyzer(Rule)
 {
     private const string Accessor = "Microsoft.AspNetCore.Http.IHttpContextAccessor";
 

@@ -5,7 +5,7 @@ namespace Catga.Cluster.Analyzers;
 
 /// <summary>CATGA106: <c>[ForwardToOwner]</c> must name a key that each request of its handler has.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class InvalidOwnerAnalyzer() : ClusterAnalyzer(Rule)
+internal sealed class InvalidOwnerAnalyzer() : ClassAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.InvalidOwner,

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -10,30 +9,20 @@ namespace Catga.Cluster.Analyzers;
 /// and members of the type object for good reasons.
 /// </remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class LostValueAnalyzer : DiagnosticAnalyzer
+internal sealed class LostValueAnalyzer() : ClusterAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.LostValue,
         "A forwarded handler reads a value that is not forwarded",
         "When a follower forwards the command, {0}",
-        "Catga.Cluster",
+        Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
         description: "The handler gets the value only if the command is sent on the leader.",
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.LostValue + ".md");
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rule];
-
-    public override void Initialize(AnalysisContext context)
-    {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (ClusterSymbols.From(start.Compilation) is { } symbols)
-                start.RegisterSymbolStartAction(type => Analyze(type, symbols), SymbolKind.NamedType);
-        });
-    }
+    protected override void Start(CompilationStartAnalysisContext start, ClusterSymbols symbols) =>
+        start.RegisterSymbolStartAction(type => Analyze(type, symbols), SymbolKind.NamedType);
 
     private static void Analyze(SymbolStartAnalysisContext context, ClusterSymbols symbols)
     {

@@ -5,7 +5,7 @@ namespace Catga.Cluster.Analyzers;
 
 /// <summary>CATGA102: <c>[LeaderOnly]</c> and <c>[ForwardToLeader]</c> must be where they have an effect.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class MisplacedAttributeAnalyzer() : ClusterAnalyzer(Rule)
+internal sealed class MisplacedAttributeAnalyzer() : ClassAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.MisplacedAttribute,

@@ -5,7 +5,7 @@ namespace Catga.Cluster.Analyzers;
 
 /// <summary>CATGA101: it must be possible to serialize a forwarded command and its response as JSON.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class UnserializableAnalyzer() : ClusterAnalyzer(Rule)
+internal sealed class UnserializableAnalyzer() : ClassAnalyzer(Rule)
 {
     private static readonly DiagnosticDescriptor Rule = new(
         ClusterDiagnosticIds.Unserializable,
