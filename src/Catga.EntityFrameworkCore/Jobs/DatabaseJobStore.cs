@@ -52,7 +52,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireJobs(context);
         EnqueueAndClaimBatcher? batcher =
-            defaults.SharesRoundTrips && EnqueueAndClaimBatcher.IsPossible(context) ? new(database) : null;
+            defaults.SharesRoundTrips && new BatchingCapabilities(context).CanShareSession ? new(database) : null;
         _insertion = new(database, current, primary, batcher, _claims = new(database, current, batcher));
         bool hasOneWriter = context.Dialect().HasOneWriter;
         Queues = new DatabaseQueueStore(database, current, _claims)

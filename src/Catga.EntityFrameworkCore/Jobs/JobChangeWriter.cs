@@ -48,7 +48,7 @@ internal static class JobChangeWriter
         ApplicationDatabase database, DbContext context, JobChanges changes, CancellationToken cancellationToken)
     {
         if (context.Dialect() is not IBatchDialect || Transaction.Current is not null
-            || BatchedCommit.HasOtherInterceptors(context))
+            || new BatchingCapabilities(context).HasOtherInterceptors)
         {
             return null;
         }

@@ -27,7 +27,7 @@ internal sealed class RunClaimer(
     {
         // The interceptors of the application would not see the claim.
         if (BatchTable.Find(context, typeof(WorkRow)) is not { IsUnmodified: true } table
-            || BatchedCommit.HasOtherInterceptors(context))
+            || new BatchingCapabilities(context).HasOtherInterceptors)
         {
             return null;
         }
@@ -125,7 +125,7 @@ internal sealed class RunClaimer(
                 dialect.Claim(BatchTable.Find(context, typeof(WorkMarkRow))!.Create(dialect.FindPause).Text),
                 [.. due, (null, query.Max), (null, worker), (null, node), (Time, from.UtcDateTime), (null, pause)]),
         ];
-        if (BatchedCommit.HasOtherInterceptors(context))
+        if (new BatchingCapabilities(context).HasOtherInterceptors)
         {
             // The interceptors of the application would not see a batch.
             List<WorkRow> rows =

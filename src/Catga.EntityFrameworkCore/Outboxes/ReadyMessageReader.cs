@@ -46,7 +46,7 @@ internal sealed class ReadyMessageReader(
     {
         // The shared session has no ambient values, so it cannot serve a relay that the application runs for a tenant.
         _hasSession ??= defaults.SharesRoundTrips && primary.HasRelay
-            && EnqueueAndClaimBatcher.IsPossible(context) && !BatchedCommit.HasOtherInterceptors(context);
+            && new BatchingCapabilities(context) is { CanShareSession: true, HasOtherInterceptors: false };
         if (_hasSession == false || BatchTable.Find(context, typeof(OutboxRow)) is not { IsUnmodified: true } messages
             || BatchTable.Find(context, typeof(FenceRow)) is not { IsUnmodified: true } fences
             || await primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false))

@@ -67,6 +67,10 @@ internal sealed class DatabaseCheck(
                     + "so requests can exhaust the pool. Raise Maximum Pool Size to 10 or more.");
             }
 
+            BatchingCapabilities batching = new(context);
+            if (batching.IsSupported && (batching.HasOtherInterceptors || !batching.CanShareSession))
+                DatabaseStartupLog.BatchingIsLimited(logger, database.ContextType.Name);
+
             TimeSpan longest = report.IsStrict ? options.Value.StartTimeout : ShortWait;
             using TimeLimit limit = new(longest, clock, cancellationToken);
             if (await ConnectAsync(context, repeats: report.IsStrict, limit.Token).ConfigureAwait(false) is { } problem)
@@ -302,4 +306,8 @@ internal static partial class DatabaseStartupLog
     [LoggerMessage(EventId = 4900, Level = LogLevel.Warning,
         Message = "Startup is waiting up to {Timeout} for the database: {Reason}")]
     internal static partial void Waiting(ILogger logger, TimeSpan timeout, string reason);
+
+    [LoggerMessage(EventId = 4901, Level = LogLevel.Information,
+        Message = "Some batching is off, because {Context} has an interceptor or a pool of fewer than 10 connections")]
+    internal static partial void BatchingIsLimited(ILogger logger, string context);
 }

@@ -5,7 +5,6 @@ using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -25,14 +24,6 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
 
     /// <summary>Whether the condition found no row, so that the transaction was rolled back instead.</summary>
     internal bool IsRefused { get; private set; }
-
-    /// <summary>Whether the commit of a context can insert rows.</summary>
-    internal static bool IsPossible(DbContext context) =>
-        context.Dialect() is IBatchDialect
-        && context.Database.GetDbConnection() is { State: ConnectionState.Open }
-        && !HasOtherInterceptors(context)
-        && BatchTable.Find(context, typeof(OutboxRow)) is { IsUnmodified: true }
-        && BatchTable.Find(context, typeof(ReplyRow)) is { IsUnmodified: true };
 
     /// <summary>Throws an exception if the transaction is aborted, so that a commit would roll it back.</summary>
     internal static async Task RequireNoErrorAsync(UnitOfWork work, CancellationToken cancellationToken)
@@ -105,14 +96,6 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
         "The handler succeeded after a PostgreSQL error aborted its transaction, so nothing is saved. To continue "
         + "after an error, create a savepoint before the statement, and roll back to it.",
         refusal);
-
-    // The application's interceptors can change statements, or expect that nothing is committed before they run.
-    internal static bool HasOtherInterceptors(DbContext context)
-    {
-        IInterceptors interceptors = context.GetService<IInterceptors>();
-        return interceptors.Aggregate<IDbTransactionInterceptor>() is not TransactionOwnershipInterceptor
-            || interceptors.Aggregate<IDbCommandInterceptor>() is not StatementEnlistmentInterceptor;
-    }
 
     // A stricter isolation level would hide recent messages, and a session that the application sets up could too.
     private OutboxRow? FindRowToCheck(IsolationLevel level) =>

@@ -98,7 +98,7 @@ internal sealed class CommitPipeline(
 
         work.Nested.CheckBeforeCommit();
         await work.Boundary.RequireOpenAsync(work.Request).ConfigureAwait(false);
-        _isBatched = !work.IsEnlisted && BatchedCommit.IsPossible(_context);
+        _isBatched = !work.IsEnlisted && new BatchingCapabilities(_context).CanBatchCommit;
         if (canRepeat || work.Replies.Count > 0 || work.IsEnlisted)
             work.RecordWrite();
 

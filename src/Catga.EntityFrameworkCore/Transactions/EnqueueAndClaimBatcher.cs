@@ -1,7 +1,6 @@
 using System.Data;
 using System.Data.Common;
 using System.Diagnostics;
-using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -19,7 +18,6 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
 {
     private const int MaxBatchSize = 64;
     private const int BatchesBeforePreparing = 30;
-    private const int SmallestPool = 10;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMilliseconds(50);
@@ -33,11 +31,6 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
 
     /// <summary>Identifies the loop that sends the next requests; null while there is none.</summary>
     private object? _sender;
-
-    /// <summary>Whether any connection can serve any caller, and the pool can spare one.</summary>
-    internal static bool IsPossible(DbContext context) =>
-        context.Dialect() is IBatchDialect && SessionSetupComparison.HasNoSetup(context)
-        && TransactionLimiter.FindPoolSize(context) is null or >= SmallestPool;
 
     /// <summary>
     /// Sends statements that never wait for a row, and that do no harm if a retry repeats them. <paramref name="read"/>

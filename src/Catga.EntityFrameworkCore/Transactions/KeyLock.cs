@@ -35,7 +35,7 @@ internal static class KeyLock
     private static async Task<bool> LockAsync(DbContext context, string row, CancellationToken cancellationToken)
     {
         if (BatchTable.Find(context, typeof(FenceRow)) is not { IsUnmodified: true } fences
-            || BatchedCommit.HasOtherInterceptors(context))
+            || new BatchingCapabilities(context).HasOtherInterceptors)
         {
             return await FenceTable.EnterAsync(context, row, new(1), cancellationToken).ConfigureAwait(false) is null;
         }
