@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Catga.Cluster;
 using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
@@ -44,6 +45,7 @@ public static class DatabaseServiceExtensions
 
     /// <summary>Works like <see cref="WithDatabase"/>, but does not change the defaults version.</summary>
     /// <inheritdoc cref="WithDatabase"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection UseDatabase<TDbContext>(
         this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
         where TDbContext : DbContext => SetUp<TDbContext>(services, nameof(UseDatabase), configure);

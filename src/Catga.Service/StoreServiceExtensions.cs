@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Service.Defaults;
@@ -29,6 +30,7 @@ public static class StoreServiceExtensions
 
     /// <summary>Works like <see cref="WithReplicatedStore"/>, but does not change the defaults version.</summary>
     /// <inheritdoc cref="WithReplicatedStore"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection UseReplicatedStore(this IServiceCollection services) =>
         SetUp(services, nameof(UseReplicatedStore));
 
