@@ -57,8 +57,7 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
     }
 
     /// <summary>A message, and its response if this node handles it.</summary>
-    private sealed class Handling(
-        TMessage message, global::Mediator.MessageHandlerDelegate<TMessage, TResponse> next)
+    private sealed class Handling(TMessage message, global::Mediator.MessageHandlerDelegate<TMessage, TResponse> next)
     {
         internal TMessage Message => message;
 

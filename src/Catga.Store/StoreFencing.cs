@@ -20,8 +20,7 @@ public static class StoreFencing
     /// A successful result, or an error with the code <see cref="CatgaErrorCodes.Fenced"/>. Return the error from the
     /// handler to roll back the transaction.
     /// </returns>
-    public static CatgaResult<Unit> CheckFence(
-        this IStoreTransaction transaction, string resource, FencingToken token)
+    public static CatgaResult<Unit> CheckFence(this IStoreTransaction transaction, string resource, FencingToken token)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentException.ThrowIfNullOrEmpty(resource);

@@ -97,8 +97,7 @@ internal sealed class LockClient(
 
                 if (!answer.IsSuccess || waitsForGrace)
                 {
-                    await Task.Delay(Shortest(left, RetryDelay), clock, cancellationToken)
-                        .ConfigureAwait(false);
+                    await Task.Delay(Shortest(left, RetryDelay), clock, cancellationToken).ConfigureAwait(false);
                 }
             }
         }

@@ -72,8 +72,7 @@ internal sealed class LockQueue(TimeSpan timeToLive, TimeProvider clock, IExtend
 
     /// <summary>Describes the lock; null if nobody holds it.</summary>
     public HeldLock? Describe(string resource) =>
-        IsEmpty() ? null : new HeldLock(
-            resource, _entries[0].Node, _entries.Skip(1).Sum(entry => 1 + entry.Behind));
+        IsEmpty() ? null : new HeldLock(resource, _entries[0].Node, _entries.Skip(1).Sum(entry => 1 + entry.Behind));
 
     private TimeSpan AgeOf(Entry entry)
     {

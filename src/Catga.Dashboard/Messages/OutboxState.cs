@@ -8,8 +8,7 @@ namespace Catga.Dashboard.Messages;
 /// <param name="Dead">The number of messages that could not be delivered.</param>
 /// <param name="OldestSeconds">The age of the oldest waiting message; null when no message waits.</param>
 /// <param name="HasNoSender">Whether messages wait and nothing sends them.</param>
-internal sealed record OutboxState(
-    int Pending, long? Published, int Dead, double? OldestSeconds, bool HasNoSender)
+internal sealed record OutboxState(int Pending, long? Published, int Dead, double? OldestSeconds, bool HasNoSender)
 {
     /// <summary>How many of the waiting messages have failed before; null if the store cannot report it.</summary>
     public int? Retried { get; init; }

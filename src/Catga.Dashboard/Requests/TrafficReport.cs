@@ -6,8 +6,7 @@ namespace Catga.Dashboard.Requests;
 /// <summary>A node's request statistics. Other versions read it too, so members can only be added.</summary>
 /// <param name="All">The durations of all requests since the node started.</param>
 /// <param name="Forwarded">Those of them that another node has forwarded to this one. They are not part of All.</param>
-internal sealed record TrafficReport(
-    IReadOnlyDictionary<int, long> All, IReadOnlyDictionary<int, long> Forwarded)
+internal sealed record TrafficReport(IReadOnlyDictionary<int, long> All, IReadOnlyDictionary<int, long> Forwarded)
 {
     public const string Name = "dashboard.traffic.v1";
 }

@@ -231,9 +231,7 @@ internal sealed class RelayStatements(
             .Where(row => messageIds.Contains(row.MessageId) && row.State != OutboxState.Dead);
 
     private async ValueTask<CatgaResult<T>> ChangeAsync<T>(
-        FencingToken token,
-        Func<DbContext, CancellationToken, Task<T>> change,
-        CancellationToken cancellationToken)
+        FencingToken token, Func<DbContext, CancellationToken, Task<T>> change, CancellationToken cancellationToken)
     {
         await _writeLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try

@@ -24,8 +24,7 @@ internal sealed class TransactionUsageCheck(
 
     public async ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        Part[] parts =
-            [.. FindTransactional().Distinct().Select(type => new Part(type, inspector.Graph.Reach(type)))];
+        Part[] parts = [.. FindTransactional().Distinct().Select(type => new Part(type, inspector.Graph.Reach(type)))];
         AsyncServiceScope scope = database.Open(out DbContext own);
         await using (scope.ConfigureAwait(false))
         {
@@ -82,8 +81,7 @@ internal sealed class TransactionUsageCheck(
         }
     }
 
-    private void Warn(
-        StartupReport report, IEnumerable<Part> parts, WarningCode code, string problem, string remedy)
+    private void Warn(StartupReport report, IEnumerable<Part> parts, WarningCode code, string problem, string remedy)
     {
         if (!_warnings.Allows(code))
             return;

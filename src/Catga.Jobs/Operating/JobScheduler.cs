@@ -122,10 +122,7 @@ internal sealed class JobScheduler(
         SendAsync<TryCancelTimer, bool>(timers, new(DescribeTimer(owner, name).Ids), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> SaveJobAsync<TResponse>(
-        string name,
-        IRequest<TResponse> command,
-        JobSchedule schedule,
-        CancellationToken cancellationToken = default)
+        string name, IRequest<TResponse> command, JobSchedule schedule, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(schedule);

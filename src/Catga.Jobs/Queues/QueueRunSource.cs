@@ -239,7 +239,5 @@ internal sealed class QueueRunSource(
             request with
             {
                 Ended = [.. request.Ended.Select(
-                    each => each with { Run = each.Run with { Content = "", Headers = null } })],
-            },
-            cancellationToken);
+                    each => each with { Run = each.Run with { Content = "", Headers = null } })], }, cancellationToken);
 }

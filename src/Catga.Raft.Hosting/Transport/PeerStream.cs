@@ -214,8 +214,7 @@ internal sealed class PeerStream
     {
         while (_filler.TryFill())
         {
-            await _opened.Writer.WriteAsync(FrameKind.Messages, _filler.Payload, _dead.Token)
-                .ConfigureAwait(false);
+            await _opened.Writer.WriteAsync(FrameKind.Messages, _filler.Payload, _dead.Token).ConfigureAwait(false);
         }
 
         if (_filler.TakeDropped() is { } reason)

@@ -193,8 +193,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     }
 
     private async Task OpenAndRunAsync(
-        Func<PeerHello, CancellationToken, Task<OpenedStream>> open, Action abort,
-        CancellationToken cancellationToken)
+        Func<PeerHello, CancellationToken, Task<OpenedStream>> open, Action abort, CancellationToken cancellationToken)
     {
         ITransportEvents events = _events ?? throw new InvalidOperationException("The transport has not started.");
         OpenedStream opened =

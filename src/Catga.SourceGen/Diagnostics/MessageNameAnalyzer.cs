@@ -46,8 +46,7 @@ internal sealed class MessageNameAnalyzer() : CatgaAnalyzer(Rule)
         });
     }
 
-    private static void CheckAlone(
-        string name, IEnumerable<INamedTypeSymbol> types, CompilationAnalysisContext context)
+    private static void CheckAlone(string name, IEnumerable<INamedTypeSymbol> types, CompilationAnalysisContext context)
     {
         // Report the message with [MessageName], not the one whose default name is the same.
         INamedTypeSymbol[] ordered =

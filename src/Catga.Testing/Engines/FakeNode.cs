@@ -115,8 +115,7 @@ internal sealed class FakeNode : IRaftHost
 
     public IDisposable OnStatusChanged(Action<RaftHostStatus> changed) => Subscribe(_statusChanged, changed);
 
-    public ValueTask<ProposalOutcome> ProposeAsync(
-        ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    public ValueTask<ProposalOutcome> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         return new(_log.Append(this, command));

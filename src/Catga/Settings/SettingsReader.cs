@@ -15,8 +15,7 @@ internal sealed class SettingsReader
     public SettingsReader(IConfigurationSection section) => _section = section;
 
     private SettingsReader(SettingsReader parent, string name)
-        : this(parent._section.GetSection(name)) =>
-        (Mistakes, Warnings) = (parent.Mistakes, parent.Warnings);
+        : this(parent._section.GetSection(name)) => (Mistakes, Warnings) = (parent.Mistakes, parent.Warnings);
 
     /// <summary>Values that cannot be read, and names that are probably misspelled. They fail startup.</summary>
     public List<string> Mistakes { get; } = [];

@@ -223,11 +223,7 @@ internal sealed class ForwardedCommandRunner(
 
     // Not canceled with the request: the sender may have lost the connection, and may retry to get the response.
     private async Task CompleteAsync(
-        ReceivedCommand received,
-        object message,
-        ForwardedCommand command,
-        CachedResponse cached,
-        ResponseCache cache)
+        ReceivedCommand received, object message, ForwardedCommand command, CachedResponse cached, ResponseCache cache)
     {
         CommandOutcome<byte[]> outcome = received is { Target.NeedsLeader: true, Leadership: null }
             ? new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged)

@@ -7,8 +7,7 @@ namespace Catga.Cluster.Forwarding.Values;
 
 /// <summary>Reports the members in which the releases of two nodes differ, as during a rolling update.</summary>
 internal sealed class VersionMismatchReporter(
-    IOptions<MessageSerializerOptions> messages, WarningDeduplicator warnings,
-    ILogger<ReleaseCheck> logger)
+    IOptions<MessageSerializerOptions> messages, WarningDeduplicator warnings, ILogger<ReleaseCheck> logger)
 {
     private readonly JsonSerializerOptions _json = messages.Value.Json;
     private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> _expected = new();

@@ -107,8 +107,7 @@ internal sealed class JournalOpener(IFileSystem files, StorageSettings settings,
         if (files.List().Contains(Segment.NameOf(tail.Number + 2)) || !IsJustBegun(following))
         {
             throw new NodeStorageException(
-                $"The end of the segment is missing, because the log continues in {next}.",
-                tail.Name, tail.End);
+                $"The end of the segment is missing, because the log continues in {next}.", tail.Name, tail.End);
         }
     }
 

@@ -9,8 +9,7 @@ namespace Catga.Raft.Hosting.Storage.Journals;
 /// <param name="FirstBatch">The number of the first batch, which contains term and vote.</param>
 /// <param name="Start">The last entry before the segment.</param>
 /// <param name="StartTerm">The term of that entry.</param>
-internal sealed record SegmentHeader(
-    long Number, int GrowBytes, ulong FirstBatch, LogIndex Start, Term StartTerm)
+internal sealed record SegmentHeader(long Number, int GrowBytes, ulong FirstBatch, LogIndex Start, Term StartTerm)
 {
     private static ReadOnlySpan<byte> Type => "CATGALOG"u8;
 

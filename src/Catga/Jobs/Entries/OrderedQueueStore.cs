@@ -53,8 +53,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         entries => entries.Scan<string>(JobKeys.CoordinationRecords)
             .Select(entry =>
                 IndexedJobRepository.ParseCoordinationRecord(
-                    entry.Key[JobKeys.CoordinationRecords.Length..], entry.Value)),
-        cancellationToken);
+                    entry.Key[JobKeys.CoordinationRecords.Length..], entry.Value)), cancellationToken);
 
     public async ValueTask RemoveAsync(RunQuery query, int kept, CancellationToken cancellationToken)
     {
