@@ -23,9 +23,7 @@ public sealed class KeyClaim : IAsyncDisposable
     /// <inheritdoc cref="IOwnedKey{TOwner}.FencingToken"/>
     public FencingToken FencingToken => new(_fence.Token);
 
-    /// <summary>
-    /// Canceled when the claim ends. Close the connection then, because it gets no further commands.
-    /// </summary>
+    /// <summary>Canceled when the claim ends. Close the connection then, because it gets no further commands.</summary>
     public CancellationToken Lost { get; }
 
     /// <summary>Why the claim has ended. It is set before <see cref="Lost"/> is canceled, and never changes.</summary>

@@ -30,9 +30,7 @@ public static class DashboardEndpointExtensions
     /// </param>
     /// <returns>The dashboard's endpoints, on which you can configure authorization.</returns>
     public static RouteGroupBuilder MapCatgaDashboard(
-        this IEndpointRouteBuilder endpoints,
-        [StringSyntax("Route")] string pattern = "/catga",
-        params string[] panels)
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern = "/catga", params string[] panels)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);

@@ -149,10 +149,7 @@ public interface IJobScheduler
     /// <see cref="CatgaErrorCodes.Conflict"/> if the application declares a job with this name in code.
     /// </returns>
     ValueTask<CatgaResult<Unit>> SaveJobAsync<TResponse>(
-        string name,
-        IRequest<TResponse> command,
-        JobSchedule schedule,
-        CancellationToken cancellationToken = default);
+        string name, IRequest<TResponse> command, JobSchedule schedule, CancellationToken cancellationToken = default);
 
     /// <summary>Removes a job and its history. A run in progress continues, but is not retried.</summary>
     /// <param name="name">The job name.</param>

@@ -58,8 +58,7 @@ internal sealed class RunResultSerializer(
     internal CatgaResult<TResponse> Read<TResponse>(RunOutcome run) => (run.State, run.Result?.Split(' ', 2)) switch
     {
         (null, _) => new CatgaError(
-            RunErrorCodes.NotFound,
-            $"There is no run with the ID {run.Id}. Results are kept for Catga:Jobs:IdWindow."),
+            RunErrorCodes.NotFound, $"There is no run with the ID {run.Id}. Results are kept for Catga:Jobs:IdWindow."),
         _ when !run.HasEnded => new CatgaError(RunErrorCodes.Pending, $"The run {run.Id} has not ended yet."),
         (JobRunState.Succeeded, [Value, var json]) => CatgaResult<TResponse>.Success(
             (TResponse)JsonSerializer.Deserialize(json, options.Value.Json.GetTypeInfo(typeof(TResponse)))!),

@@ -161,10 +161,10 @@ internal sealed class MessageConsumer(
         string? key = queue != source.Queue ? null
             : source.Limit == 1 ? ""
             : copy.BasicProperties.ReadText(HeaderNames.Key);
-        ReceivedDelivery received = new(copy, source, key, clock.GetTimestamp(), subscription.Ended) { Queue = queue };
+        ReceivedDelivery arrived = new(copy, source, key, clock.GetTimestamp(), subscription.Ended) { Queue = queue };
         if (HasCrashCount(copy))
-            _crashResets[copy] = () => ResetCrashesAsync(session, subscription, received);
-        poisonDetector.Schedule(received, judged => HandleAsync(session, subscription, judged, cancellationToken));
+            _crashResets[copy] = () => ResetCrashesAsync(session, subscription, arrived);
+        poisonDetector.Schedule(arrived, judged => HandleAsync(session, subscription, judged, cancellationToken));
     }
 
     private static bool HasCrashCount(BasicDeliverEventArgs delivery) =>
@@ -172,32 +172,31 @@ internal sealed class MessageConsumer(
 
     // The next process would mistake a graceful stop for a crash, so a rolling update could dead-letter a slow message.
     private static async Task ResetCrashesAsync(
-        BrokerSession session, Subscription subscription, ReceivedDelivery received)
+        BrokerSession session, Subscription subscription, ReceivedDelivery arrived)
     {
         if (subscription.Ended.IsCompleted)
             return;
 
-        Publication copy = MessageCopy.CreateAfterCrash(received);
+        Publication copy = MessageCopy.CreateAfterCrash(arrived);
         copy.Properties.Headers!.Remove(HeaderNames.Crashes);
         await session.PublishAsync(copy, requiresQueue: true, CancellationToken.None).ConfigureAwait(false);
-        subscription.AcknowledgementBatcher.Add(received.Delivery.DeliveryTag, isRedelivered: true);
+        subscription.AcknowledgementBatcher.Add(arrived.Delivery.DeliveryTag, isRedelivered: true);
     }
 
     private async Task HandleAsync(
-        BrokerSession session, Subscription subscription, ReceivedDelivery received,
-        CancellationToken cancellationToken)
+        BrokerSession session, Subscription subscription, ReceivedDelivery arrived, CancellationToken cancellationToken)
     {
         if (_isStopping || !subscription.TryBegin())
             return; // The broker delivers the message again.
-        PrefetchLimiter prefetch = received.ConsumedQueue.Prefetch;
+        PrefetchLimiter prefetch = arrived.ConsumedQueue.Prefetch;
         TaskCompletionSource? move = null;
         try
         {
             FailedMessageReplacement? replacement = await processor
-                .HandleAsync(received with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
+                .HandleAsync(arrived with { MayBegin = MayBegin }, cancellationToken).ConfigureAwait(false);
             if (replacement is { Copy: null })
                 return;
-            if (HasCrashCount(received.Delivery) && !_crashResets.TryRemove(received.Delivery, out _))
+            if (HasCrashCount(arrived.Delivery) && !_crashResets.TryRemove(arrived.Delivery, out _))
                 return; // The message was already replaced during shutdown.
             if (replacement is { Copy: { } copy })
             {
@@ -206,13 +205,13 @@ internal sealed class MessageConsumer(
                 _moves[move.Task] = true;
                 cancellationToken.ThrowIfCancellationRequested();
                 await mover.MoveAsync(session, copy, cancellationToken).ConfigureAwait(false);
-                await processor.ReportAsync(session, received, replacement).ConfigureAwait(false);
+                await processor.ReportAsync(session, arrived, replacement).ConfigureAwait(false);
             }
 
-            subscription.AcknowledgementBatcher.Add(received.Delivery.DeliveryTag, received.Delivery.Redelivered);
-            if (received.Verdict != CrashVerdict.None)
+            subscription.AcknowledgementBatcher.Add(arrived.Delivery.DeliveryTag, arrived.Delivery.Redelivered);
+            if (arrived.Verdict != CrashVerdict.None)
                 await subscription.ConfirmAcknowledgementsAsync().ConfigureAwait(false);
-            if (prefetch.Complete(clock.GetElapsedTime(received.Time), received.Delivery.Redelivered))
+            if (prefetch.Complete(clock.GetElapsedTime(arrived.Time), arrived.Delivery.Redelivered))
                 subscription.Retire(prefetch.MaxHoldTime);
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
@@ -233,12 +232,12 @@ internal sealed class MessageConsumer(
 
         bool MayBegin()
         {
-            TimeSpan age = clock.GetElapsedTime(received.Time);
+            TimeSpan age = clock.GetElapsedTime(arrived.Time);
             if (prefetch.IsLate(age))
             {
                 subscription.Retire(
                     TimeSpan.FromTicks(long.Max((prefetch.MaxHoldTime - age).Ticks, 0)),
-                    () => prefetch.Reduce(received.ConsumedQueue.Running));
+                    () => prefetch.Reduce(arrived.ConsumedQueue.Running));
             }
 
             return subscription.IsOpen;
