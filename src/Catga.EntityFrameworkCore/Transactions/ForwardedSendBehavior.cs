@@ -20,6 +20,10 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
     private bool ReadsEntities =>
         Allows(WarningCode.LeaderCommandWithUnsavedChanges) || Allows(WarningCode.LeaderCommandChangesSenderContext);
 
+    // An application that refuses such commands relies on the check, also if the handler finds its context indirectly.
+    private bool GuardsAllContexts => routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges)
+        && !typeof(TRequest).IsAssignableTo(typeof(IQuery<TResponse>));
+
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
@@ -88,11 +92,12 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
                 return sender;
             }
 
+            bool readsAll = !isAfterSend && GuardsAllContexts;
             scope.GetRequiredService<TransactionRunner>().Inspect(() =>
             {
                 sender.HasTransaction = shared.Callers.Find(scope) is not null;
                 if (!route.IsForOwner && !sender.HasTransaction && ReadsEntities)
-                    sender.Read(contexts.All.Where(route.Shares), HasEvents);
+                    sender.Read(readsAll ? contexts.All : contexts.All.Where(route.Shares), HasEvents);
             });
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)

@@ -1,10 +1,10 @@
 namespace Catga.Jobs.Execution;
 
-/// <summary>Finds timers whose overlapping runs occupy more than half of this replica's slots in a queue.</summary>
+/// <summary>Finds timers whose overlapping runs occupy all of this replica's slots in a queue.</summary>
 internal static class TimerOverlapDetector
 {
-    // The runs of a quick timer overlap for a moment, which blocks no other work.
-    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
+    // Applications can map Degraded to a 503, so slow runs must not cause it while the queue makes progress.
+    private static readonly TimeSpan MinDuration = TimeSpan.FromMinutes(1);
 
     // Anyone may see the result, so it names the command. The owner and the name of a timer can contain user data.
     internal static IEnumerable<string> FindProblems(
@@ -12,13 +12,14 @@ internal static class TimerOverlapDetector
         from active in all
         where active is { Timer: not null, IsWorking: true }
         group active.Run by active.Timer into timer
-        where timer.Skip(1).Any() && now - timer.Min(run => run.BeganAt) >= MinDuration
+        where timer.Skip(1).Any()
         from run in timer
-        group run.Message by run.Queue! into queue
+        group run by run.Queue! into queue
         let limit = FindLimit(options, queue.Key)
         let count = queue.Count()
-        where count * 2 > limit
-        select $"Timer runs of {string.Join(", ", queue.Distinct(StringComparer.Ordinal))} pile up: they occupy "
+        where count >= limit && now - queue.Min(run => run.BeganAt) >= MinDuration
+        let commands = queue.Select(run => run.Message).Distinct(StringComparer.Ordinal)
+        select $"Timer runs of {string.Join(", ", commands)} pile up: they occupy "
             + $"{count} of {limit} slots in the queue {queue.Key}. Set the next timer as the handler's last step, or "
             + "set Catga:Jobs:DetachesTimerRuns to false.";
 

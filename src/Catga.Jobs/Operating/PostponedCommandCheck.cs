@@ -15,9 +15,9 @@ internal sealed class PostponedCommandCheck(CommandScope commands, RuntimeWarnin
         {
             runtimeWarnings.Warn(
                 WarningCode.PostponedWithOwnId,
-                $"The handler of {target.Name} schedules its command again with the same MessageId, so that run counts "
-                + "as a duplicate and does not reach the handler. Give it a new ID, such as request with "
-                + "{ MessageId = Guid.CreateVersion7() }.");
+                $"The handler of {target.Name} schedules its command again with the same MessageId. If it succeeds, "
+                + "that run counts as a duplicate and does not reach the handler. Give it a new ID, such as request "
+                + "with { MessageId = Guid.CreateVersion7() }.");
         }
     }
 

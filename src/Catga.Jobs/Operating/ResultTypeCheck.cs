@@ -19,7 +19,7 @@ internal sealed class ResultTypeCheck(
             runtimeWarnings.Warn(
                 WarningCode.UnrelatedResultType,
                 $"The result of {command} is read as {TypeNames.Of(requested)}, but its handler returns "
-                + $"{TypeNames.Of(response)}, so these members stay empty: {StartupReport.List(missing)}. Use the "
+                + $"{TypeNames.Of(response)}, so these members get no value: {StartupReport.List(missing)}. Use the "
                 + "handler's response type.");
         }
     }

@@ -39,6 +39,25 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
         Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
     }
 
+    [Fact]
+    public async Task CATGA7908_as_an_error_refuses_a_command_whose_handler_finds_the_context_indirectly()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using Replicas replicas = await Replicas.StartAsync(DatabaseKind.Postgres, connection, 1, static services => services
+            .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7908"))
+            .AddRequestHandler<SaveNotes, int, IndirectHandler>()
+            .AddPipelineBehavior<SaveNotes, int, ForwardToLeaderBehavior<SaveNotes, int>>(BehaviorOrder.Forward));
+        await using AsyncServiceScope scope = replicas.Nodes[0].Services.CreateAsyncScope();
+        NoteContext database = scope.ServiceProvider.GetRequiredService<NoteContext>();
+        await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") VALUES ('', 1)""", Canceled);
+        database.Remove(await database.Notes.FirstAsync(Canceled));
+
+        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            async () => await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new SaveNotes(), Canceled));
+
+        Assert.StartsWith("CATGA7908", refusal.Message, StringComparison.Ordinal);
+    }
+
     // The tests above are its faster counterparts.
     [Fact(Explicit = true)]
     public async Task Two_thousand_requests_succeed_on_the_leader_and_on_a_follower()
@@ -108,6 +127,16 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
     }
 
     internal sealed record CountNotes : IQuery<int>;
+
+    internal sealed record SaveNotes : ICommand<int>;
+
+    [NotRegistered]
+    [NotTransactional]
+    private sealed class IndirectHandler(IServiceProvider services) : IRequestHandler<SaveNotes, int>
+    {
+        public async ValueTask<CatgaResult<int>> HandleAsync(SaveNotes request, CancellationToken cancellationToken) =>
+            await services.GetRequiredService<NoteContext>().SaveChangesAsync(cancellationToken);
+    }
 
     [NotRegistered]
     private sealed class OwnContextHandler(IServiceScopeFactory scopes) : IRequestHandler<CountNotes, int>

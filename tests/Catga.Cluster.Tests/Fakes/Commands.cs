@@ -70,6 +70,9 @@ internal sealed class Parking
     /// <summary>Whether a blocked handler observes its cancellation token.</summary>
     internal bool HeedsCancellation { get; set; } = true;
 
+    /// <summary>Whether a handler blocks its thread instead of awaiting.</summary>
+    internal bool BlocksThread { get; set; }
+
     internal void Close()
     {
         _arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -83,6 +86,8 @@ internal sealed class Parking
         if (_gate is not { } gate)
             return;
         _arrived.TrySetResult();
+        if (BlocksThread)
+            ((IAsyncResult)gate.Task).AsyncWaitHandle.WaitOne();
         await gate.Task.WaitAsync(HeedsCancellation ? cancellationToken : CancellationToken.None);
     }
 }

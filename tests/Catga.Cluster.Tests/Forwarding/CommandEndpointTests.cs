@@ -112,11 +112,14 @@ public sealed class CommandEndpointTests
         Assert.Equal((ClusterErrorCodes.NoLeader, true), (answer.Error?.Code, answer.MayRetry));
     }
 
-    [Fact]
-    public async Task A_slow_command_does_not_hold_up_the_others_in_its_request()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_slow_command_does_not_hold_up_the_others_in_its_request(bool blocksThread)
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         using HandmadeRequests requests = new(nodes.Leader);
+        nodes.Leader.Parking.BlocksThread = blocksThread;
         nodes.Leader.Parking.Close();
         ForwardedCommand slow = HandmadeRequests.Command();
         ForwardedCommand fast = HandmadeRequests.Command("""{"count":1}""") with { Message = typeof(Restock).FullName! };
