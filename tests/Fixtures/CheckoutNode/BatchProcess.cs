@@ -8,6 +8,7 @@ internal sealed class Batch
 {
     public required Guid Id { get; init; }
     public required int Total { get; init; }
+    public required DateTime Deadline { get; init; }
     public int Succeeded { get; set; }
     public int Failed { get; set; }
     public int Stopped { get; set; }
@@ -18,7 +19,7 @@ internal sealed record StartBatch(Guid BatchId, int[] Invoices) : ICommand;
 
 internal sealed record SendInvoice(Guid BatchId, int Invoice) : ICommand;
 
-internal sealed record ExpireBatch(Guid BatchId) : ICommand;
+internal sealed record ExpireBatches : ICommand;
 
 internal sealed record ReportBatch(Guid BatchId, int Total, int Succeeded, int Failed, int Stopped) : ICommand;
 
@@ -43,29 +44,32 @@ internal sealed class BatchTracker(CheckoutContext shop, IJobScheduler jobs)
         await open.ExecuteUpdateAsync(set => set.SetProperty(batch => batch.HasEnded, true), cancellationToken);
         ReportBatch report = new(id, counts.Total, counts.Succeeded, counts.Failed, counts.Stopped);
         _ = (await jobs.EnqueueAsync(report, cancellationToken: cancellationToken)).GetValueOrThrow();
-        _ = (await jobs.CancelTimerAsync($"batch/{id}", "deadline", cancellationToken)).GetValueOrThrow();
     }
 }
 
 internal sealed class BatchProcess(CheckoutContext shop, BatchTracker tracker, IJobScheduler jobs, TimeProvider clock)
-    : IRequestHandler<StartBatch>, IRequestHandler<ExpireBatch>,
+    : IRequestHandler<StartBatch>, IRequestHandler<ExpireBatches>,
         INotificationHandler<RunFailed<SendInvoice>>, INotificationHandler<RunStopped<SendInvoice>>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(StartBatch request, CancellationToken cancellationToken)
     {
         Guid id = request.BatchId;
         SendInvoice[] items = [.. request.Invoices.Select(invoice => new SendInvoice(id, invoice))];
-        shop.Batches.Add(new() { Id = id, Total = items.Length });
+        shop.Batches.Add(new() { Id = id, Total = items.Length, Deadline = clock.GetUtcNow().UtcDateTime.AddDays(1) });
+        await shop.SaveChangesAsync(cancellationToken);
         _ = (await jobs.EnqueueManyAsync(items, cancellationToken: cancellationToken)).GetValueOrThrow();
 
         // An empty batch ends at once.
-        DateTimeOffset deadline = clock.GetUtcNow().AddDays(items.Length == 0 ? 0 : 1);
-        return await jobs.SetTimerAsync($"batch/{id}", "deadline", new ExpireBatch(id), deadline, cancellationToken);
+        await tracker.CountAsync(id, cancellationToken: cancellationToken);
+        return Unit.Value;
     }
 
-    public async ValueTask<CatgaResult<Unit>> HandleAsync(ExpireBatch request, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(ExpireBatches request, CancellationToken cancellationToken)
     {
-        await tracker.CountAsync(request.BatchId, hasExpired: true, cancellationToken: cancellationToken);
+        DateTime now = clock.GetUtcNow().UtcDateTime;
+        IQueryable<Batch> overdue = shop.Batches.Where(batch => !batch.HasEnded && batch.Deadline < now);
+        foreach (Guid id in await overdue.Select(batch => batch.Id).ToListAsync(cancellationToken))
+            await tracker.CountAsync(id, hasExpired: true, cancellationToken: cancellationToken);
         return Unit.Value;
     }
 

@@ -15,6 +15,7 @@ bool hangs = builder.Configuration.GetValue<bool>("CarrierHangs");
 builder.Services.AddDbContext<CheckoutContext>(options => options.UseNpgsql(builder.Configuration.GetConnectionString("Shop")));
 builder.Services.AddCatga().WithDatabase<CheckoutContext>();
 builder.Services.AddScoped<BatchTracker>();
+builder.Services.AddSchedule(new ExpireBatches(), new JobSchedule("*/10 * * * *"));
 builder.Services.AddScoped<InvoiceSender>().AddAuthorization();
 
 // The first digit of an order's ID selects what the carrier does.
@@ -60,6 +61,13 @@ app.MapPost("/batches/{id}", async (Guid id, int items, int hanging, bool? retur
     using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(50));
     while (returnsAfterEnd == true && !await shop.Batches.AnyAsync(batch => batch.Id == id && batch.HasEnded))
         await poll.WaitForNextTickAsync();
+});
+app.MapPost("/batches/{id}/cancel", async (Guid id, IJobScheduler jobs) =>
+    (await jobs.StopRunsAsync(new() { Name = typeof(SendInvoice).FullName, Text = $"{id}" })).ToHttpResult());
+app.MapPost("/batches/{id}/expire", async (Guid id, CheckoutContext shop, ISender sender) =>
+{
+    await shop.Batches.Where(batch => batch.Id == id).ExecuteUpdateAsync(set => set.SetProperty(batch => batch.Deadline, DateTime.UnixEpoch));
+    return (await sender.SendAsync(new ExpireBatches())).ToHttpResult();
 });
 
 // Fires a timer now, so that no test waits for a deadline.

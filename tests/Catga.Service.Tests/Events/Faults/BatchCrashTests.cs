@@ -28,8 +28,8 @@ public sealed class BatchCrashTests(Databases databases)
         await PostAsync(first, $"/batches/{empty}?items=0&hanging=0");
         await PostAsync(second, $"/batches/{quick}?items=3&hanging=0&returnsAfterEnd=true");
         await PostAsync(survivor, $"/batches/{late}?items=0&hanging=1");
-        await PostAsync(survivor, $"/expire/ExpireBatch/{late}");
-        await Poll.UntilAsync("the deadline", async () => (await survivor.ReadAsync<Batch>($"/batches/{late}")).HasEnded);
+        await PostAsync(survivor, $"/batches/{late}/expire");
+        Assert.Equal("1", await survivor.TryAsync(HttpMethod.Post, $"/batches/{late}/cancel"));
         await PostAsync(survivor, $"/batches/{large}?items={Items - Hanging}&hanging={Hanging}");
         await WaitForAsync(batch => batch.Succeeded >= sent / 4);
         await first.KillAsync();
