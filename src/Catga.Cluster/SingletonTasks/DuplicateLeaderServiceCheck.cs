@@ -37,7 +37,7 @@ internal sealed record DuplicateLeaderServiceCheck(Type Service, string? Name, D
             report.Warn(
                 WarningCode.DuplicateLeaderService,
                 $"AddHostedServiceOnLeader was called with several factories for {Service.Name}, but only the first "
-                + "one runs. To run all, give each a different name: AddHostedServiceOnLeader(name, factory).");
+                + "one runs. Remove a duplicate call, or name each service: AddHostedServiceOnLeader(name, factory).");
         }
 
         return default;

@@ -64,7 +64,9 @@ internal static class RecoveryFolderOperations
             storage.Sync();
             using (Stream snapshot = storage.CreateSnapshot(start))
                 writeContent(snapshot);
-            storage.PublishSnapshot(start);
+            if (!storage.PublishSnapshot(start))
+                throw new IOException("The new snapshot was deleted while it was written.");
+
             storage.Write(new RaftEffect.PersistVote(start.Term, VotedFor: null));
             storage.Sync();
         }

@@ -29,7 +29,7 @@ internal sealed class DnsLookups(Func<string, Task<IPAddress[]>> query, TimeProv
         Lookup lookup = JoinOrStart(host);
         try
         {
-            Answer answer = await lookup.Result.WaitAsync(cancellationToken).ConfigureAwait(false);
+            Response answer = await lookup.Result.WaitAsync(cancellationToken).ConfigureAwait(false);
             return answer.Failure is { } failure
                 ? throw new SocketException(
                     (int)failure.SocketErrorCode, $"The DNS lookup of {host} failed: {failure.Message}")
@@ -61,21 +61,21 @@ internal sealed class DnsLookups(Func<string, Task<IPAddress[]>> query, TimeProv
         && clock.GetElapsedTime(answer.Timestamp) < LateAnswerLifetime;
 
     // A failure is returned, because no caller may be left to observe an exception.
-    private async Task<Answer> AskAsync(string host)
+    private async Task<Response> AskAsync(string host)
     {
         try
         {
-            return new Answer(await query(host).ConfigureAwait(false), Failure: null, clock.GetTimestamp());
+            return new Response(await query(host).ConfigureAwait(false), Failure: null, clock.GetTimestamp());
         }
         catch (SocketException failure)
         {
-            return new Answer([], failure, clock.GetTimestamp());
+            return new Response([], failure, clock.GetTimestamp());
         }
     }
 
-    private sealed record Answer(IPAddress[] Addresses, SocketException? Failure, long Timestamp);
+    private sealed record Response(IPAddress[] Addresses, SocketException? Failure, long Timestamp);
 
-    private sealed record Lookup(Task<Answer> Result)
+    private sealed record Lookup(Task<Response> Result)
     {
         public bool IsLate { get; set; }
     }

@@ -25,7 +25,7 @@ internal sealed class StoreTransactionRunner(
     RuntimeWarnings? runtimeWarnings = null,
     FailedAttemptUndoPolicy? undo = null)
 {
-    private readonly TurnQueue _turns = new();
+    private readonly ConflictQueue _turns = new();
 
     internal ValueTask<CatgaResult<T>> RunAsync<T>(
         Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
@@ -38,7 +38,7 @@ internal sealed class StoreTransactionRunner(
         CancellationToken cancellationToken)
     {
         // The wait ends early enough for the sender of a forwarded command to get a definite result.
-        using TurnTaker turn = new(
+        using ConflictWaiter turn = new(
             _turns, options.Value.MaxTurnDuration, maxWait: cluster.Value.Forwarding.Timeout / 2, clock.Real());
         for (int attempt = 1; ; attempt++)
         {
@@ -61,7 +61,7 @@ internal sealed class StoreTransactionRunner(
                     commands.Leadership?.Lost,
                     cancellationToken);
                 bool isLast = attempt >= options.Value.MaxAttempts;
-                TurnTaker? next = isLast || transaction.SkipsTurns ? null : turn;
+                ConflictWaiter? next = isLast || transaction.SkipsTurns ? null : turn;
                 CatgaError? error =
                     await EndAsync(transaction, hasSucceeded, next, grace, cancellationToken).ConfigureAwait(false);
                 if (error is null && hasSucceeded && transaction.UndoneWriter is { } undone)
@@ -86,7 +86,7 @@ internal sealed class StoreTransactionRunner(
         }
     }
 
-    private StoreTransaction Begin(TurnTaker turn)
+    private StoreTransaction Begin(ConflictWaiter turn)
     {
         // A nested transaction must not wait for a turn that cannot end without it.
         bool isInOuterTurn = current.Transaction is { IsInTurn: true };
@@ -141,7 +141,7 @@ internal sealed class StoreTransactionRunner(
     }
 
     private async ValueTask<CatgaError?> EndAsync(
-        StoreTransaction transaction, bool hasSucceeded, TurnTaker? turn, CommitGracePeriod grace,
+        StoreTransaction transaction, bool hasSucceeded, ConflictWaiter? turn, CommitGracePeriod grace,
         CancellationToken cancellationToken)
     {
         KeyFence? lost = commands.Context.Fence is { } fence ? StoreKeyFences.FindLost(transaction, fence) : null;
@@ -159,7 +159,7 @@ internal sealed class StoreTransactionRunner(
 
     /// <summary>Commits a transaction. If this node stops leading, the next leader decides the outcome.</summary>
     private async ValueTask<CatgaError?> CommitAsync(
-        CommitCommand command, TurnTaker? turn, CancellationToken cancellationToken)
+        CommitCommand command, ConflictWaiter? turn, CancellationToken cancellationToken)
     {
         if (turn is not null && turn.TryYield(command))
         {

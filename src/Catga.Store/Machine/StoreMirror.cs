@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Catga.Store.State;
 using Catga.Store.Transactions;
 
@@ -65,12 +66,23 @@ internal sealed class StoreMirror(byte[] prefix)
             else if (_received.GetValueOrDefault(key) != record.Version)
             {
                 _received[key] = record.Version;
-                T value = serializer.Deserialize<T>(record.Value.Span);
-                changes.Add(new(StoreKeys.Text(key), value, IsDeleted: false, record.Version));
+                changes.Add(Read<T>(StoreKeys.Text(key), record, serializer));
             }
         }
 
         return changes;
+    }
+
+    private static StoreChange<T> Read<T>(string key, StoredRecord record, IStoreSerializer serializer)
+    {
+        try
+        {
+            return new(key, serializer.Deserialize<T>(record.Value.Span), IsDeleted: false, record.Version);
+        }
+        catch (JsonException failure)
+        {
+            throw new JsonException($"The entry '{key}' is not a {typeof(T).Name}. Replace or delete it.", failure);
+        }
     }
 
     private bool Includes(byte[] key) => key.AsSpan().StartsWith(prefix) && !StoreKeys.IsHidden(key, prefix);

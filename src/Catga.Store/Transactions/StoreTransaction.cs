@@ -31,7 +31,7 @@ internal sealed class StoreTransaction(
     /// <summary>Whether new entries may use the reserved last tenth of the store.</summary>
     internal bool UsesReserve { get; set; }
 
-    /// <summary>Whether the attempt ignores the <see cref="TurnQueue"/>.</summary>
+    /// <summary>Whether the attempt ignores the <see cref="ConflictQueue"/>.</summary>
     internal bool SkipsTurns { get; set; }
 
     /// <summary>Whether the attempt is running in its own turn, or in that of an enclosing transaction.</summary>

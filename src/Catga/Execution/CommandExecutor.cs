@@ -26,16 +26,7 @@ internal sealed class CommandExecutor(
         CancellationToken cancellationToken)
     {
         CommandContext context = received.Context;
-        DeduplicationContext? deduplication = received.History is { } history
-            ? new(received.Key, received.Policy, history, received.MayHaveRun, context.IsFirst)
-            {
-                IsOfEvent = received.Target.IsEvent,
-            }
-            : null;
-        RunningCommand command = new(context, received.Target.Type, received.Leadership, deduplication)
-        {
-            EndRun = received.EndRun, Owner = received.Owner,
-        };
+        RunningCommand command = CreateCommand(received);
 
         // The command does not belong to the transaction of the code that has submitted it.
         commands.Context = new()
@@ -81,6 +72,20 @@ internal sealed class CommandExecutor(
                 throw new OperationCanceledException(failure.Message, failure, cancellationToken);
             return new(CommandOutcomeKind.Threw, Describe(failure, context), command.HasCertainResult, failure);
         }
+    }
+
+    private static RunningCommand CreateCommand(ReceivedCommand received)
+    {
+        DeduplicationContext? deduplication = received.History is { } history
+            ? new(received.Key, received.Policy, history, received.MayHaveRun, received.Context.IsFirst)
+            {
+                IsOfEvent = received.Target.IsEvent,
+            }
+            : null;
+        return new(received.Context, received.Target.Type, received.Leadership, deduplication)
+        {
+            EndRun = received.EndRun, Owner = received.Owner,
+        };
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using Catga.Raft.Identity;
 using Catga.Store;
 using Catga.Store.Transactions;
@@ -42,6 +43,9 @@ public sealed class MirrorTests : IDisposable
         await _store.Transact(transaction => transaction.Delete("prices/tea"));
 
         await Poll.UntilAsync(() => cache.Prices.IsEmpty);
+        await _store.Transact(transaction => transaction.Put("prices/note", "free"));
+        await cache.ExecuteTask!.InTimeAsync();
+        Assert.Contains("prices/note", cache.Error, StringComparison.Ordinal);
         await cache.StopAsync(Cancelled);
     }
 
@@ -115,14 +119,24 @@ internal sealed class PriceCache(IReplicatedStore store) : BackgroundService
     // Null until the copy is complete.
     public ImmutableDictionary<string, decimal>? Prices { get; private set; }
 
+    public string? Error { get; private set; }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         ImmutableDictionary<string, decimal> copy = [];
-        await foreach (IReadOnlyList<StoreChange<decimal>> batch in store.MirrorAsync<decimal>("prices/", stoppingToken))
+        try
         {
-            foreach (StoreChange<decimal> change in batch)
-                copy = change.IsDeleted ? copy.Remove(change.Key) : copy.SetItem(change.Key, change.Value);
-            Prices = copy;
+            await foreach (IReadOnlyList<StoreChange<decimal>> batch in store.MirrorAsync<decimal>("prices/", stoppingToken))
+            {
+                foreach (StoreChange<decimal> change in batch)
+                    copy = change.IsDeleted ? copy.Remove(change.Key) : copy.SetItem(change.Key, change.Value);
+                Prices = copy;
+            }
+        }
+        catch (JsonException failure)
+        {
+            // An unhandled exception would stop every node, so that nobody could repair the entry.
+            (Prices, Error) = (null, failure.Message);
         }
     }
 }

@@ -5,10 +5,10 @@ namespace Catga.Store.Transactions;
 /// A turn waits only for earlier turns, so the queue has no cycles. It only prevents wasted attempts: the log still
 /// checks every commit, so a transaction can safely leave or ignore the queue at any time.
 /// </remarks>
-internal sealed class TurnQueue
+internal sealed class ConflictQueue
 {
     private readonly Lock _lock = new();
-    private readonly LinkedList<Turn> _turns = [];
+    private readonly LinkedList<Entry> _turns = [];
     private volatile bool _hasTurns;
 
     /// <summary>Whether an attempt conflicts with a transaction in the queue.</summary>
@@ -23,7 +23,7 @@ internal sealed class TurnQueue
     }
 
     /// <summary>Adds a turn at the end. A turn that is still in the queue gets the new keys instead.</summary>
-    internal Turn Enter(Turn? turn, CommitCommand command)
+    internal Entry Enter(Entry? turn, CommitCommand command)
     {
         AccessedKeys keys = new(command);
         lock (_lock)
@@ -34,7 +34,7 @@ internal sealed class TurnQueue
                 return turn;
             }
 
-            Turn added = new() { Keys = keys };
+            Entry added = new() { Keys = keys };
             added.Node = _turns.AddLast(added);
             _hasTurns = true;
             return added;
@@ -42,14 +42,14 @@ internal sealed class TurnQueue
     }
 
     /// <summary>Returns the nearest earlier turn that conflicts; null if this turn can begin.</summary>
-    internal Turn? FindPredecessor(Turn turn)
+    internal Entry? FindPredecessor(Entry turn)
     {
         lock (_lock)
             return FindConflict(turn.Keys, turn.Node?.Previous);
     }
 
     /// <summary>Ends a turn, unless it has ended already.</summary>
-    internal void Leave(Turn turn)
+    internal void Leave(Entry turn)
     {
         lock (_lock)
         {
@@ -63,9 +63,9 @@ internal sealed class TurnQueue
         }
     }
 
-    private static Turn? FindConflict(AccessedKeys keys, LinkedListNode<Turn>? last)
+    private static Entry? FindConflict(AccessedKeys keys, LinkedListNode<Entry>? last)
     {
-        for (LinkedListNode<Turn>? node = last; node is not null; node = node.Previous)
+        for (LinkedListNode<Entry>? node = last; node is not null; node = node.Previous)
         {
             if (node.Value.Keys.ConflictsWith(keys))
                 return node.Value;
@@ -75,11 +75,11 @@ internal sealed class TurnQueue
     }
 
     /// <summary>The position of a transaction. Only the queue changes it, under its lock.</summary>
-    internal sealed class Turn
+    internal sealed class Entry
     {
         internal required AccessedKeys Keys { get; set; }
 
-        internal LinkedListNode<Turn>? Node { get; set; }
+        internal LinkedListNode<Entry>? Node { get; set; }
 
         internal TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -5,10 +5,10 @@ namespace Catga.Store.Transactions;
 /// <param name="maxDuration">How long a handler can keep a turn.</param>
 /// <param name="maxWait">How long the transaction can wait in total. After that, it ignores the queue.</param>
 /// <param name="clock">A clock that advances by itself, because handlers can wait for each other.</param>
-internal sealed class TurnTaker(TurnQueue queue, TimeSpan maxDuration, TimeSpan maxWait, TimeProvider clock)
+internal sealed class ConflictWaiter(ConflictQueue queue, TimeSpan maxDuration, TimeSpan maxWait, TimeProvider clock)
     : IDisposable
 {
-    private TurnQueue.Turn? _turn;
+    private ConflictQueue.Entry? _turn;
     private ITimer? _expiry;
     private long _handlerStart;
     private TimeSpan _handlerDuration;
@@ -28,7 +28,7 @@ internal sealed class TurnTaker(TurnQueue queue, TimeSpan maxDuration, TimeSpan 
         if (IsQueued)
         {
             _expiry = clock.CreateTimer(
-                turn => queue.Leave((TurnQueue.Turn)turn!), _turn, maxDuration, Timeout.InfiniteTimeSpan);
+                turn => queue.Leave((ConflictQueue.Entry)turn!), _turn, maxDuration, Timeout.InfiniteTimeSpan);
         }
     }
 
