@@ -38,7 +38,7 @@ public sealed class SettingsPageTests
         string[] indirect =
         [
             "NodeId", "LocalEndpoint", "Members", "JoinsExisting", "IsStandby", "IsObserver", "Metadata", "ElectionTimeout",
-            "HeartbeatInterval", "PersistentStatePath", "Secret", "ReformWhenStateLost",
+            "HeartbeatInterval", "PersistentStatePath", "Secret", "SecondarySecret", "ReformWhenStateLost",
         ];
         HashSet<PropertyInfo> settings = [.. FindSettings().Values.Select(setting => setting.Property)];
 
