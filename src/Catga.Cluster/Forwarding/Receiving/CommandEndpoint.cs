@@ -99,7 +99,7 @@ internal sealed class CommandEndpoint(
         ForwardedCommand[] commands;
         try
         {
-            commands = JsonSerializer.Deserialize(body, ForwardingJson.Default.ForwardedCommandArray)!;
+            commands = EnvelopeReader.ReadCommands(body);
         }
         catch (JsonException)
         {

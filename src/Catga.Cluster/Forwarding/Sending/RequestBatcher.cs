@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using System.Runtime.InteropServices;
-using System.Text.Json;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
@@ -229,7 +228,7 @@ internal sealed class RequestBatcher(
             throw new IOException("A response has no signature.");
         ReadOnlySpan<byte> json = line[(RequestSigner.Length + 1)..];
         return signer.VerifyResponse(requestProof, json, line[..RequestSigner.Length])
-            ? JsonSerializer.Deserialize(json, ForwardingJson.Default.ForwardedCommandResponse)!
+            ? EnvelopeReader.ReadResponse(json)
             : throw new IOException("A response has an invalid signature.");
     }
 }
