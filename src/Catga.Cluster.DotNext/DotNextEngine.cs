@@ -30,7 +30,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
 
     public DotNextEngine(
         IRaftHttpCluster raft,
-        IOptions<HttpClusterMemberConfiguration> node,
+        IOptions<HttpClusterMemberConfiguration> nodeOptions,
         IHostApplicationLifetime lifetime,
         ILogger<DotNextEngine> logger,
         DotNextClusterSetup? own = null)
@@ -40,7 +40,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
 
         // A node that has received a heartbeat votes for no other node during its election timeout. The factor allows
         // for clocks that run at different speeds.
-        _leaseTime = TimeSpan.FromMilliseconds(node.Value.LowerElectionTimeout) * 0.9;
+        _leaseTime = TimeSpan.FromMilliseconds(nodeOptions.Value.LowerElectionTimeout) * 0.9;
     }
 
     public string? FencingRefusal => _raft.AuditTrail is WriteAheadLog

@@ -9,7 +9,7 @@ namespace Catga.Cluster.DependencyInjection;
 /// <remarks>The name is in a separate file in the node's folder, which the storage of every release ignores.</remarks>
 internal sealed class StateFolderOwnerCheck(
     IServiceProvider services,
-    IOptions<RaftHostOptions> host,
+    IOptions<RaftHostOptions> hostOptions,
     ILogger<RaftClusterConfiguration> logger,
     IHostEnvironment? environment = null) : IHostedLifecycleService
 {
@@ -19,13 +19,13 @@ internal sealed class StateFolderOwnerCheck(
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         WarningFilter filter = new(services);
-        if (host.Value.PersistentStatePath is not { } path || string.IsNullOrEmpty(_application)
+        if (hostOptions.Value.PersistentStatePath is not { } path || string.IsNullOrEmpty(_application)
             || !filter.Allows(WarningCode.StateOfOtherApplication))
         {
             return;
         }
 
-        string file = Path.Combine(FolderName.In(path, RunningNode.NameOf(host.Value)), "application");
+        string file = Path.Combine(FolderName.In(path, RunningNode.NameOf(hostOptions.Value)), "application");
         string? owner = await ReadAsync(file).ConfigureAwait(false);
         if (owner is "")
         {

@@ -8,10 +8,10 @@ namespace Catga.Cluster.Forwarding;
 
 /// <summary>Serializes the exception types that the application has registered. No others are forwarded.</summary>
 internal sealed class ForwardedExceptionSerializer(
-    IEnumerable<ForwardedExceptionType> types, IOptions<MessageSerializerOptions> messages)
+    IEnumerable<ForwardedExceptionType> types, IOptions<MessageSerializerOptions> messageOptions)
 {
     private readonly ForwardedExceptionType[] _types = [.. types];
-    private readonly JsonSerializerOptions _json = messages.Value.Json;
+    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
 
     /// <summary>Writes an exception of a handler, if its type or a base type is registered.</summary>
     public bool TryWrite(Exception exception, [NotNullWhen(true)] out string? name, out ReadOnlyMemory<byte> data)

@@ -13,7 +13,7 @@ namespace Catga.Cluster.Listeners;
 /// <summary>Reports when the certificates that this node presents to other nodes expire.</summary>
 internal sealed class CertificateExpiry(
     IOptions<RaftClusterConfiguration> cluster,
-    IOptions<RaftHostOptions> host,
+    IOptions<RaftHostOptions> hostOptions,
     IServiceProvider services,
     TimeProvider clock,
     ILogger<Listening.CertificateExpiry> logger)
@@ -80,7 +80,7 @@ internal sealed class CertificateExpiry(
     }
 
     private X509Certificate2? ClientCertificate =>
-        host.Value.Tls.CertificateFile?.Current ?? host.Value.Tls.ClientCertificate;
+        hostOptions.Value.Tls.CertificateFile?.Current ?? hostOptions.Value.Tls.ClientCertificate;
 
     private void RecordExpiry(string usage, X509Certificate2? certificate)
     {

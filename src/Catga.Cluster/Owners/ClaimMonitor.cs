@@ -22,7 +22,8 @@ internal sealed class ClaimMonitor(
     public void RecordEnd(string name, string key, KeyClaimEndReason reason)
     {
         ClusterInstruments.CountClaimEnd(engine.Status.NodeId, name, reason);
-        if (reason == KeyClaimEndReason.Replaced && _replacements.Add((name, key)) == ReplacementThreshold)
+        if (reason == KeyClaimEndReason.Replaced
+            && _replacements.CountReplacement((name, key)) == ReplacementThreshold)
         {
             Warn(
                 WarningCode.ClaimsReplaceEachOther,

@@ -13,7 +13,7 @@ internal sealed class ReplacementCounter(int capacity, TimeProvider clock)
 
     /// <summary>Counts one replacement.</summary>
     /// <returns>The number of replacements in the key's current minute, including this one.</returns>
-    public int Add((string Name, string Key) claim)
+    public int CountReplacement((string Name, string Key) claim)
     {
         lock (_lock)
         {

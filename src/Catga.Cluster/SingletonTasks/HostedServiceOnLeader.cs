@@ -8,7 +8,7 @@ internal sealed class HostedServiceOnLeader<TService>(
     Func<IServiceProvider, TService> create,
     IServiceScopeFactory scopes,
     IClusterCoordinator coordinator,
-    IOptions<HostOptions> host,
+    IOptions<HostOptions> hostOptions,
     TimeProvider clock,
     ILogger<TService> logger)
     : SingletonTaskRunner(coordinator, logger, clock: clock)
@@ -63,7 +63,7 @@ internal sealed class HostedServiceOnLeader<TService>(
 
     private async Task StopAsync(TService service, IHostedLifecycleService? lifecycle)
     {
-        using TimeLimit limit = new(host.Value.ShutdownTimeout, _clock, CancellationToken.None);
+        using TimeLimit limit = new(hostOptions.Value.ShutdownTimeout, _clock, CancellationToken.None);
         try
         {
             if (lifecycle is not null)

@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Inboxes;
 /// <summary>Adds the caller to the key of a message, and a digest of its content.</summary>
 internal sealed class DatabaseInboxKeyBuilder(
     CommandCallerResolver caller,
-    IOptions<MessageSerializerOptions> messages,
+    IOptions<MessageSerializerOptions> messageOptions,
     CurrentTransaction current,
     ApplicationDatabase database,
     ReplyStatements replies)
@@ -23,7 +23,7 @@ internal sealed class DatabaseInboxKeyBuilder(
 
     public InboxKey Complete<TRequest>(InboxKey key, TRequest request)
     {
-        JsonTypeInfo typeInfo = messages.Value.Json.GetTypeInfo(typeof(TRequest));
+        JsonTypeInfo typeInfo = messageOptions.Value.Json.GetTypeInfo(typeof(TRequest));
         return key with
         {
             Caller = caller.NameFor(key.MessageId),

@@ -15,7 +15,7 @@ namespace Catga.EntityFrameworkCore.Startup;
 internal sealed class ForwardedEntityCheck(
     RouteCatalog catalog,
     ApplicationDatabase database,
-    IOptions<MessageSerializerOptions> serializer,
+    IOptions<MessageSerializerOptions> messageOptions,
     IServiceProvider services,
     RuntimeWarnings? runtimeWarnings = null) : IStartupCheck
 {
@@ -68,7 +68,7 @@ internal sealed class ForwardedEntityCheck(
     {
         string problem = $"{TypeNames.Of(message)} contains the entity {entity.Name}, and is stored or sent as JSON. "
             + $"Its {Consequence}";
-        serializer.Value.Observers.AddForType(
+        messageOptions.Value.Observers.AddForType(
             message, () => runtimeWarnings?.Warn(WarningCode.MessageContainsEntity, problem));
     }
 

@@ -14,12 +14,12 @@ namespace Catga.EntityFrameworkCore.Tables;
 internal sealed class ReplyStatements(
     ApplicationDatabase database,
     IOptions<EntityFrameworkOptions> options,
-    IOptions<MessageSerializerOptions> messages,
+    IOptions<MessageSerializerOptions> messageOptions,
     TimeProvider clock)
 {
     private static readonly TimeSpan ProofWindow = TimeSpan.FromHours(1);
 
-    private readonly JsonSerializerOptions _json = messages.Value.Json;
+    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
 
     private DateTime Now => clock.GetUtcNow().UtcDateTime;
 

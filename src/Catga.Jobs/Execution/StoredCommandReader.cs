@@ -18,7 +18,7 @@ namespace Catga.Jobs.Execution;
 internal sealed class StoredCommandReader(
     MessageSerializer serializer,
     IOptions<MessageSerializerOptions> options,
-    IOptions<JobOptions> jobs,
+    IOptions<JobOptions> jobOptions,
     JobDefaults defaults,
     IMessageRegistry registry,
     MessageReader reader,
@@ -88,10 +88,10 @@ internal sealed class StoredCommandReader(
         object command = serializer.Deserialize(content, type);
         JsonTypeInfo contract = options.Value.Json.GetTypeInfo(type);
         byte[] again = "{}"u8.SequenceEqual(content) ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
-        if (jobs.Value.RefusesRenamedMembers != false && !again.AsSpan().SequenceEqual(content)
+        if (jobOptions.Value.RefusesRenamedMembers != false && !again.AsSpan().SequenceEqual(content)
             && RenamedMemberDetector.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed)
         {
-            if (jobs.Value.RefusesRenamedMembers
+            if (jobOptions.Value.RefusesRenamedMembers
                 ?? (defaults.RefusesRenamedMembers
                     || RenamedMemberDetector.LacksRequired(JsonElement.Parse(content), contract)))
             {

@@ -162,7 +162,7 @@ public sealed class RaftNode
             PreVoteReply reply => _role.OnPreVoteReply(from, reply),
             VoteRequest request => _role.OnVoteRequest(from, request),
             VoteReply reply => _role.OnVoteReply(from, reply),
-            Reminder reminder => _role.OnReminder(reminder),
+            Reminder acknowledgedPosition => _role.OnReminder(acknowledgedPosition),
             AppendEntries request => _role.OnAppendEntries(from, request),
             SnapshotChunk chunk => _role.OnSnapshotChunk(from, chunk),
             Ping ping => _role.OnPing(from, ping),

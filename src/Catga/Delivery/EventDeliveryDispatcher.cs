@@ -19,7 +19,7 @@ internal sealed class EventDeliveryDispatcher(
     HandlerSuccessRecorder records,
     HungHandlers hung,
     IServiceProvider services,
-    IOptions<OutboxRelayOptions> relay,
+    IOptions<OutboxRelayOptions> outboxOptions,
     CoreDefaults defaults,
     TimeProvider clock,
     BackgroundConnections? connections = null,
@@ -206,7 +206,8 @@ internal sealed class EventDeliveryDispatcher(
             arrived.Envelope.Id, arrived.Delivery.FailedAttempts, target.IsTransactional, clock.GetUtcNow()));
         if (target.NeedsLeader)
         {
-            TimeSpan timeout = context.Timeout == Timeout.InfiniteTimeSpan ? relay.Value.Timeout : context.Timeout;
+            TimeSpan timeout =
+                context.Timeout == Timeout.InfiniteTimeSpan ? outboxOptions.Value.Timeout : context.Timeout;
             CatgaResult<Unit> answer = await services.GetRequiredService<IEventForwarder>()
                 .SendAsync(target, arrived.Event, context with { Timeout = timeout }, cancellationToken)
                 .ConfigureAwait(false);

@@ -17,7 +17,7 @@ namespace Catga.Inbox;
 /// </remarks>
 internal sealed class InMemoryInboxStore(
     IOptions<InMemoryInboxOptions> options,
-    IOptions<MessageSerializerOptions> messages,
+    IOptions<MessageSerializerOptions> messageOptions,
     TimeProvider clock,
     IIdempotencyKeyOwners? owners = null)
     : IInboxStore
@@ -27,7 +27,7 @@ internal sealed class InMemoryInboxStore(
     private readonly Dictionary<InboxKey, object> _replies = [];
     private readonly Queue<(InboxKey Key, long RecordedAt)> _recorded = [];
     private readonly InMemoryInboxOptions _options = options.Value;
-    private readonly JsonSerializerOptions _json = messages.Value.Json;
+    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
 
     public async ValueTask<InboxTurn<TResponse>> BeginAsync<TResponse>(
         InboxKey key, CancellationToken cancellationToken = default)

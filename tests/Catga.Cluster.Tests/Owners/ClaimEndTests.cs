@@ -143,11 +143,11 @@ public sealed class ClaimEndTests : IDisposable
         FakeTimeProvider clock = new();
         ReplacementCounter counter = new(capacity: 2, clock);
 
-        Assert.Equal([1, 2, 1, 1, 2, 1], "aabcba".Select(key => counter.Add(("Charger", $"{key}"))));
+        Assert.Equal([1, 2, 1, 1, 2, 1], "aabcba".Select(key => counter.CountReplacement(("Charger", $"{key}"))));
         clock.Advance(TimeSpan.FromSeconds(59));
-        Assert.Equal(2, counter.Add(("Charger", "a")));
+        Assert.Equal(2, counter.CountReplacement(("Charger", "a")));
         clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(1, counter.Add(("Charger", "a")));
+        Assert.Equal(1, counter.CountReplacement(("Charger", "a")));
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class LockKeyCultureTests
         using CultureScope german = new("de-DE");
         await using ServiceProvider services = new ServiceCollection()
             .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7115")).BuildServiceProvider();
-        KeyedLockTable table = new(new CommandScope(), new RuntimeWarnings(services));
+        KeyedLockTable table = new(new CommandScope(), new RuntimeWarnings(services), services);
 
         CatgaResult<string> culture = await table.RunAsync<string>(
             new LockKeyReader(typeof(Booking).GetProperty(nameof(Booking.Key))!),

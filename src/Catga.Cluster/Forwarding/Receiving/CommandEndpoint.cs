@@ -21,7 +21,7 @@ internal sealed class CommandEndpoint(
     RequestSigner signer,
     AuthenticationFailureTracker failedCallers,
     IOptions<RaftClusterConfiguration> cluster,
-    IOptions<MessageSerializerOptions> messages,
+    IOptions<MessageSerializerOptions> messageOptions,
     ILogger<CommandEndpoint> logger)
     : IStartupFilter
 {
@@ -31,7 +31,7 @@ internal sealed class CommandEndpoint(
 
     // The extra 4 MiB allow for batched commands, and for the ids, users and traces beside their bodies.
     private readonly long _maxRequestBytes =
-        int.Max(cluster.Value.Forwarding.MaxRequestBytes, messages.Value.MaxPayloadBytes) + (4L * 1024 * 1024);
+        int.Max(cluster.Value.Forwarding.MaxRequestBytes, messageOptions.Value.MaxPayloadBytes) + (4L * 1024 * 1024);
 
     /// <summary>Adds the endpoint ahead of the application's middleware, especially authentication.</summary>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>

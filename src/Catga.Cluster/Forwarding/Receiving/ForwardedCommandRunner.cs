@@ -17,7 +17,7 @@ internal sealed class ForwardedCommandRunner(
     CommandTargets targets,
     OwnedKeys owned,
     IOptions<RaftClusterConfiguration> cluster,
-    IOptions<MessageSerializerOptions> messages,
+    IOptions<MessageSerializerOptions> messageOptions,
     ForwardedExceptionSerializer exceptions,
     VersionMismatchReporter versions,
     SerializationLossCheck lossCheck,
@@ -27,7 +27,7 @@ internal sealed class ForwardedCommandRunner(
     RuntimeWarnings? runtimeWarnings = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly JsonSerializerOptions _json = messages.Value.Json;
+    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
     private readonly Lock _lock = new();
     private readonly ResponseCache _answersOfThisNode = new(term: 0, cluster.Value.Forwarding, clock);
     private readonly ResponseCache _answersOfOwners = new(term: 0, cluster.Value.Forwarding, clock);

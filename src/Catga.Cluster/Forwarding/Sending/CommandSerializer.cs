@@ -15,7 +15,7 @@ internal sealed class CommandSerializer(
     IMessageRegistry registry,
     CommandScope commands,
     IOptions<RaftClusterConfiguration> cluster,
-    IOptions<MessageSerializerOptions> messages,
+    IOptions<MessageSerializerOptions> messageOptions,
     ForwardedExceptionSerializer exceptions,
     VersionMismatchReporter releases,
     SerializationLossCheck values,
@@ -24,8 +24,8 @@ internal sealed class CommandSerializer(
     private const int MaxCallerBytes = 256;
 
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly JsonSerializerOptions _json = messages.Value.Json;
-    private readonly SerializationObservers _observers = messages.Value.Observers;
+    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
+    private readonly SerializationObservers _observers = messageOptions.Value.Observers;
 
     /// <summary>Writes a request.</summary>
     /// <param name="request">The request.</param>

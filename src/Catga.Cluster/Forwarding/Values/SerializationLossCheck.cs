@@ -8,13 +8,13 @@ namespace Catga.Cluster.Forwarding.Values;
 /// <summary>Checks whether commands and responses would survive forwarding, and logs each problem once.</summary>
 internal sealed class SerializationLossCheck(
     IOptions<RaftClusterConfiguration> cluster,
-    IOptions<MessageSerializerOptions> messages,
+    IOptions<MessageSerializerOptions> messageOptions,
     WarningDeduplicator warnings,
     ILogger<ValueCheck> logger)
     : IForwardabilityValidator
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly ValueShapes _shapes = new(messages.Value.Json);
+    private readonly ValueShapes _shapes = new(messageOptions.Value.Json);
     private readonly ConcurrentDictionary<Type, Rules> _rules = new();
 
     /// <summary>Whether a command has <see cref="RefuseLostValuesAttribute"/>, itself or on its assembly.</summary>

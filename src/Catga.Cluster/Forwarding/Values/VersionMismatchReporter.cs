@@ -7,9 +7,9 @@ namespace Catga.Cluster.Forwarding.Values;
 
 /// <summary>Reports the members in which the releases of two nodes differ, as during a rolling update.</summary>
 internal sealed class VersionMismatchReporter(
-    IOptions<MessageSerializerOptions> messages, WarningDeduplicator warnings, ILogger<ReleaseCheck> logger)
+    IOptions<MessageSerializerOptions> messageOptions, WarningDeduplicator warnings, ILogger<ReleaseCheck> logger)
 {
-    private readonly JsonSerializerOptions _json = messages.Value.Json;
+    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
     private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> _expected = new();
 
     /// <summary>The error for a command that has <see cref="RefuseLostValuesAttribute"/>.</summary>
