@@ -124,6 +124,8 @@ internal sealed class ActiveRun(JobRun run)
     /// <summary>The first ID of the run's timer, once the handler has set that timer again; otherwise null.</summary>
     internal Guid? Timer { get; set; }
 
+    internal DateTimeOffset NextFiring { get; set; }
+
     internal bool IsWorking => !Execution.IsCompleted && !_cancelled.IsCancellationRequested;
 
     /// <summary>How long the handler wants its queue to pause; null if it has not asked for a pause.</summary>

@@ -4,20 +4,21 @@ namespace Catga.Jobs.Execution;
 internal static class TimerOverlapDetector
 {
     // Applications can map Degraded to a 503, so slow runs must not cause it while the queue makes progress.
-    private static readonly TimeSpan MinDuration = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StallThreshold = TimeSpan.FromMinutes(1);
 
     // Anyone may see the result, so it names the command. The owner and the name of a timer can contain user data.
     internal static IEnumerable<string> FindProblems(
         IEnumerable<ActiveRun> all, JobOptions options, DateTimeOffset now) =>
         from active in all
         where active is { Timer: not null, IsWorking: true }
-        group active.Run by active.Timer into timer
+        group active by active.Timer into timer
         where timer.Skip(1).Any()
-        from run in timer
-        group run by run.Queue! into queue
+        let waitingSince = timer.Max(each => each.NextFiring)
+        from each in timer
+        group (each.Run.Message, WaitingSince: waitingSince) by each.Run.Queue! into queue
         let limit = FindLimit(options, queue.Key)
         let count = queue.Count()
-        where count >= limit && now - queue.Min(run => run.BeganAt) >= MinDuration
+        where count >= limit && now - queue.Min(run => run.WaitingSince) >= StallThreshold
         let commands = queue.Select(run => run.Message).Distinct(StringComparer.Ordinal)
         select $"Timer runs of {string.Join(", ", commands)} pile up: they occupy "
             + $"{count} of {limit} slots in the queue {queue.Key}. Set the next timer as the handler's last step, or "

@@ -11,6 +11,8 @@ namespace Catga.Jobs.Tests.Queues;
 /// <remarks>On SQLite, a late heartbeat cancels no run, so the clock can advance at any speed.</remarks>
 public sealed class OverlappingTimerTests(TestServers servers)
 {
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(20);
+
     private readonly ConcurrentQueue<Call> _partnerCalls = [];
 
     private static CancellationToken Cancelled => Site.Cancelled;
@@ -19,10 +21,10 @@ public sealed class OverlappingTimerTests(TestServers servers)
     public async Task Health_names_the_command_whose_runs_pile_up_and_a_cancellation_warns_of_them()
     {
         await using Site site = await StartAsync(detaches: true);
-        await FireAsync(site, times: 5);
+        await FireAsync(site, times: 10);
         Assert.DoesNotContain("pile up", await ReadHealthAsync(site), StringComparison.Ordinal);
 
-        await FireAsync(site, times: 5);
+        site.Clock.Advance(Period + TimeSpan.FromMinutes(1));
 
         await site.UntilAsync("the report", async () => (await ReadHealthAsync(site))!
             .Contains("Timer runs of WorkNode.Mail pile up: they occupy 10 of 10 slots", StringComparison.Ordinal));
@@ -58,7 +60,7 @@ public sealed class OverlappingTimerTests(TestServers servers)
         .Entries["catga-work"].Description;
 
     private static async Task SetAsync(Site site, IJobScheduler jobs) =>
-        (await jobs.SetTimerAsync("feed/7", "poll", new Mail("poll"), site.Clock.GetUtcNow().AddDays(1), Cancelled)).GetValueOrThrow();
+        (await jobs.SetTimerAsync("feed/7", "poll", new Mail("poll"), site.Clock.GetUtcNow() + Period, Cancelled)).GetValueOrThrow();
 
     // The test starts each firing, so that none begins while it waits for something else.
     private async Task FireAsync(Site site, int times)
