@@ -46,7 +46,7 @@ internal static class EndpointResponder
             new(typeof(TRequest)) { RuntimeWarnings = services.GetService<RuntimeWarnings>() };
         mapper.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
         RuntimeWarnings warnings = ActivatorUtilities.GetServiceOrCreateInstance<RuntimeWarnings>(services);
-        return new(SendAsync, EndpointDescription.OfResponse(mapper.BodyType));
+        return new(SendAsync, EndpointDescription.DescribeResponse(mapper.BodyType));
 
         async ValueTask<IResult> SendAsync(TRequest request, HttpContext context)
         {
@@ -72,11 +72,11 @@ internal static class EndpointResponder
         where TRequest : IStreamRequest<TItem> => new(
         static (request, context) =>
             new(TypedResults.ServerSentEvents(SenderOf(context).StreamAsync(request, context.RequestAborted))),
-        EndpointDescription.OfEvents(typeof(SseItem<TItem>)));
+        EndpointDescription.DescribeEvents(typeof(SseItem<TItem>)));
 
     private static EndpointResponder<TRequest> OfEvents<TRequest, TItem>(IServiceProvider _)
         where TRequest : IStreamRequest<SseItem<TItem>> => new(
         static (request, context) =>
             new(TypedResults.ServerSentEvents(SenderOf(context).StreamAsync(request, context.RequestAborted))),
-        EndpointDescription.OfEvents(typeof(SseItem<TItem>)));
+        EndpointDescription.DescribeEvents(typeof(SseItem<TItem>)));
 }

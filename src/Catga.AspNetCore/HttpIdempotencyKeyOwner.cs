@@ -13,7 +13,7 @@ internal sealed class HttpIdempotencyKeyOwner : IdempotencyKeyOwner
     private static readonly string[] OtherIds = ["oid", ClaimTypes.Email, "email"];
 
     // These claims change when a client renews its token between two attempts, so ignore them.
-    private static readonly string[] OfToken = ["exp", "iat", "nbf", "jti", "auth_time", "nonce", "sid"];
+    private static readonly string[] PerTokenClaims = ["exp", "iat", "nbf", "jti", "auth_time", "nonce", "sid"];
 
     private Lazy<string?>? _name;
 
@@ -55,7 +55,7 @@ internal sealed class HttpIdempotencyKeyOwner : IdempotencyKeyOwner
     {
         Claim[] all = [.. UserClaimSource.ClaimsOf(user)];
         Claim? id = UserClaimSource.IdOf(user) ?? Array.Find(all, claim => OtherIds.Contains(claim.Type));
-        IEnumerable<Claim> claims = id is null ? all.Where(claim => !OfToken.Contains(claim.Type)) : [id];
+        IEnumerable<Claim> claims = id is null ? all.Where(claim => !PerTokenClaims.Contains(claim.Type)) : [id];
         return all.Length == 0 ? null : string.Join(' ', claims
             .Select(claim => $"{claim.Issuer} {claim.Type} {claim.Value.Length} {claim.Value}")
             .Order(StringComparer.Ordinal));

@@ -11,7 +11,7 @@ internal sealed class HttpResponseMapper<TResponse>
     private readonly Type? _request;
     private readonly RecognizeResultTypeAttribute? _choice;
     private readonly ResultType? _kind = ResultType.For<TResponse>.Type;
-    private readonly bool _unwraps;
+    private readonly bool _unwrapsResults;
 
     /// <summary>Creates the rules for a request type, which is null if it is not known.</summary>
     internal HttpResponseMapper(Type? request)
@@ -21,7 +21,8 @@ internal sealed class HttpResponseMapper<TResponse>
         _kind = WantsWholeObject(_choice) ? null : _kind;
 
         // Clients may depend on the JSON shape of a library's own class.
-        _unwraps = _kind is not null && (_choice is not null || _kind is not { HasOwnJson: true, IsDeclared: false });
+        _unwrapsResults = _kind is not null
+            && (_choice is not null || _kind is not { HasOwnJson: true, IsDeclared: false });
     }
 
     internal static HttpResponseMapper<TResponse> Default { get; } = new(request: null);
@@ -29,7 +30,7 @@ internal sealed class HttpResponseMapper<TResponse>
     /// <summary>Logs the warnings of a mapped endpoint; null for other callers.</summary>
     internal RuntimeWarnings? RuntimeWarnings { get; init; }
 
-    internal Type BodyType => _unwraps ? _kind!.ValueType : typeof(TResponse);
+    internal Type BodyType => _unwrapsResults ? _kind!.ValueType : typeof(TResponse);
 
     /// <summary>Whether the response is a result type, and the request does not ask for the whole object.</summary>
     internal bool IsRecognized => _kind is not null;
@@ -50,11 +51,11 @@ internal sealed class HttpResponseMapper<TResponse>
             RuntimeWarnings?.Warn(
                 WarningCode.ResultConverterIgnored,
                 $"The endpoint of {TypeNames.Of(_request!)} does not use the JSON converter of its result type for "
-                + $"{(_unwraps ? "successes or failures" : "failures")}. To use the converter, add "
+                + $"{(_unwrapsResults ? "successes or failures" : "failures")}. To use the converter, add "
                 + "[RecognizeResultType(Http = ResultTypeHttpMode.WholeObject)] to the request or its assembly. To "
                 + "return the value or problem details, use [RecognizeResultType].");
         }
-        else if (!_unwraps)
+        else if (!_unwrapsResults)
         {
             RuntimeWarnings?.Warn(
                 WarningCode.ResultNotUnwrapped,
@@ -71,7 +72,7 @@ internal sealed class HttpResponseMapper<TResponse>
 
     /// <summary>Returns the body for a success, which is <see cref="Unit"/> if there is none.</summary>
     internal object? BodyOf(TResponse response) =>
-        _unwraps && response is not null ? _kind!.ValueOf(response) : response;
+        _unwrapsResults && response is not null ? _kind!.ValueOf(response) : response;
 
     internal IResult Convert(CatgaResult<TResponse> result)
     {
@@ -81,7 +82,7 @@ internal sealed class HttpResponseMapper<TResponse>
             return Answer(response);
         if (_kind.FindError(response) is { } failure)
             return RespondToFailure(response, failure);
-        if (!_unwraps)
+        if (!_unwrapsResults)
             return Answer(response);
 
         object? value = BodyOf(response);

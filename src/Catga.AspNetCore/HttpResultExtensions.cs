@@ -61,12 +61,12 @@ public static partial class HttpResultExtensions
         JsonNamingPolicy? names = context.RequestServices.GetRequiredService<IOptions<JsonOptions>>()
             .Value.SerializerOptions.PropertyNamingPolicy;
         return details
-            .GroupBy(field => InJson(field.Key, names), field => field.Value, StringComparer.Ordinal)
+            .GroupBy(field => ToJsonPath(field.Key, names), field => field.Value, StringComparer.Ordinal)
             .ToDictionary(field => field.Key, field => field.SelectMany(messages => messages).ToArray());
     }
 
     // Such as lines[0].quantity for Lines[0].Quantity. A header, such as Idempotency-Key, keeps its name.
-    private static string InJson(string field, JsonNamingPolicy? names) =>
+    private static string ToJsonPath(string field, JsonNamingPolicy? names) =>
         names is null || field.Contains('-')
             ? field
             : PropertyName.Replace(field, name => names.ConvertName(name.Value));

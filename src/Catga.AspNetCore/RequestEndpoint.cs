@@ -123,12 +123,12 @@ internal sealed class RequestEndpoint<TRequest>
                     send(EndpointFilterInvocationContext.Create(received, (TRequest)request, received)),
                 _throwsOnBadRequest) { Request = typeof(TRequest) },
             .. protection,
-            .. EndpointDescription.OfInput(
+            .. EndpointDescription.DescribeInput(
                 typeof(TRequest), binder, endpoint.RoutePattern, OptionsOf<JsonOptions>().SerializerOptions),
-            .. EndpointDescription.OfHeader(
+            .. EndpointDescription.DescribeKey(
                 typeof(TRequest), binder, http.IdempotencyHeader, _keyBinder is { TakesKey: true }),
             Responder.Description,
-            .. EndpointDescription.OfErrors(http.CommonStatuses),
+            .. EndpointDescription.DescribeErrors(http.CommonStatuses),
             .. Attributes.For(requirements, received => ReadAsync(binder, received)),
         ];
     }

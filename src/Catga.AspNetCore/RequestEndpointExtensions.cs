@@ -108,7 +108,7 @@ public static class RequestEndpointExtensions
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),
         };
         RuntimeWarnings? runtimeWarnings = endpoints.ServiceProvider.GetService<RuntimeWarnings>();
-        if (method == HttpMethods.Get && catalog.Has(route, typeof(TransactionalBehavior<,>))
+        if (method == HttpMethods.Get && catalog.HasBehavior(route, typeof(TransactionalBehavior<,>))
             && catalog.HandlersOf(route).First().Find<TransactionalAttribute>() is null)
         {
             runtimeWarnings?.Warn(

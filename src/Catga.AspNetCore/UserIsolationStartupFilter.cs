@@ -17,7 +17,7 @@ internal sealed class UserIsolationStartupFilter(IOptions<CatgaHttpOptions> opti
             ? EnterAsync(context, following)
             : following(context));
         next(application);
-        if (catalog?.Routes.Any(route => UserClaimSource.MarkedIn(route.MessageType).Any()) == true)
+        if (catalog?.Routes.Any(route => UserClaimSource.ListClaimMembers(route.MessageType).Any()) == true)
             RefuseOpenClaims(application.ApplicationServices.GetService<EndpointDataSource>()?.Endpoints ?? []);
         if (catalog is not null && options.Value.Attributes != EndpointAttributeMode.Ignore)
             WarnAboutUnchecked(catalog, application.ApplicationServices);

@@ -41,8 +41,8 @@ internal sealed class RequestGraphValidator
 
     private readonly ConcurrentDictionary<Type, AnnotatedType> _types;
     private readonly List<(string Field, string Message)> _errors = [];
-    private readonly HashSet<object> _contained = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<object> _computed = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _containedObjects = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _computedObjects = new(ReferenceEqualityComparer.Instance);
     private long _steps;
 
     private RequestGraphValidator(ConcurrentDictionary<Type, AnnotatedType> types) => _types = types;
@@ -110,7 +110,7 @@ internal sealed class RequestGraphValidator
             return;
 
         // A tracked object costs its parent only one step on the next visit.
-        HashSet<object> visited = isComputed ? _computed : _contained;
+        HashSet<object> visited = isComputed ? _computedObjects : _containedObjects;
         bool isSmall = _steps - stepsBefore < MaxRepeatedSteps && _errors.Count == errorsBefore;
         if (isSmall && visited.Count > AlwaysRemembered)
             visited.Remove(value);
@@ -120,7 +120,9 @@ internal sealed class RequestGraphValidator
 
     private bool IsFirstVisit(object value, bool isComputed) =>
         value is ValueType
-        || (isComputed ? !_contained.Contains(value) && _computed.Add(value) : _contained.Add(value));
+        || (isComputed
+            ? !_containedObjects.Contains(value) && _computedObjects.Add(value)
+            : _containedObjects.Add(value));
 
     private void CheckProperty(object owner, AnnotatedProperty property, ValuePath path, bool isComputed)
     {

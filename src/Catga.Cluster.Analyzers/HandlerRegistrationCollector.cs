@@ -55,9 +55,10 @@ internal sealed class HandlerRegistrationCollector(Compilation compilation, Clus
     internal bool IsTransactional(INamedTypeSymbol handler, ITypeSymbol message)
     {
         bool isRequest = Implements(message, "Catga.IRequest<TResponse>");
-        return !handler.IsAbstract && !Has(handler, "Catga.NotTransactionalAttribute") && !UsesReplicatedStore(handler)
-            && (Has(handler, Transactional)
-                || (isRequest && Has(handler.ContainingAssembly, Transactional))
+        return !handler.IsAbstract && !HasAttribute(handler, "Catga.NotTransactionalAttribute")
+            && !UsesReplicatedStore(handler)
+            && (HasAttribute(handler, Transactional)
+                || (isRequest && HasAttribute(handler.ContainingAssembly, Transactional))
                 || (_hasDatabaseDefaults && !Implements(message, "Catga.IQuery<TResponse>")));
     }
 
@@ -70,7 +71,7 @@ internal sealed class HandlerRegistrationCollector(Compilation compilation, Clus
         _mayRunAllOnLeader || type.IsAbstract
         || type.BaseType?.ToDisplayString() == "Catga.Cluster.SingletonTaskRunner"
         || type.GetAttributes().Concat(type.ContainingAssembly.GetAttributes()).Any(AddsLeaderBehavior)
-        || new[] { type, message }.OfType<ITypeSymbol>().Any(each => Has(each, "Catga.Jobs.ScheduleAttribute")
+        || new[] { type, message }.OfType<ITypeSymbol>().Any(each => HasAttribute(each, "Catga.Jobs.ScheduleAttribute")
             || _typesOnLeader.Contains(each, SymbolEqualityComparer.Default));
 
     /// <summary>Whether the only handler of a request is forwarded to the leader and has a transaction.</summary>
@@ -83,8 +84,8 @@ internal sealed class HandlerRegistrationCollector(Compilation compilation, Clus
                 .SelectMany(each => HandlersIn(each)[request]),
         ];
         return handlers.Length == 1 && handlers[0] is var handler
-            && (Has(handler, Forward) || Has(handler.ContainingAssembly, Forward))
-            && !Has(handler, "Catga.NotRegisteredAttribute") && !symbols.OwnerAttributesOf(handler).Any()
+            && (HasAttribute(handler, Forward) || HasAttribute(handler.ContainingAssembly, Forward))
+            && !HasAttribute(handler, "Catga.NotRegisteredAttribute") && !symbols.OwnerAttributesOf(handler).Any()
             && IsTransactional(handler, request);
     }
 
@@ -118,6 +119,6 @@ internal sealed class HandlerRegistrationCollector(Compilation compilation, Clus
     private static bool Implements(ITypeSymbol type, string contract) =>
         type.AllInterfaces.Any(each => each.OriginalDefinition.ToDisplayString() == contract);
 
-    private static bool Has(ISymbol symbol, string attribute) =>
+    private static bool HasAttribute(ISymbol symbol, string attribute) =>
         symbol.GetAttributes().Any(each => each.AttributeClass?.ToDisplayString() == attribute);
 }

@@ -25,7 +25,7 @@ internal static class JsonMembers
             .. type.InstanceConstructors.Where(each => !(type.IsRecord && IsCopyConstructor(each, type))),
         ];
         IMethodSymbol[] open = [.. constructors.Where(each => each.DeclaredAccessibility == Accessibility.Public)];
-        IMethodSymbol? used = constructors.FirstOrDefault(each => Has(each, "JsonConstructorAttribute"))
+        IMethodSymbol? used = constructors.FirstOrDefault(each => HasAttribute(each, "JsonConstructorAttribute"))
             ?? open.FirstOrDefault(each => each.Parameters.Length == 0)
             ?? (open.Length == 1 && !type.IsValueType ? open[0] : null);
         if (type.IsValueType && used is null)
@@ -67,13 +67,13 @@ internal static class JsonMembers
                 property => IsAutomatic(property),
             _ => false,
         }
-        && !Has(member, "JsonIncludeAttribute") && !IsExcluded(member)
+        && !HasAttribute(member, "JsonIncludeAttribute") && !IsExcluded(member)
         && !member.DeclaringSyntaxReferences.Any(declaration => IsComputed(declaration.GetSyntax()))
         && !PropertiesOf(member.ContainingType).Any(each => each.SetMethod is not null && !IsAutomatic(each));
 
-    internal static bool HasConverter(ISymbol symbol) => Has(symbol, "JsonConverterAttribute");
+    internal static bool HasConverter(ISymbol symbol) => HasAttribute(symbol, "JsonConverterAttribute");
 
-    internal static bool Has(ISymbol symbol, string attribute) => symbol.GetAttributes().Any(each =>
+    internal static bool HasAttribute(ISymbol symbol, string attribute) => symbol.GetAttributes().Any(each =>
         each.AttributeClass?.Name == attribute
         && each.AttributeClass.ContainingNamespace.ToDisplayString() == Attributes);
 
@@ -102,7 +102,7 @@ internal static class JsonMembers
         property.SetMethod is not null
         || IsAutomatic(property)
         || type.InstanceConstructors.Any(each => each.Parameters.Any(parameter => Matches(property, parameter))
-            && (!type.IsValueType || Has(each, "JsonConstructorAttribute")))
+            && (!type.IsValueType || HasAttribute(each, "JsonConstructorAttribute")))
         || MembersOf(type).OfType<IFieldSymbol>().Any(field =>
             string.Equals(field.Name.TrimStart('_'), property.Name, StringComparison.OrdinalIgnoreCase));
 
@@ -115,9 +115,10 @@ internal static class JsonMembers
 
     private static bool IsPublic(IPropertySymbol property) =>
         property is { IsStatic: false, IsIndexer: false, GetMethod: not null }
-        && (property.DeclaredAccessibility == Accessibility.Public || Has(property, "JsonIncludeAttribute"));
+        && (property.DeclaredAccessibility == Accessibility.Public || HasAttribute(property, "JsonIncludeAttribute"));
 
-    private static bool IsExcluded(ISymbol member) => Has(member, "JsonIgnoreAttribute") || HasConverter(member);
+    private static bool IsExcluded(ISymbol member) =>
+        HasAttribute(member, "JsonIgnoreAttribute") || HasConverter(member);
 
     private static bool Matches(IPropertySymbol property, IParameterSymbol parameter) =>
         string.Equals(parameter.Name, property.Name, StringComparison.OrdinalIgnoreCase)

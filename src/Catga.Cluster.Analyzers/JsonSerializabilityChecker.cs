@@ -44,8 +44,8 @@ internal static class JsonSerializabilityChecker
             return null;
         if (type.TypeKind == TypeKind.Interface
             || (type.IsAbstract
-                && !JsonMembers.Has(type, "JsonPolymorphicAttribute")
-                && !JsonMembers.Has(type, "JsonDerivedTypeAttribute")))
+                && !JsonMembers.HasAttribute(type, "JsonPolymorphicAttribute")
+                && !JsonMembers.HasAttribute(type, "JsonDerivedTypeAttribute")))
         {
             return $"{path} is {(type.TypeKind == TypeKind.Interface ? "an interface" : "an abstract class")}, which "
                 + "cannot be deserialized from JSON";

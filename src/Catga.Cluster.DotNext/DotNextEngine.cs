@@ -21,7 +21,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
     private readonly IRaftHttpCluster _raft;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger _logger;
-    private readonly DotNextClusterSetup? _own;
+    private readonly DotNextClusterSetup? _ownSetup;
     private readonly TimeSpan _leaseTime;
     private readonly SubscriberNotifier<DotNextEngine> _subscribers;
     private Leader _leader = new(null, 0);
@@ -35,7 +35,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         ILogger<DotNextEngine> logger,
         DotNextClusterSetup? own = null)
     {
-        (_raft, _lifetime, _logger, _own) = (raft, lifetime, logger, own);
+        (_raft, _lifetime, _logger, _ownSetup) = (raft, lifetime, logger, own);
         _subscribers = new SubscriberNotifier<DotNextEngine>(keepsAll: false, logger);
 
         // A node that has received a heartbeat votes for no other node during its election timeout. The factor allows
@@ -153,8 +153,8 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
     // Subscribes before DotNext starts, so that no election is missed.
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        if (_own is not null)
-            await _own.AddFirstMembersAsync(cancellationToken).ConfigureAwait(false);
+        if (_ownSetup is not null)
+            await _ownSetup.AddFirstMembersAsync(cancellationToken).ConfigureAwait(false);
         _raft.LeaderChanged += (_, leader) => OnLeaderChanged(leader);
         _ = LeadAsync(_lifetime.ApplicationStopping);
     }

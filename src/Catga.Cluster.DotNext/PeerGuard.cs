@@ -49,7 +49,7 @@ internal sealed class PeerGuard(
     private async Task CheckAsync(HttpContext context, RequestDelegate following)
     {
         gate.RecordRequest();
-        if (networks.Refuses(context))
+        if (networks.TryReject(context))
             return;
 
         HttpRequest request = context.Request;

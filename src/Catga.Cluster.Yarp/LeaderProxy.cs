@@ -25,7 +25,7 @@ internal sealed class LeaderProxy(
         }
 
         // A request is proxied only once. Otherwise, two nodes that disagree about the leader would create a loop.
-        if (status.LeaderEndpoint is not { } leader || context.Request.Headers.ContainsKey(LeaderTransformer.Passed))
+        if (status.LeaderEndpoint is not { } leader || context.Request.Headers.ContainsKey(LeaderTransformer.HopHeader))
         {
             await NoLeaderResponse.WriteAsync(context).ConfigureAwait(false);
             return;

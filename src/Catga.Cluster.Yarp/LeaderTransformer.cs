@@ -9,7 +9,7 @@ namespace Catga.Cluster.Yarp;
 internal sealed class LeaderTransformer : HttpTransformer
 {
     /// <summary>The header that identifies a request that another node has proxied.</summary>
-    public const string Passed = "Catga-Proxied";
+    public const string HopHeader = "Catga-Proxied";
 
     public static LeaderTransformer Instance { get; } = new();
 
@@ -31,7 +31,7 @@ internal sealed class LeaderTransformer : HttpTransformer
         Set("X-Forwarded-For", httpContext.Connection.RemoteIpAddress?.ToString());
         Set("X-Forwarded-Host", request.Host.ToUriComponent());
         Set("X-Forwarded-Proto", request.Scheme);
-        Set(Passed, "1");
+        Set(HopHeader, "1");
         if (hasPrefix)
             Set("X-Forwarded-Prefix", request.PathBase.ToUriComponent());
 

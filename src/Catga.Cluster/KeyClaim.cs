@@ -50,7 +50,7 @@ public sealed class KeyClaim : IAsyncDisposable
         public FencedScope(CommandScope? commands, KeyFence fence)
         {
             (_commands, _outer) = (commands, commands?.Context.Fence);
-            Apply(fence.After(_outer));
+            Apply(fence.WithSender(_outer));
         }
 
         public void Dispose() => Apply(_outer);

@@ -18,7 +18,7 @@ public static class DashboardCorsExtensions
         ArgumentNullException.ThrowIfNull(policy);
         IClusterCoordinator? coordinator = services.GetService<IClusterCoordinator>();
         return policy
-            .SetIsOriginAllowed(origin => NodeAddress.OfAll(coordinator).Contains(origin, StringComparer.Ordinal))
+            .SetIsOriginAllowed(origin => NodeAddress.ListAll(coordinator).Contains(origin, StringComparer.Ordinal))
             .AllowAnyHeader()
             .AllowAnyMethod()
             .AllowCredentials();

@@ -7,7 +7,8 @@ namespace Catga.Dashboard;
 internal sealed class DashboardGuard(
     IHostEnvironment environment, ILogger<DashboardGuard> logger, IClusterCoordinator? coordinator = null)
 {
-    private const string Forged = "The request was rejected because it came from another website. If it came from this "
+    private const string ForgeryMessage =
+        "The request was rejected because it came from another website. If it came from this "
         + "page behind a proxy, configure the proxy to forward the Host header, including the port.";
 
     private int _refusals;
@@ -26,7 +27,7 @@ internal sealed class DashboardGuard(
             }
 
             return IsForged(context.Request)
-                ? RefuseAsync(context, Forged)
+                ? RefuseAsync(context, ForgeryMessage)
                 : next(context);
         };
     }
@@ -50,7 +51,7 @@ internal sealed class DashboardGuard(
         bool isOwn = site is null
             ? origin is null || origin.EndsWith($"://{request.Host}", StringComparison.OrdinalIgnoreCase)
             : site is "same-origin" or "none";
-        return !isOwn && !NodeAddress.OfAll(coordinator).Contains(origin, StringComparer.Ordinal);
+        return !isOwn && !NodeAddress.ListAll(coordinator).Contains(origin, StringComparer.Ordinal);
     }
 
     private static Task RefuseAsync(HttpContext context, string reason)

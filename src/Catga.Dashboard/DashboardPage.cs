@@ -12,7 +12,7 @@ internal sealed class DashboardPage(IClusterCoordinator? coordinator, IReadOnlyL
     public async Task WritePageAsync(HttpContext context)
     {
         // The page may fail over to another node when this one fails, so it may connect to all of them.
-        string nodes = string.Join(' ', NodeAddress.OfAll(coordinator));
+        string nodes = string.Join(' ', NodeAddress.ListAll(coordinator));
         IHeaderDictionary headers = context.Response.Headers;
         headers.ContentSecurityPolicy =
             $"default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' {nodes}; "

@@ -10,7 +10,7 @@ internal static class NodeAddress
         [.. coordinator?.Members.Where(member => member.Endpoint != RaftClusterConfiguration.NoEndpoint) ?? []];
 
     /// <summary>Returns the addresses of all nodes; none without a cluster.</summary>
-    public static IEnumerable<string> OfAll(IClusterCoordinator? coordinator) => FindServers(coordinator).Select(Of);
+    public static IEnumerable<string> ListAll(IClusterCoordinator? coordinator) => FindServers(coordinator).Select(Of);
 
     /// <summary>Returns the address without a path, such as <c>http://node1:5000</c>.</summary>
     public static string Of(ClusterMember member) =>

@@ -162,7 +162,7 @@ internal sealed class SnapshotReader(
 
         // A leader of an earlier release also lists the locks of keyed tasks, so filter them out.
         return answer.TryGetValue(out IReadOnlyList<HeldLock>? held, out CatgaError? error)
-            ? [.. held.Where(each => !HolderList.Includes(each.Resource))]
+            ? [.. held.Where(each => !HolderList.IsKeyedTaskLock(each.Resource))]
             : error.Code == CatgaErrorCodes.Invalid ? null // This engine has no locks.
             : [];
     }

@@ -53,7 +53,7 @@ internal sealed class MoveAnalyzer : DiagnosticAnalyzer
         FileConversion conversion = ConversionPlanner.Plan(context.SemanticModel, project, context.CancellationToken);
         if (conversion.Edits.ToChanges() is [var first, ..])
             context.ReportDiagnostic(Diagnostic.Create(CanMove, file.GetLocation(first.Span)));
-        foreach ((SyntaxNode place, string advice) in conversion.LeftOver)
+        foreach ((SyntaxNode place, string advice) in conversion.ManualSteps)
             context.ReportDiagnostic(Diagnostic.Create(NeedsManualChange, place.GetLocation(), advice));
     }
 }

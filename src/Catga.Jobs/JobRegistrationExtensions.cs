@@ -61,7 +61,7 @@ public static class JobRegistrationExtensions
         services.AddHostedService(static provider => provider.GetRequiredService<PreStartupJobBuffer>());
         services.AddSingleton<IStartupCheck, QueueConfigurationCheck>()
             .AddSingleton<IStartupCheck, RunEventHandlerCheck>();
-        ProcessRole.AddTo(services, ProcessRoleKind.Jobs, Describe);
+        ProcessPart.AddTo(services, ProcessPartKind.Jobs, Describe);
         AddOptions(services);
         return services
             .AddRequest<ChangeJob, Unit, JobChangeHandler>()

@@ -53,7 +53,7 @@ public static class RabbitMqRegistrationExtensions
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<RabbitMqOptions>, RabbitMqOptionsValidator>());
         SettingsSection.AddTo<RabbitMqOptions>(services, "RabbitMq");
-        ProcessRole.AddTo(services, ProcessRoleKind.Broker, Describe);
+        ProcessPart.AddTo(services, ProcessPartKind.Broker, Describe);
         services.AddSingleton(new ExternalBus("RabbitMQ"));
         services.AddOptions<RabbitMqOptions>().ValidateOnStart();
         services.AddSingleton<IMessageFormat>(static provider =>

@@ -24,7 +24,7 @@ public sealed class CertificateFile
 
     // The server does not provide the caller's address when it validates a certificate.
     private readonly AsyncLocal<string?> _caller = new();
-    private LoadedCertificate _loaded;
+    private LoadedCertificate _certificate;
     private ILogger _logger = NullLogger.Instance;
     private LogThrottle? _logThrottle;
 
@@ -40,7 +40,7 @@ public sealed class CertificateFile
         ArgumentException.ThrowIfNullOrEmpty(path);
         ArgumentException.ThrowIfNullOrEmpty(keyPath);
         (_path, _keyPath) = (path, keyPath);
-        _loaded = LoadedCertificate.From(ReadText(path), ReadText(keyPath));
+        _certificate = LoadedCertificate.From(ReadText(path), ReadText(keyPath));
     }
 
     /// <summary>The certificate currently in the files, including its private key. Do not dispose it.</summary>
@@ -99,20 +99,20 @@ public sealed class CertificateFile
             {
                 string certificate = ReadText(_path);
                 string key = ReadText(_keyPath);
-                if (!_loaded.IsFrom(certificate, key))
-                    _loaded = LoadedCertificate.From(certificate, key);
+                if (!_certificate.IsFrom(certificate, key))
+                    _certificate = LoadedCertificate.From(certificate, key);
             }
             catch (Exception problem) when (problem is IOException or UnauthorizedAccessException
                 or CryptographicException or ArgumentException)
             {
                 if (_logThrottle?.ShouldLog("file", problem.Message) == true)
                 {
-                    string previous = CertificateProblems.Describe(_loaded.Context.TargetCertificate);
+                    string previous = CertificateProblems.Describe(_certificate.Context.TargetCertificate);
                     TransportLog.CertificateNotRead(_logger, _path, previous, problem.Message);
                 }
             }
 
-            return _loaded.Context;
+            return _certificate.Context;
         }
     }
 

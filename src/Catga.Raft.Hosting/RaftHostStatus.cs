@@ -43,7 +43,7 @@ public sealed record RaftHostStatus
     internal string? Problem { get; init; }
 
     /// <summary>Describes state left behind under an earlier name or address; null if there is none.</summary>
-    internal string? LeftBehind { get; init; }
+    internal string? UnusedNodeFolderWarning { get; init; }
 }
 
 /// <summary>Specifies whether a node belongs to a cluster.</summary>

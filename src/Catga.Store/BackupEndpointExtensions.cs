@@ -29,7 +29,8 @@ public static class BackupEndpointExtensions
 
         // With a path base or a route group, the guard's middleware does not recognize the path.
         NetworkGuard guard = services.GetRequiredService<NetworkGuard>();
-        RequestDelegate serve = context => guard.Refuses(context) ? Task.CompletedTask : endpoint.InvokeAsync(context);
+        RequestDelegate serve = context =>
+            guard.TryReject(context) ? Task.CompletedTask : endpoint.InvokeAsync(context);
         return endpoints.MapMethods(BackupEndpoint.Path, ["GET"], serve);
     }
 }

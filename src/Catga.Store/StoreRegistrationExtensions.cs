@@ -78,7 +78,7 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<IInboxKeys, StoreInboxKeys>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<StoreOptions>, StoreOptionsValidator>());
         SettingsSection.AddTo<StoreOptions>(services, "Store", isAlsoAtTop: true);
-        ProcessRole.AddTo(services, ProcessRoleKind.Store, Describe);
+        ProcessPart.AddTo(services, ProcessPartKind.Store, Describe);
         services.AddOptions<StoreOptions>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeapSizeCheck>());
         services.AddHostedService<StoreGauges>();

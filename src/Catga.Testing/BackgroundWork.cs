@@ -65,7 +65,7 @@ public static class BackgroundWork
     }
 
     private static IOutboxStore? FindOutbox(IServiceProvider services) =>
-        services.GetServices<ProcessRole>().Any(part => part.Kind == ProcessRoleKind.Relay)
+        services.GetServices<ProcessPart>().Any(part => part.Kind == ProcessPartKind.Relay)
         && (services.GetService<ExternalBus>() is null || services.GetService<RecordingMessageBus>() is not null)
             ? services.GetService<IOutboxStore>()
             : null;

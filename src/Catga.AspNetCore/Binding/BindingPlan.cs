@@ -85,7 +85,7 @@ internal sealed class BindingPlan
             IsCompletedLater = IsCompletedLater,
             RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType)
                 && !_activator.Members.Any(member => member.IsExtensionData),
-            Unnamed = UnnamedOf(sources!),
+            ImplicitBody = FindImplicitBody(sources!),
         };
     }
 
@@ -94,7 +94,7 @@ internal sealed class BindingPlan
     {
         Type request = _request.ParameterType;
         IEnumerable<MemberSource> sources = (binder as MemberBinder)?.Sources ?? (binder as BodyBinder)?.Sources ?? [];
-        string? unread = UserClaimSource.MarkedIn(request)
+        string? unread = UserClaimSource.ListClaimMembers(request)
             .Except(sources.OfType<UserClaimSource>().Select(source => source.Member.Name),
                 StringComparer.OrdinalIgnoreCase)
             .FirstOrDefault() ?? UserClaimSource.FindInside(binder is BodyBinder
@@ -121,7 +121,7 @@ internal sealed class BindingPlan
 
         // A body that is read as a whole can fill a list without a setter, so do not report it.
         bool isWhole = HasBody && !HasOwnParameters;
-        foreach (MemberInfo member in _activator.Ignored.Where(member => !isWhole || !IsPopulated(member)))
+        foreach (MemberInfo member in _activator.IgnoredMembers.Where(member => !isWhole || !IsPopulated(member)))
             Problems.CannotBeSet(member.Name, request.Name);
         foreach (UnsupportedTypeSource source
             in (binder as MemberBinder)?.Sources.OfType<UnsupportedTypeSource>() ?? [])
@@ -236,7 +236,7 @@ internal sealed class BindingPlan
         !(type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IEnumerable<>))
         && _services.GetService<IServiceProviderIsService>()?.IsService(type) is true;
 
-    private ImplicitBodyMember? UnnamedOf(MemberSource[] sources) =>
+    private ImplicitBodyMember? FindImplicitBody(MemberSource[] sources) =>
         sources.OfType<BodySource>()
             .Where(source => !source.Member.IsExtensionData)
             .Where(source => TextValueParser.Of(source.Member.Type) is not { IsList: false }).ToArray() is [var single]

@@ -35,13 +35,13 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
 
     private MemberValue Read(JsonBody body, RequestInput input, bool isInQuery)
     {
-        if (input.Unnamed?.Member == Member)
+        if (input.ImplicitBody?.Member == Member)
             return Convert(body.Text, input);
-        if (Member.IsExtensionData && input.Unnamed is null && body.FindRest(Name, json) is { } rest)
+        if (Member.IsExtensionData && input.ImplicitBody is null && body.FindRest(Name, json) is { } rest)
             return Convert(rest, input);
         if (!body.TryGet(Name, out ReadOnlyMemory<byte> value))
             return MemberValue.Missing;
-        if (input.Unnamed is not { } unnamed || !unnamed.Owns(Name))
+        if (input.ImplicitBody is not { } unnamed || !unnamed.HasMember(Name))
             return Convert(value, input);
         if (isInQuery || !unnamed.IsInDoubt(body))
             return MemberValue.Missing;
@@ -64,7 +64,7 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
         catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
         {
             CatgaError error =
-                BindingErrorFactory.Explain(failure, _type.Value, input.Unnamed?.Member == Member ? "" : Name);
+                BindingErrorFactory.Explain(failure, _type.Value, input.ImplicitBody?.Member == Member ? "" : Name);
             if (error.Details is null)
                 return input.Refuse(Name, BindingErrorFactory.WrongValue(Name, Describe()));
             foreach ((string field, IReadOnlyList<string> sentences) in error.Details)

@@ -14,8 +14,8 @@ internal static class ContentTypeError
         Explain(context.Request, TypesOf(context.GetEndpoint()) is [_, ..] declared ? declared : readable),
         StatusCodes.Status415UnsupportedMediaType);
 
-    internal static BadHttpRequestException OfCharset(HttpContext context) => new(
-        $"The charset in the Content-Type '{SentBy(context.Request)}' is not supported. Send the body in UTF-8, with "
+    internal static BadHttpRequestException UnsupportedCharset(HttpContext context) => new(
+        $"The charset in the Content-Type '{SentType(context.Request)}' is not supported. Send the body in UTF-8, with "
         + "charset=utf-8 or without a charset.",
         StatusCodes.Status415UnsupportedMediaType);
 
@@ -25,8 +25,8 @@ internal static class ContentTypeError
     internal static string Explain(HttpRequest request, IEnumerable<string> accepted) =>
         (string.IsNullOrEmpty(request.ContentType)
             ? "The request has no Content-Type header."
-            : $"The Content-Type '{SentBy(request)}' is not supported.")
+            : $"The Content-Type '{SentType(request)}' is not supported.")
         + $" Send the body with Content-Type: {string.Join(" or ", accepted)}.";
 
-    private static string SentBy(HttpRequest request) => BindingErrorFactory.Shorten(request.ContentType ?? "");
+    private static string SentType(HttpRequest request) => BindingErrorFactory.Shorten(request.ContentType ?? "");
 }

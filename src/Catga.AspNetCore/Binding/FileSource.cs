@@ -3,12 +3,12 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Reads an uploaded file, or a list of them.</summary>
 internal sealed class FileSource(RequestMember member, string name) : MemberSource(member, ValueLocation.Form, name)
 {
-    internal static bool Reads(Type type) => type == typeof(IFormFile) || ListTypes.ItemOf(type) == typeof(IFormFile);
+    internal static bool IsFile(Type type) => type == typeof(IFormFile) || ListTypes.ItemOf(type) == typeof(IFormFile);
 
     /// <summary>Whether files under another field name are accepted when a member has received none.</summary>
     internal static bool AcceptsName(string field, RequestMember member, RequestInput input) =>
         input.Sources.Any(source =>
-            CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.Takes(field, input)))
+            CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.TakesField(field, input)))
         || input.Ambiguous.Accepts(member, Ambiguity.Slight, "an ignored file with a different name");
 
     /// <summary>Whether the form can have more files for a member than it takes.</summary>
@@ -22,7 +22,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
 
     private MemberValue Read(RequestInput input)
     {
-        IFormFile[] files = [.. input.Form?.Files.Where(file => Takes(file.Name, input)) ?? []];
+        IFormFile[] files = [.. input.Form?.Files.Where(file => TakesField(file.Name, input)) ?? []];
         if (files.Length == 0)
             RefuseFilesWithOtherNames(input);
         if (Member.Type != typeof(IFormFile))
@@ -53,7 +53,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
         }
     }
 
-    private bool Takes(string field, RequestInput input) =>
+    private bool TakesField(string field, RequestInput input) =>
         input.NamesOf(this).Any(name => ListTypes.IsFieldOf(field, name));
 
     private static bool CanReadAllFiles(Type type) =>

@@ -11,7 +11,7 @@ internal sealed class FormObjectFiles(RequestMember member, FormPaths paths)
     private readonly PropertyInfo[] _properties =
     [
         .. member.Type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Where(property => property.SetMethod is { IsPublic: true } && FileSource.Reads(property.PropertyType)),
+            .Where(property => property.SetMethod is { IsPublic: true } && FileSource.IsFile(property.PropertyType)),
     ];
 
     /// <summary>Sets the properties for files, and rejects the files that would be lost.</summary>

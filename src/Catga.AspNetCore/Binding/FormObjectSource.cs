@@ -29,7 +29,7 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
             return MemberValue.Missing;
 
         FormCollection fields = new(FieldsOf(form, input), form.Files);
-        if (input.IsRefused)
+        if (input.HasProblems)
             return MemberValue.Of(null);
 
         HttpContext context = input.Context;

@@ -8,7 +8,7 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Warns if a <c>[JsonIgnore]</c> member has a value at the endpoint, but would arrive empty.</summary>
 internal sealed class IgnoredValueCheck
 {
-    private readonly ConcurrentDictionary<MemberInfo, bool> _checked = new();
+    private readonly ConcurrentDictionary<MemberInfo, bool> _checkedMembers = new();
     private readonly SerializationObservers _observers;
     private readonly IgnoredValueFinder _finder;
     private readonly RuntimeWarnings _warnings;
@@ -39,7 +39,7 @@ internal sealed class IgnoredValueCheck
     /// <summary>Records which members have a value, and checks them when the command is serialized.</summary>
     internal void Watch(object command)
     {
-        if (Try(() => _finder.FindIn(command)) is { Count: > 0 } members && !members.All(_checked.ContainsKey))
+        if (Try(() => _finder.FindIn(command)) is { Count: > 0 } members && !members.All(_checkedMembers.ContainsKey))
             _observers.Add(command, () => Report(members, command.GetType()));
     }
 
@@ -58,7 +58,7 @@ internal sealed class IgnoredValueCheck
             }
 
             // If the warning is an error, the member stays unchecked, so each such command fails.
-            _checked[member] = true;
+            _checkedMembers[member] = true;
         }
     }
 

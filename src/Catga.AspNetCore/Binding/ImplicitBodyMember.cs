@@ -28,10 +28,10 @@ internal sealed class ImplicitBodyMember(
         || _type.Value.Properties.Any(property => property.IsExtensionData);
 
     /// <summary>Whether the object has a member with this name.</summary>
-    internal bool Owns(string name) => IsDictionary || Names.Contains(name, json.Names);
+    internal bool HasMember(string name) => IsDictionary || Names.Contains(name, json.Names);
 
     /// <summary>Whether a body is the object itself.</summary>
-    internal bool Is(JsonBody body)
+    internal bool IsWholeBody(JsonBody body)
     {
         if (body.FirstToken != JsonTokenType.StartObject || _type.Value.Kind == JsonTypeInfoKind.Enumerable)
             return body.FirstToken != JsonTokenType.StartObject;
@@ -42,7 +42,7 @@ internal sealed class ImplicitBodyMember(
         string[] names = [.. body.Names.Where(name => Member.IsRequired || SourceOf(name) is null)];
         if (names.Length == 0)
             return Member.IsRequired;
-        return Array.Exists(names, Owns) || (IsOpen && !body.Names.Any(name => SourceOf(name) is BodySource));
+        return Array.Exists(names, HasMember) || (IsOpen && !body.Names.Any(name => SourceOf(name) is BodySource));
     }
 
     /// <summary>Whether a body has values, but none for a member of the request's body.</summary>
@@ -54,7 +54,7 @@ internal sealed class ImplicitBodyMember(
     /// contains other values for the request too, or if the object takes any name.
     /// </summary>
     internal bool IsInDoubt(JsonBody body) =>
-        IsDictionary || body.Names.Any(name => SourceOf(name) is BodySource && !Owns(name));
+        IsDictionary || body.Names.Any(name => SourceOf(name) is BodySource && !HasMember(name));
 
     /// <summary>Whether the value with the name of the member can be inside the object.</summary>
     private bool CanContain(ReadOnlyMemory<byte> value, JsonBody body)

@@ -7,13 +7,13 @@ namespace Catga.AspNetCore.Binding;
 /// <remarks>A <see cref="JsonDocument"/> needs twelve bytes per token, which can be six times the body size.</remarks>
 internal sealed class JsonBody
 {
-    private readonly Dictionary<string, ReadOnlyMemory<byte>> _known;
+    private readonly Dictionary<string, ReadOnlyMemory<byte>> _knownMembers;
     private readonly List<string> _unknown = [];
 
     private JsonBody(ReadOnlyMemory<byte> text, JsonContract json)
     {
         Text = text;
-        _known = new(json.Names);
+        _knownMembers = new(json.Names);
     }
 
     internal ReadOnlyMemory<byte> Text { get; }
@@ -21,7 +21,7 @@ internal sealed class JsonBody
     internal JsonTokenType FirstToken { get; private set; }
 
     /// <summary>The names of the members of the object: all known ones, and the first of the others.</summary>
-    internal IEnumerable<string> Names => _known.Keys.Concat(_unknown);
+    internal IEnumerable<string> Names => _knownMembers.Keys.Concat(_unknown);
 
     /// <summary>Checks the syntax of a body, and finds its members.</summary>
     /// <param name="text">The body in UTF-8.</param>
@@ -43,7 +43,7 @@ internal sealed class JsonBody
         }
     }
 
-    internal bool TryGet(string name, out ReadOnlyMemory<byte> value) => _known.TryGetValue(name, out value);
+    internal bool TryGet(string name, out ReadOnlyMemory<byte> value) => _knownMembers.TryGetValue(name, out value);
 
     /// <summary>Creates an object with the members that the endpoint does not know; null if there is none.</summary>
     /// <param name="own">The name of the member that takes the object, which is not special in the body.</param>
@@ -61,7 +61,7 @@ internal sealed class JsonBody
             int start = (int)reader.TokenStartIndex;
             string name = NameAt(ref reader);
             reader.Skip();
-            if (_known.ContainsKey(name) && !json.Names.Equals(name, own))
+            if (_knownMembers.ContainsKey(name) && !json.Names.Equals(name, own))
                 continue;
             rest.Write(rest.WrittenCount == 0 ? "{"u8 : ","u8);
             rest.Write(Text.Span[start..(int)reader.BytesConsumed]);
@@ -97,9 +97,9 @@ internal sealed class JsonBody
     // As everywhere in System.Text.Json, the last one counts if a name may be given twice.
     private void Add(string name, ReadOnlyMemory<byte> value, JsonContract json)
     {
-        if (!json.Options.AllowDuplicateProperties && _known.ContainsKey(name))
+        if (!json.Options.AllowDuplicateProperties && _knownMembers.ContainsKey(name))
             throw BindingErrorFactory.Of(BindingErrorFactory.Of([(name, BindingErrorFactory.Repeated(name))]));
-        _known[name] = value;
+        _knownMembers[name] = value;
     }
 
     private static string NameAt(ref Utf8JsonReader reader)

@@ -12,7 +12,7 @@ internal sealed class MemberAssignmentFinder(MemberInfo member)
     private const int InstructionLength = 5;
     private const int ShortArguments = 4;
 
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
+    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private readonly MemberInfo?[] _targets =
@@ -20,9 +20,9 @@ internal sealed class MemberAssignmentFinder(MemberInfo member)
 
     /// <summary>Whether a type or one of its base classes can give the member a value.</summary>
     internal bool IsAssignedIn(Type? type) => type is not null && !BackingFieldAccessor.IsOfTheFramework(type)
-        && (type.GetMembers(Declared).OfType<MethodBase>().Any(Assigns) || IsAssignedIn(type.BaseType));
+        && (type.GetMembers(DeclaredMembers).OfType<MethodBase>().Any(AssignsMember) || IsAssignedIn(type.BaseType));
 
-    private bool Assigns(MethodBase method)
+    private bool AssignsMember(MethodBase method)
     {
         // The setter and a record's copy constructor only pass a value on.
         if (IsTarget(method) || (method.IsConstructor && method.IsDefined(typeof(CompilerGeneratedAttribute))))

@@ -40,7 +40,7 @@ internal sealed class RequestActivator
                     ? RequestMember.Of(property, requiredIsSet, json)
                     : RequestMember.Of((FieldInfo)member, requiredIsSet, json)),
         ];
-        Ignored =
+        IgnoredMembers =
         [
             .. declared.Where(member => LooksSettable(member) && !member.IsDefined(typeof(JsonIgnoreAttribute))
                 && !Members.Any(known => HasName(member, known.Name))),
@@ -48,7 +48,7 @@ internal sealed class RequestActivator
     }
 
     /// <summary>The public fields, and the lists without a setter, that are not among the members.</summary>
-    internal IReadOnlyList<MemberInfo> Ignored { get; }
+    internal IReadOnlyList<MemberInfo> IgnoredMembers { get; }
 
     /// <summary>The parameters of the constructor in their order, and then the other members that can be set.</summary>
     internal IReadOnlyList<RequestMember> Members { get; }

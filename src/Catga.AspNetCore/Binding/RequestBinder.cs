@@ -22,7 +22,7 @@ internal sealed class BodyBinder(Type request, RequestActivator activator, JsonC
         new BodySource(member, json, query: null, needsValueTypes: false));
 
     /// <summary>Whether the request has no member that a client would send.</summary>
-    internal bool IsEmpty => activator.Ignored.Count == 0
+    internal bool IsEmpty => activator.IgnoredMembers.Count == 0
         && activator.Members.All(member => member.IsJsonIgnored || RequestMember.IsOfIdentity(request, member.Name))
         && json.Options.TryGetTypeInfo(request, out JsonTypeInfo? type)
         && type is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
@@ -78,7 +78,7 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
     internal required bool RefusesUnknownMembers { get; init; }
 
     /// <summary>The member that can be the body itself.</summary>
-    internal ImplicitBodyMember? Unnamed { get; init; }
+    internal ImplicitBodyMember? ImplicitBody { get; init; }
 
     /// <summary>Whether the body contains members by their names.</summary>
     internal bool ReadsBody { get; } = sources.Any(source => source is BodySource);
@@ -87,7 +87,7 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
 
     /// <summary>The names that have a meaning in the body.</summary>
     private HashSet<string> Names =>
-        field ??= new(sources.Select(source => source.Member.JsonName).Concat(Unnamed?.Names ?? []), Json.Names);
+        field ??= new(sources.Select(source => source.Member.JsonName).Concat(ImplicitBody?.Names ?? []), Json.Names);
 
     internal override async ValueTask<BoundRequest> BindAsync(HttpContext context)
     {
@@ -95,7 +95,7 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
         if (ReadsForm)
             input.Form = await RequestBody.ReadFormAsync(context).ConfigureAwait(false);
         if (ReadsBody && await RequestBody.ReadBytesAsync(context).ConfigureAwait(false) is { } text)
-            Divide(JsonBody.Parse(text, Names, Json), input);
+            SplitBody(JsonBody.Parse(text, Names, Json), input);
 
         var values = new MemberValue[sources.Count];
         List<MissingMember> missing = [];
@@ -121,7 +121,7 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
         }
     }
 
-    private void Divide(JsonBody body, RequestInput input)
+    private void SplitBody(JsonBody body, RequestInput input)
     {
         // A null is a request without values, as the OpenAPI document says for an optional body.
         if (body.FirstToken == JsonTokenType.Null)
@@ -129,7 +129,7 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
 
         input.Body = body;
         if (IsUnnamed(body))
-            input.Unnamed = Unnamed;
+            input.ImplicitBody = ImplicitBody;
         else if (body.FirstToken != JsonTokenType.StartObject)
             throw BindingErrorFactory.Of(BindingErrorFactory.WrongBody(type: null));
         else if (RefusesUnknownMembers)
@@ -137,8 +137,8 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
     }
 
     // A misspelt name would otherwise replace the object with an empty one.
-    private bool IsUnnamed(JsonBody body) => Unnamed is { } unnamed
-        && (unnamed.Is(body) || (unnamed.CouldBe(body)
+    private bool IsUnnamed(JsonBody body) => ImplicitBody is { } unnamed
+        && (unnamed.IsWholeBody(body) || (unnamed.CouldBe(body)
             && Ambiguous.Accepts(unnamed.Member, Ambiguity.Strong, "a possibly unintended body")));
 
     private void RefuseUnknownMembers(JsonBody body, RequestInput input)

@@ -138,7 +138,7 @@ internal static class RequestBody
         }
         catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
         {
-            throw ContentTypeError.OfCharset(context);
+            throw ContentTypeError.UnsupportedCharset(context);
         }
     }
 }

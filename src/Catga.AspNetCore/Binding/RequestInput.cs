@@ -16,11 +16,11 @@ internal sealed class RequestInput(
     internal JsonBody? Body { get; set; }
 
     /// <summary>The member that the whole body binds to, if the body does not contain member names.</summary>
-    internal ImplicitBodyMember? Unnamed { get; set; }
+    internal ImplicitBodyMember? ImplicitBody { get; set; }
 
     internal IFormCollection? Form { get; set; }
 
-    internal bool IsRefused => _problems.Count > 0;
+    internal bool HasProblems => _problems.Count > 0;
 
     /// <summary>
     /// The names of a field. The name of the C# member is valid too, because ASP.NET Core itself expects it, unless it
@@ -46,7 +46,7 @@ internal sealed class RequestInput(
 
     internal void ThrowIfRefused()
     {
-        if (IsRefused)
+        if (HasProblems)
             throw BindingErrorFactory.Of(BindingErrorFactory.Of(_problems));
     }
 }

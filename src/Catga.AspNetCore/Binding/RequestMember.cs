@@ -8,14 +8,14 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>One value of a request: a parameter of its constructor, a property or a field.</summary>
 internal sealed class RequestMember
 {
-    private readonly MemberInfo? _declared;
+    private readonly MemberInfo? _member;
 
     private RequestMember(
         ParameterInfo? parameter, MemberInfo? declared, string name, Type type, JsonSerializerOptions json)
     {
         Parameter = parameter;
         Owner = parameter?.Member.DeclaringType ?? declared!.ReflectedType!;
-        _declared = declared;
+        _member = declared;
         Name = name;
         Type = type;
         Attributes =
@@ -36,7 +36,7 @@ internal sealed class RequestMember
     internal ParameterInfo? Parameter { get; }
 
     /// <summary>The parameter that takes the value: that of the constructor, or that of the setter.</summary>
-    internal ParameterInfo? AsParameter => Parameter ?? (_declared as PropertyInfo)?.SetMethod?.GetParameters()[0];
+    internal ParameterInfo? AsParameter => Parameter ?? (_member as PropertyInfo)?.SetMethod?.GetParameters()[0];
 
     internal string Name { get; }
 
@@ -49,10 +49,10 @@ internal sealed class RequestMember
 
     /// <summary>The same attributes, as they are written in the code.</summary>
     internal IEnumerable<CustomAttributeData> AttributeDeclarations =>
-        [.. Parameter?.GetCustomAttributesData() ?? [], .. _declared?.GetCustomAttributesData() ?? []];
+        [.. Parameter?.GetCustomAttributesData() ?? [], .. _member?.GetCustomAttributesData() ?? []];
 
     /// <summary>The property, the field or the constructor.</summary>
-    internal MemberInfo Declaration => _declared ?? Parameter!.Member;
+    internal MemberInfo Declaration => _member ?? Parameter!.Member;
 
     internal bool IsJsonIgnored { get; }
 
@@ -72,7 +72,8 @@ internal sealed class RequestMember
 
     internal static RequestMember Of(ParameterInfo parameter, MemberInfo? declared, JsonSerializerOptions json)
     {
-        bool acceptsNull = Allows(new NullabilityInfoContext().Create(parameter).WriteState, parameter.ParameterType);
+        bool acceptsNull =
+            AllowsNull(new NullabilityInfoContext().Create(parameter).WriteState, parameter.ParameterType);
         return new(parameter, declared, parameter.Name!, parameter.ParameterType, json)
         {
             AcceptsNull = acceptsNull,
@@ -84,7 +85,7 @@ internal sealed class RequestMember
     internal static RequestMember Of(PropertyInfo property, bool requiredIsSet, JsonSerializerOptions json) =>
         new(parameter: null, property, property.Name, property.PropertyType, json)
         {
-            AcceptsNull = Allows(new NullabilityInfoContext().Create(property).WriteState, property.PropertyType),
+            AcceptsNull = AllowsNull(new NullabilityInfoContext().Create(property).WriteState, property.PropertyType),
             IsRequired = IsMarkedRequired(property, requiredIsSet)
                 && !IsOfIdentity(property.ReflectedType!, property.Name),
         };
@@ -92,7 +93,7 @@ internal sealed class RequestMember
     internal static RequestMember Of(FieldInfo field, bool requiredIsSet, JsonSerializerOptions json) =>
         new(parameter: null, field, field.Name, field.FieldType, json)
         {
-            AcceptsNull = Allows(new NullabilityInfoContext().Create(field).WriteState, field.FieldType),
+            AcceptsNull = AllowsNull(new NullabilityInfoContext().Create(field).WriteState, field.FieldType),
             IsRequired = IsMarkedRequired(field, requiredIsSet),
         };
 
@@ -102,9 +103,9 @@ internal sealed class RequestMember
         && (name.Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase)
             || name.Equals(nameof(IIdentified.MayBeRepeated), StringComparison.OrdinalIgnoreCase));
 
-    internal bool CanBeRead => _declared is PropertyInfo { GetMethod: not null } or FieldInfo;
+    internal bool CanBeRead => _member is PropertyInfo { GetMethod: not null } or FieldInfo;
 
-    internal object? ReadFrom(object request) => _declared switch
+    internal object? ReadFrom(object request) => _member switch
     {
         PropertyInfo { GetMethod: not null } property => property.GetValue(request),
         FieldInfo field => field.GetValue(request),
@@ -113,10 +114,10 @@ internal sealed class RequestMember
 
     internal void WriteTo(object request, object? value)
     {
-        if (_declared is PropertyInfo property)
+        if (_member is PropertyInfo property)
             property.SetValue(request, value);
         else
-            ((FieldInfo)_declared!).SetValue(request, value);
+            ((FieldInfo)_member!).SetValue(request, value);
     }
 
     private static bool IsMarkedRequired(MemberInfo declared, bool requiredIsSet) =>
@@ -124,6 +125,6 @@ internal sealed class RequestMember
         || (!requiredIsSet && declared.IsDefined(typeof(System.Runtime.CompilerServices.RequiredMemberAttribute)));
 
     // Code without nullable annotations does not say what it accepts, so null is allowed.
-    private static bool Allows(NullabilityState state, Type type) =>
+    private static bool AllowsNull(NullabilityState state, Type type) =>
         type.IsValueType ? Nullable.GetUnderlyingType(type) is not null : state != NullabilityState.NotNull;
 }

@@ -17,7 +17,7 @@ internal sealed class RouteParameterCheck(IServiceProvider services)
         MemberSource[] sources = [.. (binder as MemberBinder)?.Sources ?? (binder as BodyBinder)?.Sources ?? []];
         IEnumerable<string> problems =
             from parameter in pattern.Parameters
-            where !Array.Exists(sources, source => Binds(parameter, source))
+            where !Array.Exists(sources, source => BindsParameter(parameter, source))
             from source in sources
             where source is BodySource or TextSource { Location: ValueLocation.Query or ValueLocation.Form }
             let member = source.Member
@@ -30,7 +30,7 @@ internal sealed class RouteParameterCheck(IServiceProvider services)
             Warnings.Warn(WarningCode.RouteParameterNotBound, problem);
     }
 
-    private static bool Binds(RoutePatternParameterPart parameter, MemberSource source) =>
+    private static bool BindsParameter(RoutePatternParameterPart parameter, MemberSource source) =>
         source.Location == ValueLocation.Route
         && source.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase);
 

@@ -17,7 +17,7 @@ internal sealed class SourceFinder(
 {
     /// <summary>Finds the source. Returns null if neither an attribute, the type nor the route decides.</summary>
     internal MemberSource? Find(RequestMember member) =>
-        ByAttribute(member) ?? ByType(member) ?? (MemberSource?)ByOwnMethod(member) ?? ByRoute(member);
+        FindByAttribute(member) ?? FindByType(member) ?? (MemberSource?)ByOwnMethod(member) ?? FindByRoute(member);
 
     /// <summary>Reads a value from text.</summary>
     /// <exception cref="InvalidOperationException">The type cannot be read from text.</exception>
@@ -28,7 +28,7 @@ internal sealed class SourceFinder(
 
     internal static string Describe(RequestMember member) => $"The member {member.Name} of {member.Owner.Name}";
 
-    private MemberSource? ByAttribute(RequestMember member)
+    private MemberSource? FindByAttribute(RequestMember member)
     {
         if (member.Attributes.OfType<FromUserClaimAttribute>().FirstOrDefault() is { } claim)
             return new UserClaimSource(member, claim.ClaimType);
@@ -60,7 +60,7 @@ internal sealed class SourceFinder(
         return null;
     }
 
-    private static MemberSource? ByType(RequestMember member)
+    private static MemberSource? FindByType(RequestMember member)
     {
         Type type = member.Type;
         if (type == typeof(HttpContext))
@@ -90,7 +90,7 @@ internal sealed class SourceFinder(
             return new DelegateSource(member, ValueLocation.Form, name, static input => input.Form?.Files);
         if (type == typeof(IFormCollection))
             return new DelegateSource(member, ValueLocation.Form, name, static input => input.Form);
-        return FileSource.Reads(type) ? new FileSource(member, name) : null;
+        return FileSource.IsFile(type) ? new FileSource(member, name) : null;
     }
 
     private BindAsyncSource? ByOwnMethod(RequestMember member) =>
@@ -99,7 +99,7 @@ internal sealed class SourceFinder(
             ? new BindAsyncSource(member, bind)
             : null;
 
-    private TextSource? ByRoute(RequestMember member) =>
+    private TextSource? FindByRoute(RequestMember member) =>
         (pattern?.GetParameter(member.Name) ?? pattern?.GetParameter(member.JsonName)) is { } parameter
         && TextValueParser.Of(member.Type) is { } parser
             ? new TextSource(member, ValueLocation.Route, parameter.Name, parser)

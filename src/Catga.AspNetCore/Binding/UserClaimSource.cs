@@ -25,12 +25,12 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
         ?? ClaimsOf(user).FirstOrDefault(claim => claim.Type == claim.Subject?.NameClaimType);
 
     /// <summary>Lists the names of the members that have the attribute, including base constructors.</summary>
-    internal static IEnumerable<string> MarkedIn(Type? type) => type is null
+    internal static IEnumerable<string> ListClaimMembers(Type? type) => type is null
         ? []
         : type.GetProperties(Instance).Where(IsMarked).Select(property => property.Name)
             .Concat(type.GetConstructors(Instance).SelectMany(constructor => constructor.GetParameters())
                 .Where(IsMarked).Select(parameter => parameter.Name!))
-            .Concat(MarkedIn(type.BaseType));
+            .Concat(ListClaimMembers(type.BaseType));
 
     /// <summary>Finds a member with the attribute in these types, or in the objects that they contain.</summary>
     internal static string? FindInside(IEnumerable<Type> types)
@@ -42,7 +42,7 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
         {
             if (!seen.Add(type))
                 continue;
-            if (MarkedIn(type).FirstOrDefault() is { } name)
+            if (ListClaimMembers(type).FirstOrDefault() is { } name)
                 return $"{type.Name}.{name}";
             foreach (Type part in PartsOf(type))
                 open.Enqueue(part);

@@ -13,7 +13,7 @@ internal static class EndpointDescription
     private const string Problem = "application/problem+json";
 
     /// <summary>Describes what the endpoint reads. The pattern includes all its groups.</summary>
-    internal static IEnumerable<object> OfInput(
+    internal static IEnumerable<object> DescribeInput(
         Type request, RequestBinder binder, RoutePattern pattern, JsonSerializerOptions application)
     {
         IReadOnlyList<MemberSource> members = binder is MemberBinder { Sources: var sources } ? sources : [];
@@ -39,7 +39,7 @@ internal static class EndpointDescription
     }
 
     /// <summary>Describes the header with the idempotency key, if the endpoint or a member reads it.</summary>
-    internal static IEnumerable<object> OfHeader(Type request, RequestBinder binder, string header, bool takesKey)
+    internal static IEnumerable<object> DescribeKey(Type request, RequestBinder binder, string header, bool takesKey)
     {
         IReadOnlyList<MemberSource> sources = (binder as MemberBinder)?.Sources ?? [];
         bool isRead = takesKey || sources.Any(source => source.Member.Type.IsAssignableTo(typeof(IBindAsyncOnlyValue)));
@@ -51,14 +51,14 @@ internal static class EndpointDescription
         }
     }
 
-    internal static object OfResponse(Type response) => response == typeof(Unit)
+    internal static object DescribeResponse(Type response) => response == typeof(Unit)
         ? new ProducesResponseTypeAttribute(StatusCodes.Status204NoContent)
         : new ProducesResponseTypeAttribute(response, StatusCodes.Status200OK, Json);
 
-    internal static object OfEvents(Type item) =>
+    internal static object DescribeEvents(Type item) =>
         new ProducesResponseTypeMetadata(StatusCodes.Status200OK, item, ["text/event-stream"]);
 
-    internal static IEnumerable<object> OfErrors(IEnumerable<int> statuses) => statuses.Distinct().Order()
+    internal static IEnumerable<object> DescribeErrors(IEnumerable<int> statuses) => statuses.Distinct().Order()
         .Select(status => new ProducesResponseTypeAttribute(typeof(ProblemDetails), status, Problem));
 
     // The client must send a parameter of the route, even if only a filter or a function of the application reads it.
@@ -104,9 +104,9 @@ internal static class EndpointDescription
             yield return new NoCookieRedirect();
         yield return new DescribedValue("$body", Array.TrueForAll(body, source => !source.IsRequired), false, () =>
         {
-            Type type = body is [var single] && single.Member == binder.Unnamed?.Member
+            Type type = body is [var single] && single.Member == binder.ImplicitBody?.Member
                 ? single.Member.Type
-                : OpenApiBodyTypeFactory.Create(request, body, LeftOut(binder.Sources.Except(body)), application);
+                : OpenApiBodyTypeFactory.Create(request, body, OmittedNames(binder.Sources.Except(body)), application);
             return new DescribedParameter("body", type, request, original: null, [new FromBodyAttribute()]);
         });
     }
@@ -116,7 +116,7 @@ internal static class EndpointDescription
             ? request
             : OpenApiBodyTypeFactory.Create(request, binder.Sources.Where(IsShown), leftOut: [], application);
 
-    private static IEnumerable<string> LeftOut(IEnumerable<MemberSource> sources) => sources
+    private static IEnumerable<string> OmittedNames(IEnumerable<MemberSource> sources) => sources
         .Where(source => !RequestMember.IsOfIdentity(source.Member.Owner, source.Member.Name))
         .Select(source => char.ToUpperInvariant(source.Member.Name[0]) + source.Member.Name[1..]);
 

@@ -22,8 +22,8 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
     private readonly ProcessHeartbeat? _heartbeat;
     private readonly ThreadPoolStarvationMonitor? _pool;
     private LeaseConnection? _connection;
-    private Task _running = Task.CompletedTask;
-    private LeaseRecord? _unchanged;
+    private Task _runningTask = Task.CompletedTask;
+    private LeaseRecord? _unchangedLease;
     private volatile bool _isLocked;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
@@ -66,8 +66,9 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
         finally
         {
             // If a row can be read, but an update of the same row has timed out, that update is blocked by a lock.
-            _isLocked = records.Any(record => record.Name == _unchanged?.Name && record.Version == _unchanged.Version);
-            _unchanged = _isLocked ? _unchanged : null;
+            _isLocked = records.Any(
+                record => record.Name == _unchangedLease?.Name && record.Version == _unchangedLease.Version);
+            _unchangedLease = _isLocked ? _unchangedLease : null;
         }
     }
 
@@ -81,7 +82,7 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
         }
         catch (OperationCanceledException) when (seen?.Name == LeaseRecord.Leader || _lock == FileLock)
         {
-            _unchanged = seen;
+            _unchangedLease = seen;
             throw;
         }
     }
@@ -103,10 +104,10 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
         if (Interlocked.Exchange(ref _connection, null) is not { } connection)
             return;
 
-        if (_running.IsCompleted)
+        if (_runningTask.IsCompleted)
             connection.Dispose();
         else
-            _ = connection.DisposeAfterAsync(_running);
+            _ = connection.DisposeAfterAsync(_runningTask);
     }
 
     // Some drivers do not return when the server hangs. The work is then abandoned, and its connection is not reused.
@@ -115,7 +116,7 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
     {
         LeaseConnection connection = _connection ??= new LeaseConnection(_database, _statementTimeout, _pool);
         Task<T> running = connection.BeginAsync(() => work(connection, cancellationToken));
-        _running = running;
+        _runningTask = running;
         try
         {
             return await running.WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -7,19 +7,19 @@ namespace Catga.Cluster.Database.Leases;
 /// </remarks>
 internal sealed class DatabaseCopyGuard(NodeDescription self, ISessionLocks? locks, LeaseTracker tracker)
 {
-    private HashSet<(string Name, long Version)>? _unverified;
+    private HashSet<(string Name, long Version)>? _unverifiedLeases;
 
     /// <summary>Whether the holder of a lease may use another database.</summary>
-    public bool IsUnverified(LeaseRecord record) => _unverified?.Contains((record.Name, record.Version)) == true;
+    public bool IsUnverified(LeaseRecord record) => _unverifiedLeases?.Contains((record.Name, record.Version)) == true;
 
     /// <summary>Checks which of the leases that were just read may be copies.</summary>
     public async Task VerifyAsync(CancellationToken cancellationToken)
     {
-        _unverified ??= [.. tracker.Records.Where(MayBeCopy).Select(record => (record.Name, record.Version))];
+        _unverifiedLeases ??= [.. tracker.Records.Where(MayBeCopy).Select(record => (record.Name, record.Version))];
         if (tracker.Find(LeaseRecord.Leader) is { Node.SessionLock: { } process } leader && IsUnverified(leader)
             && locks?.Own is not null && await locks.IsHeldHereAsync(process, cancellationToken).ConfigureAwait(false))
         {
-            _unverified.Remove((leader.Name, leader.Version));
+            _unverifiedLeases.Remove((leader.Name, leader.Version));
         }
     }
 

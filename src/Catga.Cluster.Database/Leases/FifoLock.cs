@@ -7,14 +7,14 @@ namespace Catga.Cluster.Database.Leases;
 /// </remarks>
 internal sealed class FifoLock
 {
-    private Task _last = Task.CompletedTask;
+    private Task _lastTurn = Task.CompletedTask;
 
     /// <summary>Acquires the lock. The caller releases it by completing the returned source.</summary>
     public async Task<TaskCompletionSource> EnterAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         TaskCompletionSource handle = new();
-        Task before = Interlocked.Exchange(ref _last, handle.Task);
+        Task before = Interlocked.Exchange(ref _lastTurn, handle.Task);
         try
         {
             await before.WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -18,7 +18,7 @@ internal sealed class LeaderLease(
     public LeaseRecord? Record { get; private set; }
 
     /// <summary>How long this node leads without another renewal.</summary>
-    public TimeSpan Remaining => _lease?.Remaining ?? Timeout.InfiniteTimeSpan;
+    public TimeSpan TimeLeft => _lease?.Remaining ?? Timeout.InfiniteTimeSpan;
 
     /// <summary>When the last successful renewal was sent.</summary>
     public TimeSpan RenewedAt { get; private set; }

@@ -24,7 +24,7 @@ internal sealed class LeaseEngine
     private readonly SubscriberNotifier<LeaseEngine> _subscribers;
     private readonly CancellationTokenSource _stopped = new();
     private readonly ThreadPoolStarvationMonitor? _pool;
-    private readonly Lazy<Task> _running;
+    private readonly Lazy<Task> _runTask;
     private volatile NodeDescription? _duplicateNode;
     private volatile bool _isFailing;
     private long _refusedTerm;
@@ -35,7 +35,7 @@ internal sealed class LeaseEngine
     {
         (_store, _policy, _lifetime, _logger, _pool) = (store, policy, lifetime, logger, pool);
         _clock = clock?.Value ?? new DedicatedTimers(BootClock.Best);
-        _running = new Lazy<Task>(BeginAsync);
+        _runTask = new Lazy<Task>(BeginAsync);
         _subscribers = new SubscriberNotifier<LeaseEngine>(keepsAll: false, logger);
         _elector = new LeaseLeaderElector(store, policy, _clock, () => _subscribers.Publish(this));
     }
@@ -119,7 +119,7 @@ internal sealed class LeaseEngine
         }
     }
 
-    public void Start() => _ = _running.Value;
+    public void Start() => _ = _runTask.Value;
 
     // Starts before other hosted services, because they may wait for a leader during startup.
     public Task StartingAsync(CancellationToken cancellationToken)
@@ -140,8 +140,8 @@ internal sealed class LeaseEngine
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await _stopped.CancelAsync().ConfigureAwait(false);
-        if (_running.IsValueCreated)
-            await _running.Value.ConfigureAwait(false);
+        if (_runTask.IsValueCreated)
+            await _runTask.Value.ConfigureAwait(false);
         try
         {
             await _elector.LeaveAsync(cancellationToken).ConfigureAwait(false);
@@ -252,7 +252,7 @@ internal sealed class LeaseEngine
     // A leader tries again quickly after a failure, and notices the end of its lease in time.
     private TimeSpan NextDelay(TimeSpan delay)
     {
-        TimeSpan left = _elector.Remaining;
+        TimeSpan left = _elector.TimeLeft;
         if (left < TimeSpan.Zero)
             return delay;
         return left < _policy.PollInterval ? left + TimeSpan.FromMilliseconds(1) : _policy.PollInterval;

@@ -20,10 +20,10 @@ internal sealed class LeaseLeaderElector
     private readonly TimeProvider _clock;
     private readonly LeaseTracker _tracker;
     private readonly LeaderLease _leader;
-    private readonly NodeLease _own;
+    private readonly NodeLease _ownLease;
     private readonly QuickTakeover? _quick;
     private readonly DatabaseCopyGuard _copy;
-    private readonly Action _changed;
+    private readonly Action _onChanged;
     private readonly FifoLock _gate = new();
     private EngineStatus _status;
     private EngineLeadership? _reportedLeadership;
@@ -36,13 +36,13 @@ internal sealed class LeaseLeaderElector
     /// </summary>
     public LeaseLeaderElector(ILeaseStore store, LeaseAcquisitionPolicy policy, TimeProvider clock, Action changed)
     {
-        (_store, _policy, _clock, _changed) = (store, policy, clock, changed);
+        (_store, _policy, _clock, _onChanged) = (store, policy, clock, changed);
         _tracker = new LeaseTracker(clock);
         _leader = new LeaderLease(store, policy, _tracker, clock);
-        _own = new NodeLease(store, policy, _tracker, clock);
+        _ownLease = new NodeLease(store, policy, _tracker, clock);
         _quick = policy.Self.SessionLock is not null && store is ISessionLocks locks ? new(locks, clock) : null;
         _copy = new DatabaseCopyGuard(policy.Self, store as ISessionLocks, _tracker);
-        _status = EngineStatusFactory.Create(policy.Self, _tracker, _own, _copy, held: null, former: null);
+        _status = EngineStatusFactory.Create(policy.Self, _tracker, _ownLease, _copy, held: null, former: null);
     }
 
     /// <summary>Whether this process listens on the address of the node.</summary>
@@ -63,12 +63,12 @@ internal sealed class LeaseLeaderElector
     public EngineLeadership? Leadership => _leader.Leadership;
 
     /// <summary>How long this node leads without another renewal; infinite when it does not lead.</summary>
-    public TimeSpan Remaining => _leader.Remaining;
+    public TimeSpan TimeLeft => _leader.TimeLeft;
 
     /// <summary>Another process that has the name of this node; null when there is none.</summary>
-    public NodeDescription? DuplicateNode => _own.DuplicateNode;
+    public NodeDescription? DuplicateNode => _ownLease.DuplicateNode;
 
-    private bool CanLead => _own.IsHeld && !IsStopping && _policy.Self.Role == MemberRole.Voter
+    private bool CanLead => _ownLease.IsHeld && !IsStopping && _policy.Self.Role == MemberRole.Voter
         && Now >= _ineligibleUntil && !IsDrained && !_tracker.HasDeletedLeader;
 
     private IEnumerable<NodeDescription> Successors => _tracker.Records
@@ -188,7 +188,7 @@ internal sealed class LeaseLeaderElector
         async limited =>
         {
             await _leader.ReleaseAsync(successor: null, limited).ConfigureAwait(false);
-            await _own.RemoveAsync(limited).ConfigureAwait(false);
+            await _ownLease.RemoveAsync(limited).ConfigureAwait(false);
             return true;
         },
         cancellationToken);
@@ -210,9 +210,9 @@ internal sealed class LeaseLeaderElector
         }
 
         // Never renew twice in a row: with the long backoff after failures, this node would never read again.
-        _hasAnnounced = !_hasAnnounced && _own.IsHeld && IsDue(_own.Age, _policy.HeartbeatInterval);
+        _hasAnnounced = !_hasAnnounced && _ownLease.IsHeld && IsDue(_ownLease.Age, _policy.HeartbeatInterval);
         if (_hasAnnounced)
-            await _own.RenewAsync(cancellationToken).ConfigureAwait(false);
+            await _ownLease.RenewAsync(cancellationToken).ConfigureAwait(false);
         else
             await PollLeasesAsync(cancellationToken).ConfigureAwait(false);
         return leads || !_hasAnnounced;
@@ -235,13 +235,13 @@ internal sealed class LeaseLeaderElector
     {
         _tracker.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
         await _copy.VerifyAsync(cancellationToken).ConfigureAwait(false);
-        await _own.CheckAsync(IsListening, cancellationToken).ConfigureAwait(false);
+        await _ownLease.CheckAsync(IsListening, cancellationToken).ConfigureAwait(false);
         LeaseRecord? leader = _tracker.Find(LeaseRecord.Leader);
         if (_leader.Record is { } held)
         {
             if (leader?.Holder != held.Holder)
                 await _leader.EndAsync().ConfigureAwait(false);
-            else if (_own.IsRemoved)
+            else if (_ownLease.IsRemoved)
                 await _leader.ReleaseAsync(successor: null, cancellationToken).ConfigureAwait(false);
             else
                 await ForgetNodesAsync(cancellationToken).ConfigureAwait(false);
@@ -280,7 +280,7 @@ internal sealed class LeaseLeaderElector
         {
             if (_leader.Record is not null && Leadership is null)
                 await _leader.EndAsync().ConfigureAwait(false);
-            TimeSpan longest = _leader.Record is not null && Remaining < _policy.Renewal ? Remaining : _policy.Renewal;
+            TimeSpan longest = _leader.Record is not null && TimeLeft < _policy.Renewal ? TimeLeft : _policy.Renewal;
             using CancellationTokenSource limit = new(longest, _clock);
             using CancellationTokenSource either =
                 CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
@@ -297,18 +297,19 @@ internal sealed class LeaseLeaderElector
         {
             if (_leader.Record is not null && Leadership is null)
                 await _leader.EndAsync().ConfigureAwait(false);
-            bool isNews = Report();
+            bool isNews = UpdateStatus();
             lockHandle.SetResult();
             if (isNews)
-                _changed();
+                _onChanged();
         }
     }
 
     /// <summary>Updates the status.</summary>
     /// <returns>Whether the status or the leadership has changed.</returns>
-    private bool Report()
+    private bool UpdateStatus()
     {
-        EngineStatus next = EngineStatusFactory.Create(_policy.Self, _tracker, _own, _copy, _leader.Record, _status);
+        EngineStatus next =
+            EngineStatusFactory.Create(_policy.Self, _tracker, _ownLease, _copy, _leader.Record, _status);
         EngineLeadership? leadership = Leadership;
         if (ReferenceEquals(next, _status) && leadership == _reportedLeadership)
             return false;

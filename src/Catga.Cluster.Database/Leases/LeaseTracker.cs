@@ -4,7 +4,7 @@ namespace Catga.Cluster.Database.Leases;
 /// <remarks>It compares no times of different machines, so a clock that is wrong or jumps does no harm.</remarks>
 internal sealed class LeaseTracker(TimeProvider clock)
 {
-    private Dictionary<string, (LeaseRecord Record, long Since)> _known = new(StringComparer.Ordinal);
+    private Dictionary<string, (LeaseRecord Record, long Since)> _leases = new(StringComparer.Ordinal);
     private (LeaseRecord Record, long Since)? _deletedLeader;
     private long _leaderKnownAt;
 
@@ -15,7 +15,7 @@ internal sealed class LeaseTracker(TimeProvider clock)
     public bool HasDeletedLeader => _deletedLeader is { } deleted
         && clock.GetElapsedTime(deleted.Since) < TimeSpan.FromMilliseconds(deleted.Record.Milliseconds);
 
-    public IEnumerable<LeaseRecord> Records => _known.Values.Select(known => known.Record);
+    public IEnumerable<LeaseRecord> Records => _leases.Values.Select(known => known.Record);
 
     /// <summary>Records the leases that were just read.</summary>
     public void Update(IReadOnlyList<LeaseRecord> records)
@@ -24,7 +24,7 @@ internal sealed class LeaseTracker(TimeProvider clock)
         Dictionary<string, (LeaseRecord, long)> next = new(StringComparer.Ordinal);
         foreach (LeaseRecord record in records)
         {
-            bool isSame = _known.TryGetValue(record.Name, out (LeaseRecord Record, long Since) known)
+            bool isSame = _leases.TryGetValue(record.Name, out (LeaseRecord Record, long Since) known)
                 && known.Record.Version == record.Version && known.Record.Holder == record.Holder;
             next[record.Name] = isSame ? known : (record, now);
             if (record.Name == LeaseRecord.Leader && known.Record?.Holder != record.Holder)
@@ -35,19 +35,19 @@ internal sealed class LeaseTracker(TimeProvider clock)
             _deletedLeader = null;
         else if (Find(LeaseRecord.Leader) is { IsHeld: true } held)
             _deletedLeader = (held, now);
-        _known = next;
+        _leases = next;
     }
 
     public LeaseRecord? Find(string name) =>
-        _known.TryGetValue(name, out (LeaseRecord Record, long Since) known) ? known.Record : null;
+        _leases.TryGetValue(name, out (LeaseRecord Record, long Since) known) ? known.Record : null;
 
     /// <summary>How long this node has seen the same version of a lease; zero if it does not know the lease.</summary>
-    public TimeSpan UnchangedFor(string name) => _known.TryGetValue(name, out (LeaseRecord Record, long Since) known)
+    public TimeSpan UnchangedFor(string name) => _leases.TryGetValue(name, out (LeaseRecord Record, long Since) known)
         ? clock.GetElapsedTime(known.Since)
         : TimeSpan.Zero;
 
     /// <summary>Whether the holder has been silent for this many lease durations, so others may take over.</summary>
     public bool HasExpired(LeaseRecord record, double times = 1) =>
-        _known.ContainsKey(record.Name)
+        _leases.ContainsKey(record.Name)
         && UnchangedFor(record.Name) >= TimeSpan.FromMilliseconds(record.Milliseconds) * times;
 }

@@ -13,7 +13,7 @@ internal sealed class QuickTakeover(ISessionLocks locks, TimeProvider clock)
 
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
 
-    private string? _reached;
+    private string? _reachedNode;
     private (long Version, TimeSpan Since)? _suspect;
     private TimeSpan _heldAt;
 
@@ -55,10 +55,10 @@ internal sealed class QuickTakeover(ISessionLocks locks, TimeProvider clock)
             return false;
 
         // A wrong address, or a server that has not started, also refuses. So require one accepted connection first.
-        if (_reached != leader.Holder)
+        if (_reachedNode != leader.Holder)
         {
             if (await AddressProbe.IsListeningAsync(endpoint, clock, cancellationToken).ConfigureAwait(false) == true)
-                _reached = leader.Holder;
+                _reachedNode = leader.Holder;
             return false;
         }
 

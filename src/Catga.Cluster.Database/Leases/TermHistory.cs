@@ -7,7 +7,7 @@ internal sealed class TermHistory
 {
     // Maps each term to the first term of its series. No other node has led during a series.
     private readonly ConcurrentDictionary<long, long> _series = new();
-    private readonly ConcurrentDictionary<long, bool> _released = new();
+    private readonly ConcurrentDictionary<long, bool> _releasedTerms = new();
 
     /// <summary>Records a term before it is stored, because a commit can see it before the engine does.</summary>
     /// <param name="term">The new term.</param>
@@ -18,10 +18,10 @@ internal sealed class TermHistory
     /// <summary>Forgets a term that was not stored, because another node was faster.</summary>
     public void Remove(long term) => _series.TryRemove(term, out _);
 
-    public void Release(long term) => _released[term] = true;
+    public void Release(long term) => _releasedTerms[term] = true;
 
     /// <summary>Whether this node has given up a term while it still led.</summary>
-    public bool IsReleased(long term) => _released.ContainsKey(term);
+    public bool IsReleased(long term) => _releasedTerms.ContainsKey(term);
 
     /// <summary>Whether both terms belong to this process, and no other node has led between them.</summary>
     public bool AreConsecutive(long earlier, long later) =>

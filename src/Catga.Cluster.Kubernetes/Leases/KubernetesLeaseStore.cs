@@ -8,7 +8,7 @@ namespace Catga.Cluster.Kubernetes.Leases;
 internal sealed class KubernetesLeaseStore(KubernetesConnection server, KubernetesLeaseMapper mapper)
     : ILeaseStore, IDisposable
 {
-    private Dictionary<string, (LeaseRecord Record, V1Lease Object)> _known = new(StringComparer.Ordinal);
+    private Dictionary<string, (LeaseRecord Record, V1Lease Object)> _knownLeases = new(StringComparer.Ordinal);
 
     // A list without a resourceVersion contains every change that was confirmed before.
     public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
@@ -20,10 +20,10 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
             ?? throw new IOException("The server does not support leases, so it is not a Kubernetes API server.");
 
         // Ignore objects that were copied under another name.
-        _known = list.Items.Select(lease => (Record: KubernetesLeaseMapper.Read(lease), Object: lease))
+        _knownLeases = list.Items.Select(lease => (Record: KubernetesLeaseMapper.Read(lease), Object: lease))
             .Where(known => known.Object.Name() == mapper.NameOf(known.Record.Name))
             .ToDictionary(known => known.Record.Name, StringComparer.Ordinal);
-        return [.. _known.Values.Select(known => known.Record)];
+        return [.. _knownLeases.Values.Select(known => known.Record)];
     }
 
     public async Task<bool> TryChangeAsync(LeaseRecord? seen, LeaseRecord? next, CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
         if (seen is null)
             return await TryCreateAsync(next!, cancellationToken).ConfigureAwait(false);
 
-        if (!_known.TryGetValue(seen.Name, out (LeaseRecord Record, V1Lease Object) known)
+        if (!_knownLeases.TryGetValue(seen.Name, out (LeaseRecord Record, V1Lease Object) known)
             || (known.Record.Version, known.Record.Holder) != (seen.Version, seen.Holder))
         {
             return false;
@@ -69,7 +69,7 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
 
         // Usually another node created it first. If not, throw, or no leader would be elected and no error shown.
         await ReadAsync(cancellationToken).ConfigureAwait(false);
-        return _known.ContainsKey(next.Name) ? false : throw new InvalidOperationException(
+        return _knownLeases.ContainsKey(next.Name) ? false : throw new InvalidOperationException(
             $"The lease {mapper.NameOf(next.Name)} cannot be created in the namespace {server.Namespace}. Another "
             + $"program has a lease with this name and without the label {mapper.Selector}, or the namespace does not "
             + "exist. Pass a different name to AddKubernetesEngine.");
@@ -78,7 +78,7 @@ internal sealed class KubernetesLeaseStore(KubernetesConnection server, Kubernet
     private bool Keep(LeaseRecord record, V1Lease? written)
     {
         if (written is not null)
-            _known[record.Name] = (record, written);
+            _knownLeases[record.Name] = (record, written);
         return written is not null;
     }
 }

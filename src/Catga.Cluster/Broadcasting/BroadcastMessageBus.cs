@@ -27,14 +27,14 @@ internal sealed class BroadcastMessageBus(
     private const string ThisNode = "";
     private const int MaxCached = 10_000;
 
-    private readonly ConcurrentDictionary<Guid, ConcurrentDictionary<string, bool>> _handledBy = new();
+    private readonly ConcurrentDictionary<Guid, ConcurrentDictionary<string, bool>> _nodesByMessage = new();
 
     public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
     {
         // Clearing drops messages that the relay has abandoned. At worst, a node receives a message twice.
-        if (_handledBy.Count > MaxCached)
-            _handledBy.Clear();
-        ConcurrentDictionary<string, bool> handled = _handledBy.GetOrAdd(envelope.Id, static _ => new());
+        if (_nodesByMessage.Count > MaxCached)
+            _nodesByMessage.Clear();
+        ConcurrentDictionary<string, bool> handled = _nodesByMessage.GetOrAdd(envelope.Id, static _ => new());
         ForwardedCommand command = new()
         {
             CommandId = Guid.CreateVersion7(), // A new ID keeps a node from returning a cached failure.
@@ -55,7 +55,7 @@ internal sealed class BroadcastMessageBus(
         string?[] failures = [.. (await Task.WhenAll(deliveries).ConfigureAwait(false)).OfType<string>()];
         if (failures.Length > 0)
             throw new IncompleteBroadcastException(string.Join(" ", failures));
-        _handledBy.TryRemove(envelope.Id, out _);
+        _nodesByMessage.TryRemove(envelope.Id, out _);
     }
 
     private async Task<string?> DeliverHereAsync(

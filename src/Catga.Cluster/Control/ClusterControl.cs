@@ -30,7 +30,7 @@ internal sealed class ClusterControl(
             task,
             async holders =>
             {
-                foreach (string other in holders.Nodes.Where(node => holders.Has(PlacementHint.Claimed, key, node)))
+                foreach (string other in holders.Nodes.Where(node => holders.HasHint(PlacementHint.Claimed, key, node)))
                 {
                     if (other != nodeId)
                         _ = await SendAsync(other, withdrawal, cancellationToken).ConfigureAwait(false);

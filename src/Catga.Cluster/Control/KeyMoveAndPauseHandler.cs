@@ -10,7 +10,7 @@ internal sealed class KeyMoveAndPauseHandler(
     DrainedNodes drained, ILogger<KeyChanges> logger, KeyedTaskHost? host = null)
     : IRequestHandler<ClaimKey>, IRequestHandler<PauseKey>, IDisposable
 {
-    private readonly SemaphoreSlim _pausing = new(1);
+    private readonly SemaphoreSlim _pauseLock = new(1);
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(ClaimKey request, CancellationToken cancellationToken)
     {
@@ -30,16 +30,19 @@ internal sealed class KeyMoveAndPauseHandler(
     // The change must not stop halfway if its caller disconnects, or inherit the context of the caller.
     public async ValueTask<CatgaResult<Unit>> HandleAsync(PauseKey request, CancellationToken cancellationToken)
     {
-        if (Find(request.Task)?.Runs.FirstOrDefault(runner => runner.Key == request.Key) is not { Ending: null } runner)
+        if (Find(request.Task)?.Runs.FirstOrDefault(runner => runner.Key == request.Key)
+            is not { TimeSinceCancel: null } runner)
+        {
             return CatgaError.Unavailable("The key is moving to another node. Try again.");
+        }
 
         Task<CatgaError?> change;
         using (ExecutionContext.SuppressFlow())
-            change = Task.Run(() => ChangeAsync(request, runner, host!.Shared), cancellationToken);
+            change = Task.Run(() => ChangeAsync(request, runner, host!.SharedServices), cancellationToken);
         return await change.WaitAsync(cancellationToken).ConfigureAwait(false) is { } error ? error : Unit.Value;
     }
 
-    public void Dispose() => _pausing.Dispose();
+    public void Dispose() => _pauseLock.Dispose();
 
     internal static string Describe(string task, string key) =>
         $"key '{LogSafeText.Escape(key)}' of the task '{LogSafeText.Escape(task)}'";
@@ -69,7 +72,7 @@ internal sealed class KeyMoveAndPauseHandler(
         }
 
         bool staysPaused = false;
-        await _pausing.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        await _pauseLock.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         try
         {
             if (request.IsPaused && await PauseAsync(runner, paused, shared).ConfigureAwait(false) is { } refusal)
@@ -91,7 +94,7 @@ internal sealed class KeyMoveAndPauseHandler(
             // After a failure, the store decides: the run pauses itself again if the store has the pause.
             if (!staysPaused)
                 runner.Resume();
-            _pausing.Release();
+            _pauseLock.Release();
             host!.Wake();
         }
     }

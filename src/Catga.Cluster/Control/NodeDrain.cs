@@ -21,9 +21,9 @@ internal sealed class NodeDrain(
     KeyedTaskHost? taskHost = null)
     : IRequestHandler<ChangeNode>, IRequestHandler<ReportDrain>, IRequestHandler<ConfirmService>, IDisposable
 {
-    private readonly SemaphoreSlim _changing = new(1);
+    private readonly SemaphoreSlim _changeLock = new(1);
     private readonly LogThrottle _logThrottle = new(clock);
-    private Task? _watching;
+    private Task? _watchTask;
     private volatile bool _isLeaving;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(ConfirmService request, CancellationToken cancellationToken) =>
@@ -44,11 +44,11 @@ internal sealed class NodeDrain(
         return await change.WaitAsync(cancellationToken).ConfigureAwait(false) is { } error ? error : Unit.Value;
     }
 
-    public void Dispose() => _changing.Dispose();
+    public void Dispose() => _changeLock.Dispose();
 
     private async Task<CatgaError?> ChangeAsync(bool isDrained, CancellationToken cancellationToken)
     {
-        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _changeLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (!isDrained)
@@ -66,7 +66,7 @@ internal sealed class NodeDrain(
         finally
         {
             _isLeaving = false;
-            _changing.Release();
+            _changeLock.Release();
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class NodeDrain(
     private async Task<CatgaError?> DrainAsync(CancellationToken cancellationToken)
     {
         await SetAsync(isDrained: true, cancellationToken).ConfigureAwait(false);
-        _watching ??= new RestartingTaskRunner(
+        _watchTask ??= new RestartingTaskRunner(
             DrainedNodes.ReportInterval, (failure, _) => ControlLog.ReportFailed(logger, failure), clock)
             .RunAsync(ReportAndResignAsync, cancellationToken);
         if (taskHost is not null)
@@ -203,7 +203,7 @@ internal sealed class NodeDrain(
         using PeriodicTimer timer = new(DrainedNodes.ReportInterval, clock);
         while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
         {
-            await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await _changeLock.WaitAsync(cancellationToken).ConfigureAwait(false);
             try
             {
                 if (!drained.IncludesSelf)
@@ -220,7 +220,7 @@ internal sealed class NodeDrain(
             }
             finally
             {
-                _changing.Release();
+                _changeLock.Release();
             }
         }
     }

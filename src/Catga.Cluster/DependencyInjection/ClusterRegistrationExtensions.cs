@@ -103,7 +103,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, RelativeStatePathCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeartbeatIntervalCheck>());
-        ProcessRole.AddTo(services, ProcessRoleKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
+        ProcessPart.AddTo(services, ProcessPartKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();
         services.AddHostedService<LeaderAbsence>();

@@ -122,7 +122,7 @@ public static class EngineRegistrationExtensions
         services.AddHostedService(static provider => new StateSizeGauge(
             provider.GetRequiredService<IClusterEngine>(),
             node => provider.GetRequiredService<IOptions<RaftHostOptions>>().Value.PersistentStatePath is { } path
-                ? FolderName.In(path, new NodeId(node))
+                ? FolderName.PathIn(path, new NodeId(node))
                 : null));
         services.AddLeaderProbe();
     }
@@ -158,7 +158,7 @@ public static class EngineRegistrationExtensions
     private static string? NameAlone(string? statePath)
     {
         NodeId earlier = EndpointName.DefaultNode(new Uri("http://localhost"));
-        return statePath is not null && Directory.Exists(FolderName.In(statePath, earlier)) ? null : "localhost";
+        return statePath is not null && Directory.Exists(FolderName.PathIn(statePath, earlier)) ? null : "localhost";
     }
 
     /// <summary>The services of the embedded Raft, which <see cref="AddClusterEngine"/> removes.</summary>

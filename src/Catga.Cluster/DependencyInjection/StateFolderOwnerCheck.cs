@@ -25,7 +25,7 @@ internal sealed class StateFolderOwnerCheck(
             return;
         }
 
-        string file = Path.Combine(FolderName.In(path, RunningNode.NameOf(hostOptions.Value)), "application");
+        string file = Path.Combine(FolderName.PathIn(path, RunningNode.NameOf(hostOptions.Value)), "application");
         string? owner = await ReadAsync(file).ConfigureAwait(false);
         if (owner is "")
         {

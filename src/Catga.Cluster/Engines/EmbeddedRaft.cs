@@ -14,7 +14,7 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock)
     private static readonly TimeSpan QuorumRetryTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan QuorumRetryDelay = TimeSpan.FromMilliseconds(250);
 
-    private Translation? _latest;
+    private Translation? _latestTranslation;
 
     public string? FencingRefusal => null;
 
@@ -26,9 +26,9 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock)
         get
         {
             RaftHostStatus source = host.Status;
-            Translation? latest = Volatile.Read(ref _latest);
+            Translation? latest = Volatile.Read(ref _latestTranslation);
             if (!ReferenceEquals(latest?.Source, source))
-                Volatile.Write(ref _latest, latest = new Translation(source, Translate(source, latest)));
+                Volatile.Write(ref _latestTranslation, latest = new Translation(source, Translate(source, latest)));
             return latest!.Status;
         }
     }
@@ -149,7 +149,7 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock)
         IsDiskHanging = source.IsDiskHanging,
         AreFilesLost = source.AreFilesLost,
         Problem = source.Problem,
-        LeftBehind = source.LeftBehind,
+        UnusedNodeFolderWarning = source.UnusedNodeFolderWarning,
     };
 
     private static ClusterMember Translate(HostMember member)

@@ -127,7 +127,7 @@ public sealed record EngineStatus
     public string? Problem { get; init; }
 
     /// <summary>Describes data left behind under an earlier node name or address; null if there is none.</summary>
-    internal string? LeftBehind { get; init; }
+    internal string? UnusedNodeFolderWarning { get; init; }
 
     /// <summary>The cluster members, or the configured members if the cluster has not formed yet.</summary>
     public required IReadOnlyList<ClusterMember> Members { get; init; }

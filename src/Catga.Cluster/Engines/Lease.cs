@@ -11,16 +11,16 @@ namespace Catga.Cluster.Engines;
 internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, CancellationToken elected) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _lost = new();
-    private TimeSpan _until = until;
+    private readonly CancellationTokenSource _lostSource = new();
+    private TimeSpan _expiresAt = until;
     private bool _isOver;
     private ITimer? _expiry;
 
     /// <summary>The leadership; null once the lease has expired, and forever after that.</summary>
-    public EngineLeadership? Leadership => Holds(null) ? new EngineLeadership(term, _lost.Token) : null;
+    public EngineLeadership? Leadership => Holds(null) ? new EngineLeadership(term, _lostSource.Token) : null;
 
     /// <summary>How much time is left; never less than zero.</summary>
-    public TimeSpan Remaining => TimeSpan.FromTicks(long.Max(0, (_until - now()).Ticks));
+    public TimeSpan Remaining => TimeSpan.FromTicks(long.Max(0, (_expiresAt - now()).Ticks));
 
     /// <summary>Extends the lease.</summary>
     /// <returns>False if the lease has already expired, which ends the leadership.</returns>
@@ -39,7 +39,7 @@ internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, Cance
         lock (_lock)
             _isOver = true;
         _expiry?.Dispose();
-        await (_expiry is null ? _lost.CancelAsync() : CancelOnOwnThreadAsync()).ConfigureAwait(false);
+        await (_expiry is null ? _lostSource.CancelAsync() : CancelOnOwnThreadAsync()).ConfigureAwait(false);
     }
 
     private void Expire()
@@ -50,16 +50,16 @@ internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, Cance
             _ = CancelOnOwnThreadAsync();
     }
 
-    private Task CancelOnOwnThreadAsync() => DedicatedThread.RunAsync("catga lost leadership", _lost.Cancel);
+    private Task CancelOnOwnThreadAsync() => DedicatedThread.RunAsync("catga lost leadership", _lostSource.Cancel);
 
     // Reads and renewals share a lock, so a lease that one caller saw as expired can never become valid again.
     private bool Holds(TimeSpan? renewedUntil)
     {
         lock (_lock)
         {
-            _isOver |= elected.IsCancellationRequested || now() >= _until;
+            _isOver |= elected.IsCancellationRequested || now() >= _expiresAt;
             if (!_isOver && renewedUntil is { } until)
-                _until = until;
+                _expiresAt = until;
             return !_isOver;
         }
     }

@@ -136,7 +136,7 @@ internal sealed class RequestSigner
     }
 
     /// <summary>Whether a body matches the signed digest of its request.</summary>
-    public static bool Covers(SignedRequest request, ReadOnlySpan<byte> body)
+    public static bool MatchesDigest(SignedRequest request, ReadOnlySpan<byte> body)
     {
         Span<byte> digest = stackalloc byte[Length];
         Hash(body, digest);
@@ -230,12 +230,12 @@ internal sealed class RequestSigner
         private const int Length = 64 * 1024;
         private const int BitsPerWord = 64;
 
-        private readonly ulong[] _seen = new ulong[Length / BitsPerWord];
+        private readonly ulong[] _seenBits = new ulong[Length / BitsPerWord];
         private long _newest;
 
         public bool TryPass(long counter)
         {
-            lock (_seen)
+            lock (_seenBits)
             {
                 if (counter <= _newest - Length)
                     return false;
@@ -250,7 +250,7 @@ internal sealed class RequestSigner
             }
         }
 
-        private ref ulong WordOf(long counter) => ref _seen[counter % Length / BitsPerWord];
+        private ref ulong WordOf(long counter) => ref _seenBits[counter % Length / BitsPerWord];
 
         private static ulong BitOf(long counter) => 1UL << (int)(counter % BitsPerWord);
     }

@@ -64,7 +64,7 @@ internal sealed class ClusterHealthCheck(
         }
 
         // The node stays in service, because its data may have been left on purpose.
-        return result.Status == HealthStatus.Healthy && engine.Status.LeftBehind is { } leftBehind
+        return result.Status == HealthStatus.Healthy && engine.Status.UnusedNodeFolderWarning is { } leftBehind
             ? HealthCheckResult.Degraded(leftBehind, data: result.Data)
             : result;
     }

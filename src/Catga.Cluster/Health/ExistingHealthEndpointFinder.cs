@@ -14,7 +14,7 @@ namespace Catga.Cluster.Health;
 /// </remarks>
 internal static class ExistingHealthEndpointFinder
 {
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>Returns the conditions of <c>UseHealthChecks</c> and <c>Map</c> in a pipeline.</summary>
@@ -66,5 +66,5 @@ internal static class ExistingHealthEndpointFinder
 
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Without the fields, Catga answers itself.")]
     private static FieldInfo[] FieldsOf(Type? type) =>
-        type is null ? [] : [.. type.GetFields(Declared), .. FieldsOf(type.BaseType)];
+        type is null ? [] : [.. type.GetFields(DeclaredMembers), .. FieldsOf(type.BaseType)];
 }

@@ -25,7 +25,7 @@ internal sealed class HealthStartupFilter(
     /// <summary>The tag that adds a check to <see cref="Ready"/>, in addition to the cluster check.</summary>
     public const string ReadyTag = "catga-ready";
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+    private static readonly JsonSerializerOptions IndentedJson = new() { WriteIndented = true };
 
     private readonly ConcurrentDictionary<string, bool> _isOfCatga = new(StringComparer.Ordinal);
     private Func<HttpContext, bool>[] _branches = [];
@@ -121,7 +121,7 @@ internal sealed class HealthStartupFilter(
             : StatusCodes.Status200OK;
         context.Response.Headers.CacheControl = "no-store, no-cache";
         context.Response.ContentType = "application/json; charset=utf-8";
-        string answer = Describe(report, context.RequestServices).ToJsonString(Indented);
+        string answer = Describe(report, context.RequestServices).ToJsonString(IndentedJson);
         await context.Response.WriteAsync(answer, context.RequestAborted).ConfigureAwait(false);
     }
 

@@ -26,23 +26,23 @@ internal sealed class BatchedLockClient(
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan NotifyTimeout = TimeSpan.FromMilliseconds(500);
 
-    private readonly ConcurrentDictionary<DistributedLock, BatchedLock> _held = new();
-    private readonly ChangeSignal _released = new();
-    private volatile CachedHolders _known = new(Digest: null, KeyHolders.Read([]));
+    private readonly ConcurrentDictionary<DistributedLock, BatchedLock> _heldLocks = new();
+    private readonly ChangeSignal _lockReleased = new();
+    private volatile CachedHolders _cachedHolders = new(Digest: null, KeyHolders.Read([]));
 
-    public Task NextRelease => _released.Next;
+    public Task NextRelease => _lockReleased.Next;
 
     private string Node => engine.Status.NodeId;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(KeysReleased request, CancellationToken cancellationToken)
     {
-        _released.Fire();
+        _lockReleased.Fire();
         return new(CatgaResult.Success());
     }
 
     public async Task<CatgaResult<KeyHoldersSnapshot>> ReadAsync(CancellationToken cancellationToken)
     {
-        CachedHolders known = _known;
+        CachedHolders known = _cachedHolders;
         CatgaResult<HolderList> answer =
             await QueryAsync(new ListHolders(known.Digest), cancellationToken).ConfigureAwait(false);
         if (answer.Error?.Code == ClusterErrorCodes.UnknownMessage)
@@ -56,7 +56,7 @@ internal sealed class BatchedLockClient(
             return error;
 
         if (list.ByNode is not null)
-            _known = known = new(list.Digest, KeyHolders.Read(list.ByNode));
+            _cachedHolders = known = new(list.Digest, KeyHolders.Read(list.ByNode));
         return new KeyHoldersSnapshot(known.Tasks, list.IsInGracePeriod);
     }
 
@@ -91,7 +91,7 @@ internal sealed class BatchedLockClient(
         DistributedLock?[] granted =
         [
             .. asked.Zip(replies, (one, reply) =>
-                reply is { IsHeld: true } ? Hold(one with { Token = reply.Token }, askedAt) : null),
+                reply is { IsHeld: true } ? HoldLock(one with { Token = reply.Token }, askedAt) : null),
         ];
 
         // Without a response, the leader may have granted a lock that nobody uses, so release it.
@@ -100,7 +100,7 @@ internal sealed class BatchedLockClient(
         return granted;
     }
 
-    public Task RenewAsync(string prefix, CancellationToken cancellationToken) => Task.WhenAll(_held.ToArray()
+    public Task RenewAsync(string prefix, CancellationToken cancellationToken) => Task.WhenAll(_heldLocks.ToArray()
         .Where(held => held.Key.IsValid && held.Key.Resource.StartsWith(prefix, StringComparison.Ordinal))
         .Chunk(MaxPerBatch).Select(async part =>
         {
@@ -118,7 +118,7 @@ internal sealed class BatchedLockClient(
 
     public async Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
     {
-        BatchedLock[] released = [.. locks.Select(_held.GetValueOrDefault).OfType<BatchedLock>()];
+        BatchedLock[] released = [.. locks.Select(_heldLocks.GetValueOrDefault).OfType<BatchedLock>()];
         foreach (DistributedLock held in locks)
             await held.DisposeAsync().ConfigureAwait(false);
 
@@ -128,18 +128,18 @@ internal sealed class BatchedLockClient(
 
         foreach (BatchedLock[] part in released.Chunk(MaxPerBatch))
             await SendAsync(LockAction.Release, part, cancellationToken).ConfigureAwait(false);
-        if (Array.Exists(released, each => HolderList.Includes(each.Resource)))
+        if (Array.Exists(released, each => HolderList.IsKeyedTaskLock(each.Resource)))
             await NotifyOthersAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public Task NotifyAsync(CancellationToken cancellationToken)
     {
-        _released.Fire();
+        _lockReleased.Fire();
         return NotifyOthersAsync(cancellationToken);
     }
 
     private async Task NotifyOthersAsync(CancellationToken cancellationToken) =>
-        await Task.WhenAll(_known.Tasks.Values.SelectMany(task => task.Nodes).Distinct().Except([Node]).Select(
+        await Task.WhenAll(_cachedHolders.Tasks.Values.SelectMany(task => task.Nodes).Distinct().Except([Node]).Select(
             node => AskAsync<Unit>(
                 async token =>
                     (await messenger.SendToNodeAsync(node, new KeysReleased(), token).ConfigureAwait(false)).Result,
@@ -147,13 +147,13 @@ internal sealed class BatchedLockClient(
                 cancellationToken))).ConfigureAwait(false);
 
     // Unlike application locks, these locks survive a leader change even if the leader's own node holds them.
-    private DistributedLock Hold(BatchedLock granted, long askedAt)
+    private DistributedLock HoldLock(BatchedLock granted, long askedAt)
     {
         Grant grant = new(this);
-        DistributedLock held = grant.Held = new(
+        DistributedLock held = grant.GrantedLock = new(
             granted.Resource, new FencingToken(granted.Token), options.Value.TimeToRely, askedAt, grant, clock,
             pool.Timers);
-        _held[held] = granted;
+        _heldLocks[held] = granted;
         kept.Add(held, new(LockAction.Renew, granted.Resource, granted.Holder, Node: Node, Token: granted.Token));
         if (!held.IsValid)
             Forget(held);
@@ -162,7 +162,7 @@ internal sealed class BatchedLockClient(
 
     private void Forget(DistributedLock? held)
     {
-        if (held is not null && _held.TryRemove(held, out BatchedLock? batched))
+        if (held is not null && _heldLocks.TryRemove(held, out BatchedLock? batched))
             kept.Remove(batched.Holder);
     }
 
@@ -241,7 +241,7 @@ internal sealed class BatchedLockClient(
 
     private sealed class Grant(BatchedLockClient locks) : ILockGrant
     {
-        public DistributedLock? Held { get; set; }
+        public DistributedLock? GrantedLock { get; set; }
 
         public bool IsBatched => true;
 
@@ -250,13 +250,13 @@ internal sealed class BatchedLockClient(
 
         public ValueTask ReleaseAsync()
         {
-            locks.Forget(Held);
+            locks.Forget(GrantedLock);
             return default;
         }
 
         public void Lose(CancellationTokenSource lost)
         {
-            locks.Forget(Held);
+            locks.Forget(GrantedLock);
             lost.Cancel();
         }
     }

@@ -8,13 +8,13 @@ internal sealed class KeyBalancer
     private const int ToleratedPartOfShare = 10;
 
     private readonly KeyHolders _holders;
-    private readonly string[] _working;
+    private readonly string[] _workingNodes;
     private readonly string[] _free;
     private readonly string[] _refused;
     private readonly Dictionary<string, int> _totals;
     private readonly Dictionary<string, int> _targets = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _gains = new(StringComparer.Ordinal);
-    private readonly List<(string Key, string Node)> _assigned = [];
+    private readonly List<(string Key, string Node)> _assignments = [];
     private bool _isUneven;
 
     /// <summary>Counts the keys that are held.</summary>
@@ -26,7 +26,7 @@ internal sealed class KeyBalancer
     public KeyBalancer(
         string name, IEnumerable<string> listed, KeyHolders holders, int maxKeys, Dictionary<string, int> totals)
     {
-        (Name, _holders, _totals, _working) = (name, holders, totals, holders.FindWorkingNodes());
+        (Name, _holders, _totals, _workingNodes) = (name, holders, totals, holders.FindWorkingNodes());
 
         // In the order of their hashes, so that neighbors such as the newest tenants do not share a node.
         string[] unheld =
@@ -42,7 +42,7 @@ internal sealed class KeyBalancer
         // A key that keeps failing does not count as load, so that it does not displace one that runs.
         foreach ((string key, string node) in holders.NodeOfKey)
         {
-            if (holders.Nodes.Contains(node) && !holders.Has(PlacementHint.Failed, key, node))
+            if (holders.Nodes.Contains(node) && !holders.HasHint(PlacementHint.Failed, key, node))
                 Add(node, 1);
         }
     }
@@ -52,47 +52,47 @@ internal sealed class KeyBalancer
     /// <summary>Assigns each free key to a node, and balances the keys of this task.</summary>
     public void Assign()
     {
-        if (_working.Length == 0)
+        if (_workingNodes.Length == 0)
             return;
 
         string[] ordinary = [.. _free.Where(key => !TryAssignByHint(key))];
 
         // The keys that remain after the division go to nodes that have one of them already, and then to those with
         // the fewest keys of other tasks.
-        int all = _working.Sum(node => _targets[node]) + ordinary.Length;
-        (int share, int remaining) = int.DivRem(all, _working.Length);
-        Dictionary<string, int> quotas = _working
+        int all = _workingNodes.Sum(node => _targets[node]) + ordinary.Length;
+        (int share, int remaining) = int.DivRem(all, _workingNodes.Length);
+        Dictionary<string, int> quotas = _workingNodes
             .OrderBy(node => _targets[node] <= share)
             .ThenBy(node => _totals[node] - _targets[node])
             .ThenBy(node => KeyAssignmentPlan.Hash($"{Name}/{node}"))
             .Select((node, index) => (node, index < remaining ? share + 1 : share))
             .ToDictionary(StringComparer.Ordinal);
         int assigned = 0;
-        foreach (string node in _working)
+        foreach (string node in _workingNodes)
         {
             while (assigned < ordinary.Length && _targets[node] < quotas[node])
-                Give(ordinary[assigned++], node);
+                AssignKey(ordinary[assigned++], node);
         }
 
-        if (IsUneven(_working.Max(node => _targets[node]) - _working.Min(node => _targets[node]), share))
+        if (IsUneven(_workingNodes.Max(node => _targets[node]) - _workingNodes.Min(node => _targets[node]), share))
         {
-            foreach (string node in _working)
-                Move(node, quotas[node] - _targets[node]);
+            foreach (string node in _workingNodes)
+                MoveKeys(node, quotas[node] - _targets[node]);
         }
     }
 
     /// <summary>Moves one key to a node that has fewer keys in total, if that keeps this task even.</summary>
     public bool TryEvenOutTotals()
     {
-        string[] nodes = [.. _working.OrderBy(node => _totals[node])];
+        string[] nodes = [.. _workingNodes.OrderBy(node => _totals[node])];
         int share = nodes.Sum(node => _totals[node]) / int.Max(1, nodes.Length);
         foreach (string from in Enumerable.Reverse(nodes))
         {
             if (Array.Find(nodes, to => _targets[to] < _targets[from] && IsUneven(_totals[from] - _totals[to], share))
                 is { } to)
             {
-                Move(from, -1);
-                Move(to, 1);
+                MoveKeys(from, -1);
+                MoveKeys(to, 1);
                 return true;
             }
         }
@@ -102,9 +102,9 @@ internal sealed class KeyBalancer
 
     public KeyAssignmentPlan PlanOf(string node) => new(
         _free,
-        Own: [.. _assigned.Where(each => each.Node == node).Select(each => each.Key)],
+        Own: [.. _assignments.Where(each => each.Node == node).Select(each => each.Key)],
         _refused,
-        MaxOwnKeys: _isUneven && _working.Contains(node) ? _targets[node] : null,
+        MaxOwnKeys: _isUneven && _workingNodes.Contains(node) ? _targets[node] : null,
         Receivers: [.. _gains.Where(each => each.Value > 0).Select(each => each.Key)]);
 
     private static bool IsUneven(int difference, int share) => difference > int.Max(1, share / ToleratedPartOfShare);
@@ -112,19 +112,19 @@ internal sealed class KeyBalancer
     private bool TryAssignByHint(string key)
     {
         string? node = _holders.FindMoveTarget(key) ?? (!_holders.HasFailed(key) ? null : _holders.Nodes.MinBy(
-            each => (_holders.Has(PlacementHint.Failed, key, each), _targets[each], _totals[each])));
+            each => (_holders.HasHint(PlacementHint.Failed, key, each), _targets[each], _totals[each])));
         if (node is not null)
-            Give(key, node);
+            AssignKey(key, node);
         return node is not null;
     }
 
-    private void Give(string key, string node)
+    private void AssignKey(string key, string node)
     {
-        _assigned.Add((key, node));
+        _assignments.Add((key, node));
         Add(node, 1);
     }
 
-    private void Move(string node, int count)
+    private void MoveKeys(string node, int count)
     {
         _isUneven = true;
         _gains[node] = _gains.GetValueOrDefault(node) + count;

@@ -61,7 +61,7 @@ internal sealed class KeyHolders
         return tasks;
     }
 
-    public bool Has(PlacementHint hint, string key, string node) =>
+    public bool HasHint(PlacementHint hint, string key, string node) =>
         _hints.GetValueOrDefault((hint, key))?.Contains(node) == true;
 
     public bool IsPaused(string key) => _hints.ContainsKey((PlacementHint.Paused, key));
@@ -69,7 +69,7 @@ internal sealed class KeyHolders
     public bool HasFailed(string key) => _hints.ContainsKey((PlacementHint.Failed, key));
 
     public bool FailsEverywhere(string key) =>
-        HasFailed(key) && Nodes.All(node => Has(PlacementHint.Failed, key, node));
+        HasFailed(key) && Nodes.All(node => HasHint(PlacementHint.Failed, key, node));
 
     /// <summary>Returns the node that has requested a move of the key to itself; null if none has.</summary>
     public string? FindMoveTarget(string key) =>
@@ -89,7 +89,8 @@ internal sealed class KeyHolders
         if (broken.Count > 0)
         {
             broken.ExceptWith(
-                NodeOfKey.Where(each => !Has(PlacementHint.Failed, each.Key, each.Value)).Select(each => each.Value));
+                NodeOfKey.Where(each => !HasHint(PlacementHint.Failed, each.Key, each.Value))
+                    .Select(each => each.Value));
         }
 
         return Nodes.IsSubsetOf(broken) ? [.. Nodes] : [.. Nodes.Except(broken, StringComparer.Ordinal)];

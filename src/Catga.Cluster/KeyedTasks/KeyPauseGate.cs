@@ -9,23 +9,23 @@ internal sealed class KeyPauseGate
 {
     private readonly Lock _lock = new();
     private readonly ChangeSignal _changed = new();
-    private CancellationTokenSource? _running = new();
+    private CancellationTokenSource? _runCancellation = new();
     private bool _isPermitOut;
 
-    public bool IsPaused => Volatile.Read(ref _running) is null;
+    public bool IsPaused => Volatile.Read(ref _runCancellation) is null;
 
     /// <summary>Cancels the current permit, and gives out no further one.</summary>
     /// <returns>A task that completes when the callbacks of the permit have run.</returns>
     public Task PauseAsync()
     {
         lock (_lock)
-            return Interlocked.Exchange(ref _running, null)?.CancelAsync() ?? Task.CompletedTask;
+            return Interlocked.Exchange(ref _runCancellation, null)?.CancelAsync() ?? Task.CompletedTask;
     }
 
     public void Resume()
     {
         lock (_lock)
-            _running ??= new();
+            _runCancellation ??= new();
         _changed.Fire();
     }
 
@@ -43,7 +43,7 @@ internal sealed class KeyPauseGate
             Task changed = _changed.Next;
             lock (_lock)
             {
-                if (_running is { } running)
+                if (_runCancellation is { } running)
                 {
                     _isPermitOut = true;
                     return new Permit(this, running.Token);

@@ -13,31 +13,31 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
     private readonly LogThrottle _logThrottle = new(shared.Clock);
-    private Task _reading = Task.CompletedTask;
+    private Task _readTask = Task.CompletedTask;
     private long? _askedAt;
-    private volatile KeySourceResult? _listed;
+    private volatile KeySourceResult? _lastList;
     private volatile string? _failure;
 
     /// <summary>The keys that can run; null before they were read for the first time.</summary>
-    public IReadOnlySet<string>? Keys => _listed?.Keys;
+    public IReadOnlySet<string>? Keys => _lastList?.Keys;
 
     /// <summary>Sentences about the keys that cannot run, and about a source that fails.</summary>
-    public IEnumerable<string> Problems => new[] { _listed?.Refusal, _failure }.OfType<string>();
+    public IEnumerable<string> Problems => new[] { _lastList?.Refusal, _failure }.OfType<string>();
 
     public bool IsDue => _askedAt is not { } askedAt
-        || shared.Clock.GetElapsedTime(askedAt) >= (_listed is null ? shared.Round : shared.Options.RefreshInterval);
+        || shared.Clock.GetElapsedTime(askedAt) >= (_lastList is null ? shared.Round : shared.Options.RefreshInterval);
 
     /// <summary>
     /// Reads the keys again. A slow source must not delay this round, so a late result is used in a later one.
     /// </summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        if (!_reading.IsCompleted || (task.FixedKeys is not null && _listed is not null))
+        if (!_readTask.IsCompleted || (task.FixedKeys is not null && _lastList is not null))
             return;
 
         _askedAt = shared.Clock.GetTimestamp();
-        _reading = ReadAsync(cancellationToken);
-        await _reading.WaitAsync(shared.Round, shared.Clock, cancellationToken)
+        _readTask = ReadAsync(cancellationToken);
+        await _readTask.WaitAsync(shared.Round, shared.Clock, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -50,11 +50,11 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
             // On another thread, because the source may block, and without waiting for one that ignores its token.
             KeySourceResult listed =
                 await Task.Run(() => ListAsync(token), token).WaitAsync(token).ConfigureAwait(false);
-            if (listed.Refusal is { } refusal && refusal != _listed?.Refusal)
+            if (listed.Refusal is { } refusal && refusal != _lastList?.Refusal)
                 KeyedTaskLog.Refused(shared.Logger, refusal);
-            if (listed.Keys.Count == 0 && _listed is { Keys.Count: > 0 and var before })
+            if (listed.Keys.Count == 0 && _lastList is { Keys.Count: > 0 and var before })
                 KeyedTaskLog.SourceIsEmpty(shared.Logger, task.Name, before);
-            (_listed, _failure) = (listed, null);
+            (_lastList, _failure) = (listed, null);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

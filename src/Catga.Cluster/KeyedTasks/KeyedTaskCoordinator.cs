@@ -11,21 +11,21 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     public const int MaxLocksPerAcquire = 500;
 
     private readonly KeySourceCache _keyCache = new(task, shared);
-    private readonly UnservedKeyTracker _unserved = new(task.Name, shared);
+    private readonly UnservedKeyTracker _unservedKeys = new(task.Name, shared);
     private readonly Dictionary<string, KeyedTaskRunner> _runs = new(StringComparer.Ordinal);
 
     // A key that returns because no other node lists it must not be given up repeatedly.
-    private readonly HashSet<string> _givenUp = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _givenUpKeys = new(StringComparer.Ordinal);
 
     // Without a store, this is the only record that outlives the holder of a paused key.
-    private readonly HashSet<string> _paused = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _pausedKeys = new(StringComparer.Ordinal);
     private DistributedLock? _membership;
     private long _joinedAt;
     private string[] _nodes = [];
     private (int Count, long? ChangedAt) _failures;
     private long _steadySince;
     private bool _isFresh;
-    private bool _takes;
+    private bool _takesKeys;
     private volatile KeyedTaskRunner[] _current = [];
 
     public KeyedTaskDefinition Definition => task;
@@ -36,13 +36,13 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     public IReadOnlySet<string>? Keys => _keyCache.Keys;
 
     /// <summary>The keys that no node ran in the last round, although they should have.</summary>
-    public int UnservedKeys => _unserved.Unserved;
+    public int UnservedKeys => _unservedKeys.UnservedCount;
 
     /// <summary>The runners of this node's keys, including those that are stopping. Thread-safe.</summary>
     public IReadOnlyList<KeyedTaskRunner> Runs => _current;
 
     /// <summary>Sentences that describe the problems of the last round. Thread-safe.</summary>
-    public IReadOnlyList<string> Problems => _unserved.Sentences;
+    public IReadOnlyList<string> Problems => _unservedKeys.Sentences;
 
     /// <summary>Whether the last round has found nothing to do, now or later.</summary>
     public bool IsSettled { get; private set; }
@@ -53,7 +53,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         foreach (KeyedTaskRunner runner in _current)
             runner.End();
         Hints.Clear();
-        _unserved.Clear();
+        _unservedKeys.Clear();
         IsSettled = _current.Length == 0;
         await Hints.PublishAsync(_current, mayTake: false, cancellationToken).ConfigureAwait(false);
         if (_membership is { } membership)
@@ -72,10 +72,11 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         if (ended.Length == 0)
             return;
 
-        string[] lost = [.. ended.Where(runner => !runner.Held.IsValid).Select(runner => runner.Key)];
+        string[] lost = [.. ended.Where(runner => !runner.HeldLock.IsValid).Select(runner => runner.Key)];
         if (lost.Length > 0)
             KeyedTaskLog.Lost(shared.Logger, task.Name, KeyListFormatter.Join(lost), shared.TimeToLive);
-        await shared.Locks.ReleaseAsync([.. ended.Select(each => each.Held)], cancellationToken).ConfigureAwait(false);
+        await shared.Locks.ReleaseAsync([.. ended.Select(each => each.HeldLock)], cancellationToken)
+            .ConfigureAwait(false);
         foreach (KeyedTaskRunner runner in ended)
         {
             _runs.Remove(runner.Key);
@@ -104,7 +105,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         TrackNodes(holders, isSteady: grants && isMember);
 
         // Wait for other nodes that are starting or have also lost their locks, because they need a round to join.
-        _takes = grants && isMember && (skipsDelays || shared.Clock.GetElapsedTime(_joinedAt) > shared.Round * 1.5);
+        _takesKeys = grants && isMember && (skipsDelays || shared.Clock.GetElapsedTime(_joinedAt) > shared.Round * 1.5);
     }
 
     /// <summary>
@@ -115,7 +116,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     public async Task<bool> ConfirmKeysAsync(
         CatgaResult<KeyHoldersSnapshot> view, KeyAssignmentPlan plan, CancellationToken cancellationToken)
     {
-        if (!_takes || _isFresh || Choose(plan, HoldersIn(view)).Length == 0)
+        if (!_takesKeys || _isFresh || ChooseKeys(plan, HoldersIn(view)).Length == 0)
             return false;
         await _keyCache.RefreshAsync(cancellationToken).ConfigureAwait(false);
         return _isFresh = true;
@@ -128,25 +129,25 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     {
         KeyHolders holders = HoldersIn(view);
         IEnumerable<KeyedTaskRunner> removed = _current.Where(runner => _keyCache.Keys?.Contains(runner.Key) == false);
-        End("they are no longer listed", removed, isRemoved: true);
+        EndRuns("they are no longer listed", removed, isRemoved: true);
         if (_keyCache.Keys is { } listed)
             Hints.Update(_runs, listed);
-        if (_takes)
+        if (_takesKeys)
             PassOn(holders);
-        if (_takes && (skipsDelays || IsStable()))
+        if (_takesKeys && (skipsDelays || IsStable()))
             GiveUp(FindSurplus(plan, holders));
-        if (_takes && _isFresh)
-            await LockAndStartAsync(Choose(plan, holders), holders, cancellationToken).ConfigureAwait(false);
-        else if (!_takes && view.IsSuccess && _keyCache.Keys is not null)
+        if (_takesKeys && _isFresh)
+            await LockAndStartAsync(ChooseKeys(plan, holders), holders, cancellationToken).ConfigureAwait(false);
+        else if (!_takesKeys && view.IsSuccess && _keyCache.Keys is not null)
             await JoinAsync(cancellationToken).ConfigureAwait(false);
         if (view is { IsSuccess: true, Value.IsInGracePeriod: false })
             await Hints.PublishAsync(_current, mayTake: true, cancellationToken).ConfigureAwait(false);
 
-        _unserved.Update(_keyCache, plan, holders, _runs, view.Error);
+        _unservedKeys.Update(_keyCache, plan, holders, _runs, view.Error);
         IsSettled = _keyCache.Keys is null
             ? _keyCache.Problems.Any()
-            : _takes && plan.Free.Length == 0 && FindSurplus(plan, holders).Length == 0 && Hints.ArePublished
-                && _current.All(runner => runner.Ending is null && !runner.WaitsForFence);
+            : _takesKeys && plan.Free.Length == 0 && FindSurplus(plan, holders).Length == 0 && Hints.ArePublished
+                && _current.All(runner => runner.TimeSinceCancel is null && !runner.WaitsForFence);
     }
 
     /// <summary>Remembers which keys are paused. A drained node does that too, because it can be resumed.</summary>
@@ -156,9 +157,9 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
             return;
 
         KeyHolders holders = HoldersIn(view);
-        _paused.RemoveWhere(
+        _pausedKeys.RemoveWhere(
             key => holders.NodeOfKey.ContainsKey(key) && _runs.GetValueOrDefault(key)?.IsPaused != true);
-        _paused.UnionWith(holders.PausedKeys);
+        _pausedKeys.UnionWith(holders.PausedKeys);
     }
 
     private KeyHolders HoldersIn(CatgaResult<KeyHoldersSnapshot> view) =>
@@ -179,19 +180,19 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
         _nodes = [.. holders.Nodes];
         _steadySince = shared.Clock.GetTimestamp();
-        _givenUp.Clear();
+        _givenUpKeys.Clear();
     }
 
     private void PassOn(KeyHolders holders)
     {
-        End("another node has asked for them",
+        EndRuns("another node has asked for them",
             _current.Where(runner => (holders.FindMoveTarget(runner.Key) ?? self) != self));
 
         // The Failed hint must be published first. Otherwise, the key could be assigned to this node again.
         KeyedTaskRunner[] failing =
         [
-            .. _current.Where(runner => runner is { KeepsFailing: true, Ending: null }
-                && holders.Has(PlacementHint.Failed, runner.Key, self) && !holders.FailsEverywhere(runner.Key)),
+            .. _current.Where(runner => runner is { KeepsFailing: true, TimeSinceCancel: null }
+                && holders.HasHint(PlacementHint.Failed, runner.Key, self) && !holders.FailsEverywhere(runner.Key)),
         ];
         if (KeyListFormatter.Join([.. failing.Select(runner => runner.Key)]) is { Length: > 0 } names)
             KeyedTaskLog.PassesOnFailing(shared.Logger, task.Name, names);
@@ -212,12 +213,12 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     }
 
     // Also takes keys that stay free, because their assigned node does not list them or cannot start them.
-    private string[] Choose(KeyAssignmentPlan plan, KeyHolders holders)
+    private string[] ChooseKeys(KeyAssignmentPlan plan, KeyHolders holders)
     {
         TimeSpan longest = shared.TimeToLive * 1.5;
         IEnumerable<string> left = shared.Clock.GetElapsedTime(_steadySince) > longest
             ? plan.Free.Where(key =>
-                _unserved.FreeFor(key) > longest * (holders.Has(PlacementHint.Failed, key, self) ? 2 : 1))
+                _unservedKeys.FreeFor(key) > longest * (holders.HasHint(PlacementHint.Failed, key, self) ? 2 : 1))
             : [];
         return [.. plan.Own.Union(left, StringComparer.Ordinal).Where(key => !_runs.ContainsKey(key))];
     }
@@ -232,7 +233,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
                 .ConfigureAwait(false);
             foreach ((string key, DistributedLock? held) in part.Zip(locks).Where(each => each.Second is not null))
             {
-                KeyedTaskRunner runner = _runs[key] = new(task, key, held!, _paused.Contains(key), shared);
+                KeyedTaskRunner runner = _runs[key] = new(task, key, held!, _pausedKeys.Contains(key), shared);
                 _ = runner.Completion.ContinueWith(_ => wake(), TaskScheduler.Default);
                 taken.Add(key);
             }
@@ -244,8 +245,8 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
         if (KeyListFormatter.Join(taken) is { Length: > 0 } names)
             KeyedTaskLog.Took(shared.Logger, task.Name, names);
-        _givenUp.ExceptWith(taken.Where(key => holders.HasFailed(key) || holders.FindMoveTarget(key) is not null));
-        if (KeyListFormatter.Join([.. taken.Where(_givenUp.Contains)]) is { Length: > 0 } returned)
+        _givenUpKeys.ExceptWith(taken.Where(key => holders.HasFailed(key) || holders.FindMoveTarget(key) is not null));
+        if (KeyListFormatter.Join([.. taken.Where(_givenUpKeys.Contains)]) is { Length: > 0 } returned)
             KeyedTaskLog.TookBack(shared.Logger, task.Name, returned);
     }
 
@@ -256,13 +257,14 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
             return [];
 
         KeyedTaskRunner[] running =
-            [.. _current.Where(each => each.Ending is null && !holders.Has(PlacementHint.Failed, each.Key, self))];
+            [.. _current.Where(each =>
+                each.TimeSinceCancel is null && !holders.HasHint(PlacementHint.Failed, each.Key, self))];
         string[] receivers =
-            [.. plan.Receivers.Where(node => !holders.Has(PlacementHint.MoreMayFail, KeyHolders.NoKey, node))];
+            [.. plan.Receivers.Where(node => !holders.HasHint(PlacementHint.MoreMayFail, KeyHolders.NoKey, node))];
         return
         [
-            .. running.Where(runner => !_givenUp.Contains(runner.Key) && holders.FindMoveTarget(runner.Key) is null
-                    && Array.Exists(receivers, node => !holders.Has(PlacementHint.Failed, runner.Key, node)))
+            .. running.Where(runner => !_givenUpKeys.Contains(runner.Key) && holders.FindMoveTarget(runner.Key) is null
+                    && Array.Exists(receivers, node => !holders.HasHint(PlacementHint.Failed, runner.Key, node)))
                 .OrderBy(runner => KeyAssignmentPlan.Hash(runner.Key))
                 .Take(running.Length - most),
         ];
@@ -273,14 +275,14 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         if (surplus.Length == 0)
             return;
 
-        _givenUp.IntersectWith(_keyCache.Keys!);
-        _givenUp.UnionWith(surplus.Select(runner => runner.Key));
-        End("other nodes have fewer keys", surplus);
+        _givenUpKeys.IntersectWith(_keyCache.Keys!);
+        _givenUpKeys.UnionWith(surplus.Select(runner => runner.Key));
+        EndRuns("other nodes have fewer keys", surplus);
     }
 
-    private void End(string reason, IEnumerable<KeyedTaskRunner> runs, bool isRemoved = false)
+    private void EndRuns(string reason, IEnumerable<KeyedTaskRunner> runs, bool isRemoved = false)
     {
-        KeyedTaskRunner[] ending = [.. runs.Where(runner => runner.Ending is null)];
+        KeyedTaskRunner[] ending = [.. runs.Where(runner => runner.TimeSinceCancel is null)];
         if (ending.Length == 0)
             return;
 

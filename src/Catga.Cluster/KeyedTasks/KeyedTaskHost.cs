@@ -28,7 +28,7 @@ internal sealed class KeyedTaskHost(
     private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly ChangeSignal _changed = new();
-    private readonly CancellationTokenSource _leaving = new();
+    private readonly CancellationTokenSource _leavingSource = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Meter _meter = new(ClusterTelemetry.MeterName);
@@ -39,7 +39,7 @@ internal sealed class KeyedTaskHost(
 
     public IReadOnlyList<KeyedTaskCoordinator> Tasks => _tasks;
 
-    public KeyedTaskServices Shared => shared;
+    public KeyedTaskServices SharedServices => shared;
 
     /// <summary>Completes when this node has had its first round, in which it joins the others.</summary>
     public Task FirstRound => _firstRound.Task;
@@ -90,7 +90,7 @@ internal sealed class KeyedTaskHost(
 
     public async Task HandOverAsync(CancellationToken cancellationToken)
     {
-        Cancel(_leaving);
+        Cancel(_leavingSource);
         await _rounds.WaitAsync(cluster.Value.HandOverTimeout, shared.Clock, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -100,7 +100,7 @@ internal sealed class KeyedTaskHost(
     // A task that needs longer than the hand-over keeps its key for as long as the host waits.
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        Cancel(_leaving);
+        Cancel(_leavingSource);
         await _rounds.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (KeyedTaskCoordinator task in _tasks.Where(task => task.Runs.Count > 0))
         {
@@ -117,7 +117,7 @@ internal sealed class KeyedTaskHost(
     public void Dispose()
     {
         Cancel(_stopped);
-        Cancel(_leaving);
+        Cancel(_leavingSource);
         _meter.Dispose();
     }
 
@@ -171,7 +171,7 @@ internal sealed class KeyedTaskHost(
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
-        CancellationToken leaving = _leaving.Token;
+        CancellationToken leaving = _leavingSource.Token;
         while (!leaving.IsCancellationRequested)
         {
             (Task changed, Task released) = (_changed.Next, shared.Locks.NextRelease);

@@ -14,7 +14,7 @@ internal sealed class KeyedTaskRunner : IDisposable
     private const int FailuresUntilMove = 3;
 
     private readonly KeyedTaskDefinition _task;
-    private readonly KeyedTaskServices _shared;
+    private readonly KeyedTaskServices _services;
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly KeyPauseGate _pause = new();
@@ -35,7 +35,7 @@ internal sealed class KeyedTaskRunner : IDisposable
     public KeyedTaskRunner(
         KeyedTaskDefinition task, string key, DistributedLock held, bool isPaused, KeyedTaskServices shared)
     {
-        (_task, _shared, Held) = (task, shared, held);
+        (_task, _services, HeldLock) = (task, shared, held);
         _fence = new(task.Name, key, held.FencingToken.Value);
         _downSince = shared.Clock.GetTimestamp();
         if (isPaused)
@@ -47,19 +47,19 @@ internal sealed class KeyedTaskRunner : IDisposable
 
     public string Key => _fence.Key;
 
-    public DistributedLock Held { get; }
+    public DistributedLock HeldLock { get; }
 
     /// <summary>Completes when the task has ended for good. It never fails.</summary>
     public Task Completion { get; }
 
     /// <summary>Whether the store has never accepted the fencing token, so that the task could not start yet.</summary>
-    public bool WaitsForFence => !_isFenced && _shared.Fences is not null && !IsPaused;
+    public bool WaitsForFence => !_isFenced && _services.Fences is not null && !IsPaused;
 
     public bool IsPaused => _pause.IsPaused;
 
     /// <summary>Whether the task has been running for so long that its earlier failures no longer count.</summary>
     public bool IsSteady =>
-        _isRunning && _shared.Clock.GetElapsedTime(Volatile.Read(ref _startedAt)) > _shared.DowntimeThreshold;
+        _isRunning && _services.Clock.GetElapsedTime(Volatile.Read(ref _startedAt)) > _services.DowntimeThreshold;
 
     /// <summary>Whether the task has failed so often, and for so long, that another node should try.</summary>
     public bool KeepsFailing => _keepsFailing && !IsSteady && !IsPaused;
@@ -71,19 +71,19 @@ internal sealed class KeyedTaskRunner : IDisposable
     public Task Started => _started.Task;
 
     /// <summary>How long ago the task was cancelled; null if it was not.</summary>
-    public TimeSpan? Ending
+    public TimeSpan? TimeSinceCancel
     {
         get
         {
             lock (_lock)
-                return _endedAt is { } endedAt ? _shared.Clock.GetElapsedTime(endedAt) : null;
+                return _endedAt is { } endedAt ? _services.Clock.GetElapsedTime(endedAt) : null;
         }
     }
 
     /// <summary>Why the task has not run steadily for a while, and does not run now; otherwise null.</summary>
     public string? Obstacle =>
-        !_isRunning && !IsPaused && Ending is null
-        && _shared.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _shared.DowntimeThreshold
+        !_isRunning && !IsPaused && TimeSinceCancel is null
+        && _services.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _services.DowntimeThreshold
             ? _isLoading ? StillLoading : _failure ?? "is waiting for the store to accept its fencing token"
             : null;
 
@@ -95,7 +95,7 @@ internal sealed class KeyedTaskRunner : IDisposable
         {
             if (_endedAt is not null)
                 return;
-            (_endedAt, _isRemoved) = (_shared.Clock.GetTimestamp(), isRemoved);
+            (_endedAt, _isRemoved) = (_services.Clock.GetTimestamp(), isRemoved);
             LogCallbacks(_end.CancelAsync());
         }
     }
@@ -120,41 +120,41 @@ internal sealed class KeyedTaskRunner : IDisposable
     public void Dispose() => _end.Dispose();
 
     private void LogCallbacks(Task cancelling) => _ = cancelling.ContinueWith(
-        failed => KeyedTaskLog.CallbackFailed(_shared.Logger, failed.Exception!, _task.Name, LogSafeText.Escape(Key)),
+        failed => KeyedTaskLog.CallbackFailed(_services.Logger, failed.Exception!, _task.Name, LogSafeText.Escape(Key)),
         CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
 
     private void ForgetFailures()
     {
-        Volatile.Write(ref _downSince, _shared.Clock.GetTimestamp());
+        Volatile.Write(ref _downSince, _services.Clock.GetTimestamp());
         (_failures, _keepsFailing) = (0, false);
     }
 
     private async Task RunAsync()
     {
-        _shared.Owned?.AddRefusal(Held.Resource, FindRefusal);
-        using (Held.Lost.UnsafeRegister(_ => End(), state: null))
+        _services.OwnedKeys?.AddRefusal(HeldLock.Resource, FindRefusal);
+        using (HeldLock.Lost.UnsafeRegister(_ => End(), state: null))
         {
-            await new RestartingTaskRunner(_shared.Options.RetryDelay, OnFailure, _shared.Clock)
+            await new RestartingTaskRunner(_services.Options.RetryDelay, OnFailure, _services.Clock)
                 .RunAsync<IExclusiveWorkPermit>(_pause.TakeAsync, (_, token) => AttemptAsync(token), _end.Token)
                 .ConfigureAwait(false);
         }
 
         End();
-        _shared.Owned?.RemoveRefusal(Held.Resource);
+        _services.OwnedKeys?.RemoveRefusal(HeldLock.Resource);
         _started.TrySetResult();
-        if (_isRemoved && Held.IsValid)
-            await _shared.RemoveFenceAsync(_fence).ConfigureAwait(false);
+        if (_isRemoved && HeldLock.IsValid)
+            await _services.RemoveFenceAsync(_fence).ConfigureAwait(false);
     }
 
     private async Task AttemptAsync(CancellationToken cancellationToken)
     {
-        if (_needsNewToken && Held.IsValid)
+        if (_needsNewToken && HeldLock.IsValid)
             await TakeNewTokenAsync(cancellationToken).ConfigureAwait(false);
-        if (Held.IsValid && _shared.Fences is { } fences)
+        if (HeldLock.IsValid && _services.Fences is { } fences)
         {
-            await _shared.ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
+            await _services.ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
-            _shared.Commands.Context = _shared.Commands.Context with { Fence = _fence };
+            _services.Commands.Context = _services.Commands.Context with { Fence = _fence };
             _isFenced = true;
         }
 
@@ -163,7 +163,7 @@ internal sealed class KeyedTaskRunner : IDisposable
 
         try
         {
-            AsyncServiceScope scope = _shared.Scopes.CreateAsyncScope();
+            AsyncServiceScope scope = _services.Scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
                 IKeyedTask task = (IKeyedTask)scope.ServiceProvider.GetRequiredService(_task.Type);
@@ -174,7 +174,7 @@ internal sealed class KeyedTaskRunner : IDisposable
                         return;
                 }
 
-                Task running = _shared.Owned is { } owned
+                Task running = _services.OwnedKeys is { } owned
                     ? RunAsOwnerAsync(task, owned, cancellationToken)
                     : task.RunAsync(Key, new(_fence.Token), cancellationToken);
                 _started.TrySetResult();
@@ -195,12 +195,12 @@ internal sealed class KeyedTaskRunner : IDisposable
     private bool TryMarkRunning(CancellationToken cancellationToken)
     {
         // After a pause of the process, the timer of the lock may not have fired yet, so check the lock.
-        if (!Held.IsValid)
+        if (!HeldLock.IsValid)
             End();
-        if (Ending is not null || IsPaused || cancellationToken.IsCancellationRequested)
+        if (TimeSinceCancel is not null || IsPaused || cancellationToken.IsCancellationRequested)
             return false;
 
-        Volatile.Write(ref _startedAt, _shared.Clock.GetTimestamp());
+        Volatile.Write(ref _startedAt, _services.Clock.GetTimestamp());
         return _isRunning = true;
     }
 
@@ -210,8 +210,8 @@ internal sealed class KeyedTaskRunner : IDisposable
         (_needsNewToken, _isLoading, _isRunning) = (true, true, false);
         try
         {
-            _shared.Owned?.MarkCaller(
-                Held.Resource, () => _isLoading ? KeyedTaskTransition.Loading : KeyedTaskTransition.None);
+            _services.OwnedKeys?.MarkCaller(
+                HeldLock.Resource, () => _isLoading ? KeyedTaskTransition.Loading : KeyedTaskTransition.None);
             await task.LoadAsync(Key, new(_fence.Token), cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -224,35 +224,35 @@ internal sealed class KeyedTaskRunner : IDisposable
     // Any new lock has a greater token than the key's lock, and a smaller one than the key's next holder gets.
     private async Task TakeNewTokenAsync(CancellationToken cancellationToken)
     {
-        if (await _shared.Locks.TryTakeAsync([$"catga.tokens/{Guid.NewGuid():N}"], cancellationToken)
+        if (await _services.Locks.TryTakeAsync([$"catga.tokens/{Guid.NewGuid():N}"], cancellationToken)
             .ConfigureAwait(false) is not [{ } other])
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new FenceFailure("The leader has not issued a new token for the restart.", cause: null);
         }
 
-        await _shared.Locks.ReleaseAsync([other], cancellationToken).ConfigureAwait(false);
+        await _services.Locks.ReleaseAsync([other], cancellationToken).ConfigureAwait(false);
         (_fence, _needsNewToken) = (_fence with { Token = other.FencingToken.Value }, false);
     }
 
     private ForwardedCommandResponse? FindRefusal() =>
-        IsPaused ? KeyedTaskRefusals.Paused(_fence, _shared)
+        IsPaused ? KeyedTaskRefusals.Paused(_fence, _services)
         : _isLoading ? KeyedTaskRefusals.Loading(_fence)
         : null;
 
     // Running commands finish before the task is canceled, and end before its scope and its lock do.
     private async Task RunAsOwnerAsync(IKeyedTask task, OwnedKeys owned, CancellationToken cancellationToken)
     {
-        KeyOwnershipSession owner = new(Held, _fence, task, _shared.Clock, LogCallbacks) { IsFenced = _isFenced };
+        KeyOwnershipSession owner = new(HeldLock, _fence, task, _services.Clock, LogCallbacks) { IsFenced = _isFenced };
         Task? running = null;
         owned.MarkCaller(
-            Held.Resource,
-            () => owner.Lost.IsCancellationRequested && Held.IsValid && running is not { IsCompleted: true }
+            HeldLock.Resource,
+            () => owner.Lost.IsCancellationRequested && HeldLock.IsValid && running is not { IsCompleted: true }
                 ? KeyedTaskTransition.Stopping
                 : KeyedTaskTransition.None);
         try
         {
-            using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_shared.TimeToFinish), state: null))
+            using (cancellationToken.UnsafeRegister(_ => _ = owner.EndAsync(_services.TimeToFinish), state: null))
             {
                 running = task.RunAsync(Key, new(_fence.Token), owner.Lost);
                 if (!running.IsCompleted)
@@ -281,7 +281,7 @@ internal sealed class KeyedTaskRunner : IDisposable
 
         if (KeyFence.IsPaused(refusal))
             _ = PauseAsync();
-        else if (refusal is not null && Held.IsValid)
+        else if (refusal is not null && HeldLock.IsValid)
             throw new FenceFailure(refusal.Message, cause: null);
     }
 
@@ -300,19 +300,20 @@ internal sealed class KeyedTaskRunner : IDisposable
         string key = LogSafeText.Escape(Key);
         if (failure is FenceFailure)
         {
-            if (_shared.LogThrottle.ShouldLog(_task.Name, _failure))
-                KeyedTaskLog.FenceFailed(_shared.Logger, failure.InnerException, _task.Name, key, failure.Message);
+            if (_services.LogThrottle.ShouldLog(_task.Name, _failure))
+                KeyedTaskLog.FenceFailed(_services.Logger, failure.InnerException, _task.Name, key, failure.Message);
         }
-        else if (Ending is not null || IsPaused)
+        else if (TimeSinceCancel is not null || IsPaused)
         {
-            KeyedTaskLog.FailedWhileEnding(_shared.Logger, failure, _task.Name, key);
+            KeyedTaskLog.FailedWhileEnding(_services.Logger, failure, _task.Name, key);
         }
         else
         {
-            KeyedTaskLog.Failed(_shared.Logger, failure is Failure ? null : failure, _task.Name, key, _failure, pause);
-            ClusterInstruments.CountRestart(_shared.Node, _task.Name);
+            KeyedTaskLog.Failed(
+                _services.Logger, failure is Failure ? null : failure, _task.Name, key, _failure, pause);
+            ClusterInstruments.CountRestart(_services.Node, _task.Name);
             _keepsFailing = ++_failures >= FailuresUntilMove
-                && _shared.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _shared.TimeToLive;
+                && _services.Clock.GetElapsedTime(Volatile.Read(ref _downSince)) > _services.TimeToLive;
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class KeyedTaskServices(
         : field ?? LazyInitializer.EnsureInitialized(ref field, () => new(fences, FenceChanges, TimeToLive, clock));
 
     /// <summary>The keys that accept commands; null if no handler asks for an owner.</summary>
-    public OwnedKeys? Owned => owned is { HaveHandlers: true } ? owned : null;
+    public OwnedKeys? OwnedKeys => owned is { HaveHandlers: true } ? owned : null;
 
     /// <summary>How long the running commands of a key can continue when it is handed over.</summary>
     public TimeSpan TimeToFinish => cluster.Value.HandOverTimeout;

@@ -13,9 +13,9 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
 
     // Operator commands change these concurrently with the balancing loop.
     private readonly ConcurrentDictionary<string, long> _failedAt = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, bool> _requested = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _requestedKeys = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DistributedLock> _locks = new(StringComparer.Ordinal);
-    private (string Key, long At)? _retried;
+    private (string Key, long At)? _lastRetry;
 
     /// <summary>Whether the last round found the locks of all placement hints up to date.</summary>
     public bool ArePublished { get; private set; } = true;
@@ -23,32 +23,32 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
     public void RequestMove(string key)
     {
         _failedAt.TryRemove(key, out _);
-        _requested[key] = true;
+        _requestedKeys[key] = true;
     }
 
-    public void WithdrawMove(string key) => _requested.TryRemove(key, out _);
+    public void WithdrawMove(string key) => _requestedKeys.TryRemove(key, out _);
 
     public void ForgetFailures() => _failedAt.Clear();
 
     public void Clear()
     {
         _failedAt.Clear();
-        _requested.Clear();
+        _requestedKeys.Clear();
     }
 
     /// <summary>Records which keys fail, and retries one if that is due.</summary>
     public void Update(IReadOnlyDictionary<string, KeyedTaskRunner> runs, IReadOnlySet<string> listed)
     {
-        foreach (string key in _failedAt.Keys.Concat(_requested.Keys).Where(key => !listed.Contains(key)))
+        foreach (string key in _failedAt.Keys.Concat(_requestedKeys.Keys).Where(key => !listed.Contains(key)))
         {
             _failedAt.TryRemove(key, out _);
             WithdrawMove(key);
         }
 
-        if (runs.Values.Any(each => each.IsSteady && (each.Key == _retried?.Key || _failedAt.ContainsKey(each.Key))))
+        if (runs.Values.Any(each => each.IsSteady && (each.Key == _lastRetry?.Key || _failedAt.ContainsKey(each.Key))))
         {
             _failedAt.Clear();
-            _retried = null;
+            _lastRetry = null;
         }
 
         foreach (KeyedTaskRunner runner in runs.Values.Where(runner => runner.KeepsFailing))
@@ -57,13 +57,13 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
             WithdrawMove(runner.Key);
         }
 
-        if (_failedAt.IsEmpty || (_retried is { At: var at } && shared.Clock.GetElapsedTime(at) < RetryInterval))
+        if (_failedAt.IsEmpty || (_lastRetry is { At: var at } && shared.Clock.GetElapsedTime(at) < RetryInterval))
             return;
 
         KeyValuePair<string, long> oldest = _failedAt.ToArray().DefaultIfEmpty().MinBy(each => each.Value);
         if (oldest.Key is not null && shared.Clock.GetElapsedTime(oldest.Value) >= RetryInterval)
         {
-            _retried = (oldest.Key, shared.Clock.GetTimestamp());
+            _lastRetry = (oldest.Key, shared.Clock.GetTimestamp());
             _failedAt.TryRemove(oldest.Key, out _);
 
             // Rebalancing gives no keys to a node where all keys have failed, so it must request this one.
@@ -78,7 +78,7 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
         HashSet<string> wanted =
         [
             .. _failedAt.Keys.Select(LockOfFailure),
-            .. _requested.Keys.Select(key => KeyHolders.LockOfHint(task, PlacementHint.Claimed, self, key)),
+            .. _requestedKeys.Keys.Select(key => KeyHolders.LockOfHint(task, PlacementHint.Claimed, self, key)),
             .. runs.Where(runner => runner.IsPaused)
                 .Select(runner => KeyHolders.LockOfHint(task, PlacementHint.Paused, self, runner.Key)),
         ];

@@ -11,12 +11,12 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
     public IReadOnlyList<string> Sentences => _sentences;
 
     /// <summary>The number of keys that have had no holder for too long, or that keep failing on theirs.</summary>
-    public int Unserved { get; private set; }
+    public int UnservedCount { get; private set; }
 
-    public void Clear() => (_sentences, _freeSince, _refusedSince, Unserved) = ([], [], [], 0);
+    public void Clear() => (_sentences, _freeSince, _refusedSince, UnservedCount) = ([], [], [], 0);
 
     /// <summary>How long this node has seen no holder of a key.</summary>
-    public TimeSpan FreeFor(string key) => Since(_freeSince, key);
+    public TimeSpan FreeFor(string key) => TimeSince(_freeSince, key);
 
     /// <summary>Updates the problems after a balancing round.</summary>
     /// <param name="cache">The keys.</param>
@@ -28,7 +28,8 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
         KeySourceCache cache, KeyAssignmentPlan plan, KeyHolders holders,
         IReadOnlyDictionary<string, KeyedTaskRunner> runs, CatgaError? failure)
     {
-        _freeSince = Keep(_freeSince, plan.Free.Where(key => runs.GetValueOrDefault(key) is not { Ending: null }));
+        _freeSince =
+            Keep(_freeSince, plan.Free.Where(key => runs.GetValueOrDefault(key) is not { TimeSinceCancel: null }));
         _refusedSince = Keep(_refusedSince, plan.Refused);
 
         // A key that replaces another one has to wait until that has ended.
@@ -38,9 +39,10 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
         [
             .. _freeSince.Keys.Where(key => FreeFor(key) > shared.DowntimeThreshold),
             .. plan.Refused.Except(surplus)
-                .Where(key => !runs.ContainsKey(key) && Since(_refusedSince, key) > shared.DowntimeThreshold),
+                .Where(key => !runs.ContainsKey(key) && TimeSince(_refusedSince, key) > shared.DowntimeThreshold),
         ];
-        string[] stubborn = [.. runs.Values.Where(each => each.Ending > shared.TimeToLive).Select(each => each.Key)];
+        string[] stubborn =
+            [.. runs.Values.Where(each => each.TimeSinceCancel > shared.TimeToLive).Select(each => each.Key)];
         List<string> sentences = [.. cache.Problems];
         if (surplus.Length > 0)
         {
@@ -63,8 +65,8 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
                 $"{task} ignores cancellation, so these keys cannot move or stop: {KeyListFormatter.Join(stubborn)}.");
         }
 
-        Unserved = nowhere.Length + holders.NodeOfKey.Count(each => !holders.IsPaused(each.Key)
-            && (holders.Has(PlacementHint.Failed, each.Key, each.Value)
+        UnservedCount = nowhere.Length + holders.NodeOfKey.Count(each => !holders.IsPaused(each.Key)
+            && (holders.HasHint(PlacementHint.Failed, each.Key, each.Value)
                 || runs.GetValueOrDefault(each.Key)?.Obstacle is not null));
         if (holders.Nodes.Contains(shared.Node) && !holders.FindWorkingNodes().Contains(shared.Node))
             sentences.Add($"{task} keeps failing on {shared.Node}, so other nodes run its keys. See that node's log.");
@@ -97,7 +99,7 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
             KeyedTaskLog.Problem(shared.Logger, level, sentence);
     }
 
-    private TimeSpan Since(Dictionary<string, long> times, string key) =>
+    private TimeSpan TimeSince(Dictionary<string, long> times, string key) =>
         times.TryGetValue(key, out long since) ? shared.Clock.GetElapsedTime(since) : TimeSpan.Zero;
 
     private Dictionary<string, long> Keep(Dictionary<string, long> times, IEnumerable<string> keys)

@@ -34,24 +34,24 @@ internal sealed class DrainedNodes(TimeProvider clock)
     public CatgaResult<string?> ChooseSuccessor(string? wanted, EngineStatus status)
     {
         if (wanted is not null)
-            return Includes(wanted) ? CatgaError.Conflict($"{wanted} is drained. Resume it first.") : wanted;
+            return IsDrained(wanted) ? CatgaError.Conflict($"{wanted} is drained. Resume it first.") : wanted;
 
         string[] voters = [.. FindVoters(status)];
-        if (!voters.Any(Includes))
+        if (!voters.Any(IsDrained))
             return CatgaResult.Success<string?>(null);
-        return Array.Find(voters, voter => !Includes(voter)) is { } successor
+        return Array.Find(voters, voter => !IsDrained(voter)) is { } successor
             ? successor
             : CatgaError.Conflict("All other nodes that can lead are drained. Resume one of them first.");
     }
 
     /// <summary>Whether another node could take over from this leader.</summary>
-    public bool HasSuccessor(EngineStatus status) => FindVoters(status).Any(voter => !Includes(voter));
+    public bool HasSuccessor(EngineStatus status) => FindVoters(status).Any(voter => !IsDrained(voter));
 
     private static IEnumerable<string> FindVoters(EngineStatus status) => status.Members
         .Where(member => member is { Role: MemberRole.Voter, IsHealthy: true } && member.NodeId != status.NodeId)
         .Select(member => member.NodeId)
         .OfType<string>();
 
-    private bool Includes(string node) =>
+    private bool IsDrained(string node) =>
         _reportedAt.TryGetValue(node, out long reportedAt) && clock.GetElapsedTime(reportedAt) < ReportInterval * 3;
 }

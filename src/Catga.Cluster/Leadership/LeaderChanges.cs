@@ -8,27 +8,27 @@ namespace Catga.Cluster.Leadership;
 internal sealed class LeaderChanges
 #pragma warning restore CA1001
 {
-    private (string Leader, long Term)? _last;
+    private (string Leader, long Term)? _lastLeader;
     private bool _hasKnownLeader;
-    private volatile CancellationTokenSource _next = new();
+    private volatile CancellationTokenSource _nextChange = new();
 
     /// <summary>Whether the node has known a leader since it started.</summary>
     internal bool HasKnownLeader => Volatile.Read(ref _hasKnownLeader);
 
     /// <summary>Cancelled at the next change. Get it before you look at the status, or you can miss a change.</summary>
-    internal CancellationToken Next => _next.Token;
+    internal CancellationToken NextChangeToken => _nextChange.Token;
 
     /// <summary>Counts a leader change, unless the previous status had the same leader and term.</summary>
     internal void OnStatusChanged(EngineStatus status)
     {
-        if (status.LeaderNodeId is not { } leader || _last == (leader, status.Term))
+        if (status.LeaderNodeId is not { } leader || _lastLeader == (leader, status.Term))
             return;
-        _last = (leader, status.Term);
+        _lastLeader = (leader, status.Term);
         Volatile.Write(ref _hasKnownLeader, true);
         ClusterInstruments.LeaderChanges.Add(
             1, new KeyValuePair<string, object?>(ClusterTelemetry.Node, status.NodeId));
 
         // The waiting callers must not continue on this thread, because it holds a lock.
-        _ = Interlocked.Exchange(ref _next, new()).CancelAsync();
+        _ = Interlocked.Exchange(ref _nextChange, new()).CancelAsync();
     }
 }

@@ -9,7 +9,7 @@ internal sealed class LeadershipEvents(ILogger logger)
     private readonly Lock _lock = new();
     private readonly SubscriberNotifier<bool> _subscribers = new(keepsAll: true, logger);
     private readonly List<(Action<bool> Called, IDisposable Subscription)> _subscriptions = [];
-    private EngineLeadership? _told;
+    private EngineLeadership? _reportedLeadership;
 
     public void Add(Action<bool>? called)
     {
@@ -36,13 +36,13 @@ internal sealed class LeadershipEvents(ILogger logger)
     {
         lock (_lock)
         {
-            if (_told == leadership)
+            if (_reportedLeadership == leadership)
                 return;
-            if (_told is not null)
+            if (_reportedLeadership is not null)
                 _subscribers.Publish(false);
             if (leadership is not null)
                 _subscribers.Publish(true);
-            _told = leadership;
+            _reportedLeadership = leadership;
         }
     }
 }

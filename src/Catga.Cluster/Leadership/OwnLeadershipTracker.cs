@@ -17,17 +17,17 @@ internal sealed class OwnLeadershipTracker(
     private static readonly TimeSpan LapseCheckInterval = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _lock = new();
-    private TrackedLeadership? _tracked;
+    private TrackedLeadership? _leadership;
 
     /// <summary>The current leadership; null if this node does not lead, or is handing leadership over.</summary>
     public LeadershipTerm? Current => engine.Leadership is { } leadership ? Find(leadership) : null;
 
     /// <summary>The current leadership, also while it is being handed over.</summary>
-    public LeadershipTerm? Held => engine.Leadership is { } leadership ? Track(leadership).LeadershipTerm : null;
+    public LeadershipTerm? HeldTerm => engine.Leadership is { } leadership ? Track(leadership).LeadershipTerm : null;
 
     /// <summary>Whether this node leads and is handing leadership over.</summary>
     public bool IsEnding =>
-        Volatile.Read(ref _tracked) is { IsEnding: true } tracked && engine.Leadership == tracked.Leadership;
+        Volatile.Read(ref _leadership) is { IsEnding: true } tracked && engine.Leadership == tracked.Leadership;
 
     public LeadershipTerm? Find(EngineLeadership leadership)
     {
@@ -42,7 +42,7 @@ internal sealed class OwnLeadershipTracker(
     /// <summary>Ends a leadership that was lost, and starts tracking a new one.</summary>
     public void Update()
     {
-        if (Volatile.Read(ref _tracked) is { Leadership.Lost.IsCancellationRequested: true } tracked
+        if (Volatile.Read(ref _leadership) is { Leadership.Lost.IsCancellationRequested: true } tracked
             && !MayBeRenewed(tracked))
             End(tracked);
         _ = Current;
@@ -75,32 +75,32 @@ internal sealed class OwnLeadershipTracker(
         TrackedLeadership? resumed = null;
         lock (_lock)
         {
-            if (_tracked is { } tracked && ReferenceEquals(tracked.LeadershipTerm, ended))
-                (resumed, _tracked) = (tracked, null);
+            if (_leadership is { } tracked && ReferenceEquals(tracked.LeadershipTerm, ended))
+                (resumed, _leadership) = (tracked, null);
         }
 
         if (resumed is not null)
-            await resumed.Lost.CancelAsync().ConfigureAwait(false);
+            await resumed.LostSource.CancelAsync().ConfigureAwait(false);
     }
 
     private TrackedLeadership Track(EngineLeadership leadership)
     {
-        if (Volatile.Read(ref _tracked) is { } tracked && tracked.Leadership == leadership)
+        if (Volatile.Read(ref _leadership) is { } tracked && tracked.Leadership == leadership)
             return tracked;
 
         lock (_lock)
         {
-            if (_tracked is { } kept && kept.Leadership == leadership)
+            if (_leadership is { } kept && kept.Leadership == leadership)
                 return kept;
 
             // A caller that read its leadership before a newer one began must not replace the newer one.
-            TrackedLeadership added = _tracked is { Lost.IsCancellationRequested: false } lapsed
+            TrackedLeadership added = _leadership is { LostSource.IsCancellationRequested: false } lapsed
                 && lapsed.Leadership.Term == leadership.Term
-                    ? new TrackedLeadership(leadership, lapsed.LeadershipTerm, lapsed.Lost)
+                    ? new TrackedLeadership(leadership, lapsed.LeadershipTerm, lapsed.LostSource)
                         { IsEnding = lapsed.IsEnding }
                     : Begin(leadership);
-            if (_tracked is null || _tracked.Leadership.Term <= leadership.Term)
-                _tracked = added;
+            if (_leadership is null || _leadership.Leadership.Term <= leadership.Term)
+                _leadership = added;
             leadership.Lost.UnsafeRegister(_ => OnLapsed(added), state: null);
             return added;
         }
@@ -142,16 +142,16 @@ internal sealed class OwnLeadershipTracker(
     {
         lock (_lock)
         {
-            if (ReferenceEquals(_tracked, tracked))
-                _tracked = null;
-            else if (ReferenceEquals(_tracked?.LeadershipTerm, tracked.LeadershipTerm))
+            if (ReferenceEquals(_leadership, tracked))
+                _leadership = null;
+            else if (ReferenceEquals(_leadership?.LeadershipTerm, tracked.LeadershipTerm))
                 return; // The lease was renewed.
         }
 
-        bool isUnplanned = !tracked.IsEnding && !tracked.Lost.IsCancellationRequested;
+        bool isUnplanned = !tracked.IsEnding && !tracked.LostSource.IsCancellationRequested;
         if (isUnplanned)
             pool?.Explain("its leadership");
-        tracked.Lost.Cancel();
+        tracked.LostSource.Cancel();
     }
 
     private bool MayBeRenewed(TrackedLeadership tracked) =>
@@ -182,7 +182,7 @@ internal sealed class OwnLeadershipTracker(
         public LeadershipTerm LeadershipTerm => leadershipTerm;
 
         /// <summary>Cancels the work of the leadership.</summary>
-        public CancellationTokenSource Lost => lost;
+        public CancellationTokenSource LostSource => lost;
 
         public bool IsEnding
         {

@@ -61,7 +61,7 @@ internal sealed class CertificateExpiry(
         Uri local = cluster.Value.LocalAddress;
         string? address = local.Scheme != Uri.UriSchemeHttps ? null : services.GetService<IServer>()?.Features
             .Get<IServerAddressesFeature>()?.Addresses
-                .FirstOrDefault(each => ListenAddressClassifier.Covers(each, local));
+                .FirstOrDefault(each => ListenAddressClassifier.IsReachableAt(each, local));
         if (address is null && ClientCertificate is null)
             return;
 

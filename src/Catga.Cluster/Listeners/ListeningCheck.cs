@@ -36,7 +36,7 @@ internal sealed class ListeningCheck(
         }
 
         Uri local = cluster.Value.LocalAddress;
-        if (!addresses.Any(address => ListenAddressClassifier.Covers(address, local)))
+        if (!addresses.Any(address => ListenAddressClassifier.IsReachableAt(address, local)))
         {
             throw new InvalidOperationException(
                 $"The server listens on {string.Join(", ", addresses)}, but Cluster:LocalNodeEndpoint is "
@@ -81,7 +81,7 @@ internal sealed class ListeningStartupFilter(IOptions<RaftClusterConfiguration> 
         Uri local = cluster.Value.LocalAddress;
         if (!cluster.Value.IsAlone
             && server is { Addresses: { IsReadOnly: false } addresses }
-            && !addresses.Any(address => ListenAddressClassifier.Covers(address, local)))
+            && !addresses.Any(address => ListenAddressClassifier.IsReachableAt(address, local)))
         {
             addresses.Add(Endpoints.Format(local));
         }
@@ -97,18 +97,18 @@ internal sealed class ListeningStartupFilter(IOptions<RaftClusterConfiguration> 
 internal static class ListenAddressClassifier
 {
     /// <summary>Returns true if other nodes reach this one at the address.</summary>
-    public static bool Covers(string address, Uri local) =>
+    public static bool IsReachableAt(string address, Uri local) =>
         Parse(address) is { IsUnixPipe: false, IsNamedPipe: false } bound
         && string.Equals(bound.Scheme, local.Scheme, StringComparison.OrdinalIgnoreCase)
         && bound.Port == local.Port
 
         // A host name can stand for any address of the machine except loopback addresses.
-        && (IsAny(bound.Host) || IsSame(bound.Host, local) || !Loopback.Covers(bound.Host));
+        && (IsAny(bound.Host) || IsSame(bound.Host, local) || !Loopback.IsLocalHost(bound.Host));
 
     /// <summary>Returns true if other machines reach the address, and no certificates identify them.</summary>
     public static bool NeedsSecret(string address, bool hasMutualTls) =>
         Parse(address) is not { } bound
-        || (!bound.IsUnixPipe && !bound.IsNamedPipe && !Loopback.Covers(bound.Host)
+        || (!bound.IsUnixPipe && !bound.IsNamedPipe && !Loopback.IsLocalHost(bound.Host)
             && !(hasMutualTls && string.Equals(bound.Scheme, Uri.UriSchemeHttps, StringComparison.OrdinalIgnoreCase)));
 
     private static BindingAddress? Parse(string address)
@@ -127,5 +127,5 @@ internal static class ListenAddressClassifier
 
     private static bool IsSame(string host, Uri local) =>
         string.Equals(host, local.Host, StringComparison.OrdinalIgnoreCase)
-        || (Loopback.Covers(host) && Loopback.Covers(local.Host));
+        || (Loopback.IsLocalHost(host) && Loopback.IsLocalHost(local.Host));
 }

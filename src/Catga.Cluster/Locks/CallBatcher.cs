@@ -9,7 +9,7 @@ internal sealed class CallBatcher<TItem, TResult>(
     int maxSize, SemaphoreSlim slots, Func<TItem[], CancellationToken, Task<TResult[]>> call)
 {
     private readonly Lock _lock = new();
-    private readonly Queue<Waiting> _waiting = [];
+    private readonly Queue<Waiting> _waitingCalls = [];
     private bool _isStarting;
 
     /// <summary>Creates a batcher that does not share its slots.</summary>
@@ -24,7 +24,7 @@ internal sealed class CallBatcher<TItem, TResult>(
         get
         {
             lock (_lock)
-                return _waiting.Count;
+                return _waitingCalls.Count;
         }
     }
 
@@ -38,7 +38,7 @@ internal sealed class CallBatcher<TItem, TResult>(
         bool isFirst;
         lock (_lock)
         {
-            _waiting.Enqueue(added);
+            _waitingCalls.Enqueue(added);
             (isFirst, _isStarting) = (!_isStarting, true);
         }
 
@@ -55,13 +55,13 @@ internal sealed class CallBatcher<TItem, TResult>(
             List<Waiting> batch = [];
             lock (_lock)
             {
-                while (batch.Count < maxSize && _waiting.TryDequeue(out Waiting? next))
+                while (batch.Count < maxSize && _waitingCalls.TryDequeue(out Waiting? next))
                 {
                     if (!next.TryCancel())
                         batch.Add(next);
                 }
 
-                hasMore = _isStarting = _waiting.Count > 0;
+                hasMore = _isStarting = _waitingCalls.Count > 0;
             }
 
             _ = CompleteAsync(batch);

@@ -20,9 +20,9 @@ internal sealed class FallbackLockRenewer
     private readonly BlockingSender _sender;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
-    private readonly ConcurrentDictionary<string, bool> _called = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _calledNodes = new(StringComparer.Ordinal);
     private string? _leader;
-    private Task _watching = Task.CompletedTask;
+    private Task _watchTask = Task.CompletedTask;
 
     public FallbackLockRenewer(
         IClusterEngine engine,
@@ -61,8 +61,8 @@ internal sealed class FallbackLockRenewer
         else if ((_leader = status.LeaderEndpoint ?? _leader) is { } leader && hasOverdue)
         {
             Call(leader, Renew);
-            if (_engine is IExtendsLocksDuringElection watcher && _watching.IsCompleted)
-                _watching = Task.Run(() => WatchAsync(watcher), CancellationToken.None);
+            if (_engine is IExtendsLocksDuringElection watcher && _watchTask.IsCompleted)
+                _watchTask = Task.Run(() => WatchAsync(watcher), CancellationToken.None);
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class FallbackLockRenewer
     // Each call has its own thread, so that an unresponsive node does not delay the others.
     private void Call(string node, Action<string> call)
     {
-        if (!_called.TryAdd(node, true))
+        if (!_calledNodes.TryAdd(node, true))
             return;
 
         _ = DedicatedThread.RunAsync("catga locks", () =>
@@ -111,7 +111,7 @@ internal sealed class FallbackLockRenewer
             }
             finally
             {
-                _called.TryRemove(node, out _);
+                _calledNodes.TryRemove(node, out _);
             }
         });
     }

@@ -34,7 +34,7 @@ internal sealed record ClaimsOfNode(string Name, string Node, int Count, string[
 
     private const int MaxListed = 1_000;
 
-    public static bool Includes(string resource) => resource.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsClaimLock(string resource) => resource.StartsWith(Prefix, StringComparison.Ordinal);
 
     public static string LockOf(string name, string key) => $"{Prefix}{name}/{key}";
 

@@ -37,12 +37,12 @@ internal sealed record HolderList(long? Digest, bool IsInGracePeriod, LocksOfNod
     /// <summary>The names of the locks of keyed tasks begin with this.</summary>
     public const string Prefix = "catga.tasks/";
 
-    public static bool Includes(string resource) => resource.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsKeyedTaskLock(string resource) => resource.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>Creates the response from all locks of a leader.</summary>
     public static HolderList Of(IEnumerable<HeldLock> locks, bool isInGracePeriod, long? knownDigest)
     {
-        HeldLock[] held = [.. locks.Where(each => Includes(each.Resource) && each.NodeId is not null)];
+        HeldLock[] held = [.. locks.Where(each => IsKeyedTaskLock(each.Resource) && each.NodeId is not null)];
         long digest = held.Sum(each => (long)HashCode.Combine(each.Resource, each.NodeId));
         return new(digest, isInGracePeriod, digest == knownDigest ? null :
         [

@@ -76,12 +76,12 @@ internal sealed class LockClient(
                     left > TimeSpan.Zero ? left : TimeSpan.Zero, MaxWait, options.Value.TimeToLive / 2);
                 long askedAt = clock.GetTimestamp();
                 LockRequest request =
-                    new(LockAction.Acquire, resource, holder, wait, engine.Status.NodeId, ticket.Waiting);
+                    new(LockAction.Acquire, resource, holder, wait, engine.Status.NodeId, ticket.WaitingCount);
                 CatgaResult<LockReply> answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
                 if (answer is { IsSuccess: true, Value: { IsHeld: true, Token: var token } })
                 {
                     if (clock.GetElapsedTime(askedAt) < options.Value.TimeToRely)
-                        return held = Hold(request, token, askedAt);
+                        return held = HoldLock(request, token, askedAt);
                     answer = CatgaError.Unavailable("The lock expired before the response arrived.");
                 }
 
@@ -91,7 +91,7 @@ internal sealed class LockClient(
                 left = waitsForGrace ? RetryDelay : timeout - clock.GetElapsedTime(countedFrom);
                 if (left <= TimeSpan.Zero)
                 {
-                    Explain(resource, timeout, answer);
+                    LogRefusal(resource, timeout, answer);
                     return null;
                 }
 
@@ -113,12 +113,12 @@ internal sealed class LockClient(
         answer is { IsSuccess: true, Value.IsInGracePeriod: true }
         && earlyStart.IsStarting && waited - (options.Value.TimeToLive * MaxGracePeriods) < timeout;
 
-    private DistributedLock Hold(LockRequest granted, long token, long askedAt)
+    private DistributedLock HoldLock(LockRequest granted, long token, long askedAt)
     {
         // A lock of the leader's own node ends with that leadership, so its holder never reclaims it.
         LockRequest renewal = new(
             LockAction.Renew, granted.Resource, granted.Holder, Node: granted.Node,
-            Token: tracker.Held is null ? token : 0);
+            Token: tracker.HeldTerm is null ? token : 0);
         DistributedLock held = new(
             granted.Resource, new FencingToken(token), options.Value.TimeToRely, askedAt, new Grant(this, renewal),
             clock, pool.Timers);
@@ -129,7 +129,7 @@ internal sealed class LockClient(
     }
 
     /// <summary>Logs why a lock was not granted, unless another caller holds it.</summary>
-    private void Explain(string resource, TimeSpan timeout, CatgaResult<LockReply> answer)
+    private void LogRefusal(string resource, TimeSpan timeout, CatgaResult<LockReply> answer)
     {
         if (answer is { IsSuccess: true, Value.IsInGracePeriod: false })
             return;

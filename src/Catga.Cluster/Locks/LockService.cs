@@ -27,7 +27,7 @@ internal sealed class LockService(
     private readonly int _maxWaiting = Math.Max(1, cluster.Value.Forwarding.MaxConcurrentRequests / 2);
     private LeadershipTerm? _leadershipTerm;
     private LockTable? _table;
-    private int _waiting;
+    private int _waitingCount;
 
     public async ValueTask<CatgaResult<LockReply>> HandleAsync(LockRequest request, CancellationToken cancellationToken)
     {
@@ -104,7 +104,7 @@ internal sealed class LockService(
     {
         lock (_lock)
         {
-            Guid[] renewed = TableOf(tracker.Held) is { } table
+            Guid[] renewed = TableOf(tracker.HeldTerm) is { } table
                 ? [.. request.Locks.Where(table.TryRenew).Select(each => each.Holder)]
                 : [];
             return new Renewals(renewed, request.AskedAt);
@@ -133,7 +133,7 @@ internal sealed class LockService(
 
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipTerm.Ending);
-        bool isOverLimit = Interlocked.Increment(ref _waiting) > _maxWaiting;
+        bool isOverLimit = Interlocked.Increment(ref _waitingCount) > _maxWaiting;
         try
         {
             TimeSpan wait = isOverLimit ? TimeSpan.Zero : request.Wait;
@@ -155,7 +155,7 @@ internal sealed class LockService(
         }
         finally
         {
-            Interlocked.Decrement(ref _waiting);
+            Interlocked.Decrement(ref _waitingCount);
         }
     }
 

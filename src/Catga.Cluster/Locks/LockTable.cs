@@ -15,7 +15,7 @@ internal sealed class LockTable(
     TimeSpan timeToLive, long beganAt, TimeProvider clock, IExtendsLocksDuringElection? engine = null)
 {
     private readonly Dictionary<string, LockQueue> _queues = new(StringComparer.Ordinal);
-    private readonly ReleasedLockHolders _departed = new(timeToLive * 2, clock);
+    private readonly ReleasedLockHolders _releasedHolders = new(timeToLive * 2, clock);
     private readonly Dictionary<string, long> _wantedAt = new(StringComparer.Ordinal);
     private long _cleanedAt = clock.GetTimestamp();
 
@@ -28,7 +28,7 @@ internal sealed class LockTable(
     {
         engine?.OnLocksInUse(timeToLive);
         LockQueue queue = QueueOf(request.Resource);
-        if (!_departed.Contains(request.Holder))
+        if (!_releasedHolders.Contains(request.Holder))
             queue.Enter(request);
         return queue;
     }
@@ -62,7 +62,7 @@ internal sealed class LockTable(
         engine?.OnLocksInUse(timeToLive);
         if (IsInGracePeriod)
         {
-            return request.Token != 0 && !_departed.Contains(request.Holder)
+            return request.Token != 0 && !_releasedHolders.Contains(request.Holder)
                 && QueueOf(request.Resource).TryReclaim(request);
         }
 
@@ -72,7 +72,7 @@ internal sealed class LockTable(
     /// <summary>Releases a lock, or removes the caller from its queue.</summary>
     public void Release(LockRequest request)
     {
-        _departed.Add(request.Holder);
+        _releasedHolders.Add(request.Holder);
         if (!_queues.TryGetValue(request.Resource, out LockQueue? queue))
             return;
 
@@ -84,16 +84,16 @@ internal sealed class LockTable(
     /// <summary>Lists the locks that the application holds, sorted by their names.</summary>
     public IReadOnlyList<HeldLock> Describe() =>
     [
-        .. Held(static name => !HolderList.Includes(name) && !ClaimsOfNode.Includes(name))
+        .. ListHeldLocks(static name => !HolderList.IsKeyedTaskLock(name) && !ClaimsOfNode.IsClaimLock(name))
             .OrderBy(held => held.Resource, StringComparer.Ordinal),
     ];
 
     /// <summary>Lists the locks of keyed tasks.</summary>
     public HolderList DescribeKeys(long? knownDigest) =>
-        HolderList.Of(Held(HolderList.Includes), IsInGracePeriod, knownDigest);
+        HolderList.Of(ListHeldLocks(HolderList.IsKeyedTaskLock), IsInGracePeriod, knownDigest);
 
     /// <summary>Lists the locks of claimed keys.</summary>
-    public HeldLock[] DescribeClaims() => [.. Held(ClaimsOfNode.Includes)];
+    public HeldLock[] DescribeClaims() => [.. ListHeldLocks(ClaimsOfNode.IsClaimLock)];
 
     /// <summary>Finds the holder of one lock.</summary>
     public KeyHolder Find(FindHolder request)
@@ -108,7 +108,7 @@ internal sealed class LockTable(
             _wantedAt.TryGetValue(request.Resource, out long at) && clock.GetElapsedTime(at) < timeToLive);
     }
 
-    private IEnumerable<HeldLock> Held(Func<string, bool> isIncluded) => _queues
+    private IEnumerable<HeldLock> ListHeldLocks(Func<string, bool> isIncluded) => _queues
         .Where(queue => isIncluded(queue.Key)).Select(queue => Describe(queue.Key, queue.Value)).OfType<HeldLock>();
 
     private HeldLock? Describe(string resource, LockQueue queue) =>

@@ -9,15 +9,15 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     // A request with more locks could exceed the size limit of the leader, so split it.
     private const int MaxPerRequest = 1000;
 
-    private readonly ConcurrentDictionary<Guid, (DistributedLock Lock, LockRequest Renewal)> _held = new();
+    private readonly ConcurrentDictionary<Guid, (DistributedLock Lock, LockRequest Renewal)> _heldLocks = new();
     private readonly Lock _lock = new();
     private readonly Queue<(DistributedLock Lock, LockRequest Renewal)> _overdue = [];
 
-    public bool HasOverdue => _held.Any(static each => each.Value.Lock.IsOverdue);
+    public bool HasOverdue => _heldLocks.Any(static each => each.Value.Lock.IsOverdue);
 
-    public void Add(DistributedLock held, LockRequest renewal) => _held[renewal.Holder] = (held, renewal);
+    public void Add(DistributedLock held, LockRequest renewal) => _heldLocks[renewal.Holder] = (held, renewal);
 
-    public void Remove(Guid holder) => _held.TryRemove(holder, out _);
+    public void Remove(Guid holder) => _heldLocks.TryRemove(holder, out _);
 
     /// <summary>Whether another request should follow, because this one was full and had an effect.</summary>
     public static bool MayHaveMore(RenewLocks request, Renewals answer) =>
@@ -33,7 +33,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
             TakeOverdue(found);
             if (found.Count < MaxPerRequest)
             {
-                foreach ((_, (DistributedLock Lock, LockRequest Renewal) held) in _held)
+                foreach ((_, (DistributedLock Lock, LockRequest Renewal) held) in _heldLocks)
                 {
                     if (held.Lock.IsOverdue && !found.ContainsKey(held.Renewal.Holder))
                         _overdue.Enqueue(held);
@@ -51,7 +51,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     public void RenewOverdue(Func<RenewLocks, Renewals?> renew)
     {
         // On a slow node, the first locks can be overdue again, which must not keep the calling thread forever.
-        for (int left = _held.Count; left > 0; left -= MaxPerRequest)
+        for (int left = _heldLocks.Count; left > 0; left -= MaxPerRequest)
         {
             if (FindOverdue() is not { Locks.Length: > 0 } overdue || renew(overdue) is not { } answer)
                 return;
@@ -66,7 +66,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     {
         foreach (Guid holder in answer.Holders)
         {
-            if (_held.TryGetValue(holder, out (DistributedLock Lock, LockRequest Renewal) held))
+            if (_heldLocks.TryGetValue(holder, out (DistributedLock Lock, LockRequest Renewal) held))
                 held.Lock.Extend(answer.AskedAt);
         }
     }
@@ -74,7 +74,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     /// <summary>Counts the silence of the leader as a renewal of the locks that it has renewed recently.</summary>
     public void ExtendDuringSilence(long askedAt, TimeSpan renewedWithin)
     {
-        foreach ((DistributedLock held, _) in _held.Values)
+        foreach ((DistributedLock held, _) in _heldLocks.Values)
             held.ExtendDuringSilence(askedAt, renewedWithin);
     }
 

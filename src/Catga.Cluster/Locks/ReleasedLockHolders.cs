@@ -7,18 +7,19 @@ namespace Catga.Cluster.Locks;
 internal sealed class ReleasedLockHolders(TimeSpan memory, TimeProvider clock)
 {
     private readonly HashSet<Guid> _callers = [];
-    private readonly Queue<(Guid Caller, long LeftAt)> _inOrder = [];
+    private readonly Queue<(Guid Caller, long LeftAt)> _releases = [];
 
     public void Add(Guid caller)
     {
-        while (_inOrder.TryPeek(out (Guid Caller, long LeftAt) oldest) && clock.GetElapsedTime(oldest.LeftAt) >= memory)
+        while (_releases.TryPeek(out (Guid Caller, long LeftAt) oldest)
+            && clock.GetElapsedTime(oldest.LeftAt) >= memory)
         {
-            _inOrder.Dequeue();
+            _releases.Dequeue();
             _callers.Remove(oldest.Caller);
         }
 
         if (_callers.Add(caller))
-            _inOrder.Enqueue((caller, clock.GetTimestamp()));
+            _releases.Enqueue((caller, clock.GetTimestamp()));
     }
 
     public bool Contains(Guid caller) => _callers.Contains(caller);

@@ -6,7 +6,7 @@ namespace Catga.Cluster.Membership;
 internal sealed class MemberChangeRunner(IClusterEngine engine, ILogger<MemberChangeRunner> logger)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<(MemberChange Change, string Member), Task<CatgaError?>> _running = [];
+    private readonly Dictionary<(MemberChange Change, string Member), Task<CatgaError?>> _runningChanges = [];
 
     /// <summary>Starts a change, or returns the one that is in progress.</summary>
     /// <param name="change">What happens to the member.</param>
@@ -16,9 +16,9 @@ internal sealed class MemberChangeRunner(IClusterEngine engine, ILogger<MemberCh
     {
         lock (_lock)
         {
-            if (_running.TryGetValue((change, member), out Task<CatgaError?>? running))
+            if (_runningChanges.TryGetValue((change, member), out Task<CatgaError?>? running))
                 return running;
-            return _running[(change, member)] = Task.Run(() => RunAsync(change, member));
+            return _runningChanges[(change, member)] = Task.Run(() => RunAsync(change, member));
         }
     }
 
@@ -41,7 +41,7 @@ internal sealed class MemberChangeRunner(IClusterEngine engine, ILogger<MemberCh
         else
             MembershipLog.NotChanged(logger, change, member, refusal.Message);
         lock (_lock)
-            _running.Remove((change, member));
+            _runningChanges.Remove((change, member));
         return refusal;
     }
 }

@@ -162,7 +162,7 @@ internal sealed class ClaimHost(
         KeyClaimRunner? runner;
         lock (_lock)
             runner =
-                _runs.GetValueOrDefault(ClaimsOfNode.LockOf(name, fence.Key))?.Find(each => each.Holds(fence.Token));
+                _runs.GetValueOrDefault(ClaimsOfNode.LockOf(name, fence.Key))?.Find(each => each.OwnsKey(fence.Token));
         if (runner is null)
             return;
 

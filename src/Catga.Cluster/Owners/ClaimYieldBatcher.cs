@@ -12,7 +12,7 @@ internal sealed class ClaimYieldBatcher(IClusterMessenger messenger)
     // A response can wait for a handler that ignores its token, which must not delay the next claims.
     private const int MaxRequestsPerNode = 4;
 
-    private readonly ConcurrentDictionary<string, CallBatcher<Func<YieldKey>, CatgaResult<bool>>> _byNode =
+    private readonly ConcurrentDictionary<string, CallBatcher<Func<YieldKey>, CatgaResult<bool>>> _batchers =
         new(StringComparer.Ordinal);
 
     /// <summary>Asks a node to release a key.</summary>
@@ -22,7 +22,7 @@ internal sealed class ClaimYieldBatcher(IClusterMessenger messenger)
     /// <returns>Whether the node has released the key; null if it has not responded.</returns>
     public async Task<bool?> AskAsync(string node, Func<YieldKey> createRequest, CancellationToken cancellationToken)
     {
-        Task<CatgaResult<bool>> asking = _byNode.GetOrAdd(node, CreateBatcher)
+        Task<CatgaResult<bool>> asking = _batchers.GetOrAdd(node, CreateBatcher)
             .AddAsync(createRequest, cancellationToken).WaitAsync(cancellationToken);
         await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return asking.IsCompletedSuccessfully

@@ -12,7 +12,7 @@ namespace Catga.Cluster.Owners;
 internal sealed class ForwardToOwnerAttributeReader(
     RouteCatalog catalog, IEnumerable<KeyedTaskDefinition> tasks, IEnumerable<ClaimDefinition> claims)
 {
-    private FrozenDictionary<Type, OwnerRoutingRule>? _byRequest;
+    private FrozenDictionary<Type, OwnerRoutingRule>? _rules;
 
     /// <summary>Lists the requests whose handlers have the attribute.</summary>
     public static IEnumerable<HandlerRoute> FindRoutes(RouteCatalog catalog)
@@ -28,13 +28,13 @@ internal sealed class ForwardToOwnerAttributeReader(
 
     /// <summary>Returns the rule of a request.</summary>
     /// <exception cref="InvalidOperationException">An attribute is wrong, which also fails startup.</exception>
-    public OwnerRoutingRule Of(Type request) =>
-        (_byRequest ??= FindRoutes(catalog).ToFrozenDictionary(route => route.MessageType, Read))
+    public OwnerRoutingRule GetRule(Type request) =>
+        (_rules ??= FindRoutes(catalog).ToFrozenDictionary(route => route.MessageType, Read))
             .GetValueOrDefault(request)
         ?? throw new InvalidOperationException(
             $"The handler of {request.Name} has ForwardToOwnerBehavior, but no key. Use [ForwardToOwner] instead.");
 
-    /// <inheritdoc cref="Of"/>
+    /// <inheritdoc cref="GetRule"/>
     public OwnerRoutingRule Read(HandlerRoute route)
     {
         string handler = route.Handler.Type.Name;

@@ -59,7 +59,7 @@ internal sealed class KeyClaimRunner(
     private TimeSpan MaxWait => shared.TimeToLive * 6;
 
     /// <summary>Whether this claim still owns its key with a fencing token.</summary>
-    public bool Holds(long token) => !IsEnding && _owner is { IsOver: false } owner && owner.Fence.Token == token;
+    public bool OwnsKey(long token) => !IsEnding && _owner is { IsOver: false } owner && owner.Fence.Token == token;
 
     /// <summary>Ends the claim.</summary>
     /// <param name="reason">Why it ends. The first reason counts.</param>
@@ -116,14 +116,14 @@ internal sealed class KeyClaimRunner(
         {
             if (!IsEnding)
             {
-                shared.Owned?.Add(owner);
+                shared.OwnedKeys?.Add(owner);
                 _claim.SetResult(CreateClaim(owner.Fence, owner.Lost));
             }
 
             await owner.EndAsync((await _ending.Task.ConfigureAwait(false)).TimeToFinish).ConfigureAwait(false);
         }
 
-        shared.Owned?.Remove(owner);
+        shared.OwnedKeys?.Remove(owner);
         if (!held.IsValid && shared.LogThrottle.ShouldLog(name, nameof(ClaimLog.Lost)))
             ClaimLog.Lost(logger, name, LogSafeText.Escape(key), shared.TimeToLive);
     }

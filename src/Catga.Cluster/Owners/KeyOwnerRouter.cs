@@ -34,7 +34,7 @@ internal sealed class KeyOwnerRouter(
         if (isItself && running!.Owner is not null)
             return null;
 
-        OwnerRoutingRule rule = attributes.Of(messageType);
+        OwnerRoutingRule rule = attributes.GetRule(messageType);
         string? key = rule.KeyOf(request);
         if (KeySourceCache.FindFault(key) is { } fault)
         {

@@ -16,7 +16,7 @@ internal sealed class OwnerDirectory(
     private const int MaxCached = 100_000;
 
     private readonly ConcurrentDictionary<string, string> _nodeOfResource = new(StringComparer.Ordinal);
-    private int _added;
+    private int _addedCount;
 
     public IOwnerRoute RouteTo(OwnerRoutingRule rule, string key) => new Route(this, rule, key);
 
@@ -56,7 +56,7 @@ internal sealed class OwnerDirectory(
         }
 
         // Removed keys leave entries behind, so the cache is cleared when full. Each active key then costs one request.
-        if (Interlocked.Increment(ref _added) % MaxCached == 0 && _nodeOfResource.Count > MaxCached)
+        if (Interlocked.Increment(ref _addedCount) % MaxCached == 0 && _nodeOfResource.Count > MaxCached)
             _nodeOfResource.Clear();
         _nodeOfResource[route.Resource] = node;
         return new(member.Endpoint);

@@ -70,8 +70,8 @@ internal sealed class OwnerForwardingSetupCheck(
 
         string[] writers =
         [
-            .. catalog.Has(route, typeof(TransactionalBehavior<,>)) ? ["Transactional"] : (string[])[],
-            .. catalog.Has(route, typeof(InboxBehavior<,>)) ? ["HandledOnce"] : (string[])[],
+            .. catalog.HasBehavior(route, typeof(TransactionalBehavior<,>)) ? ["Transactional"] : (string[])[],
+            .. catalog.HasBehavior(route, typeof(InboxBehavior<,>)) ? ["HandledOnce"] : (string[])[],
         ];
         if (onlyLeaderWrites is not null && writers.Length > 0)
         {

@@ -11,7 +11,7 @@ internal sealed class LeaderAbsence(IClusterEngine engine, IClusterCoordinator c
 
     private readonly Meter _meter = new(ClusterTelemetry.MeterName);
     private IDisposable? _subscription;
-    private long _since = HasLeader;
+    private long _absentSince = HasLeader;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -42,11 +42,11 @@ internal sealed class LeaderAbsence(IClusterEngine engine, IClusterCoordinator c
     {
         if (coordinator.Status.LeaderEndpoint is not null)
         {
-            Volatile.Write(ref _since, HasLeader);
+            Volatile.Write(ref _absentSince, HasLeader);
             return TimeSpan.Zero;
         }
 
-        long since = Interlocked.CompareExchange(ref _since, clock.GetTimestamp(), HasLeader);
+        long since = Interlocked.CompareExchange(ref _absentSince, clock.GetTimestamp(), HasLeader);
         return since == HasLeader ? TimeSpan.Zero : clock.GetElapsedTime(since);
     }
 }

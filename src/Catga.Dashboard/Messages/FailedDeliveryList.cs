@@ -36,7 +36,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
 
         if (search.State == ItemState.Retried)
         {
-            return Cut([.. Retried.Where(each => Matches(each.Message, search)).Select(Describe)], search) with
+            return ToPage([.. Retried.Where(each => Matches(each.Message, search)).Select(Describe)], search) with
             {
                 Limit = "The broker cannot show waiting messages. These are the last 100 that failed on this replica. "
                     + "They are retried automatically.",
@@ -50,7 +50,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         IReadOnlyList<FailedDelivery> failed = await ReadAsync(
             search, isFirstPart ? IRunOrMessageList.PartSize + 1 : MaxSearched, cancellationToken)
             .ConfigureAwait(false);
-        return Cut([.. failed.Select(Describe)], search) with
+        return ToPage([.. failed.Select(Describe)], search) with
         {
             Limit = count.Value > MaxSearched && !isFirstPart
                 ? FormattableString.Invariant($"Only {MaxSearched:N0} of the {count.Value:N0} messages were read.")
@@ -120,7 +120,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         (search.Id is null || search.Id == message.FailureId)
         && MessageItems.Matches(message, message.LastError, search.Text);
 
-    private static SearchResultPage Cut(ListItem[] found, ListSearch search)
+    private static SearchResultPage ToPage(ListItem[] found, ListSearch search)
     {
         int from = (int)long.Min(search.From, found.Length);
         int end = int.Min(from + IRunOrMessageList.PartSize, found.Length);

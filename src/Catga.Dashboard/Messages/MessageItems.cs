@@ -15,7 +15,7 @@ internal static class MessageItems
 
     public static bool Matches(MessageEnvelope message, string? error, string? text) =>
         text is null
-        || Has(message.Name, text) || Has(error, text) || Has(message.Key, text)
+        || ContainsText(message.Name, text) || ContainsText(error, text) || ContainsText(message.Key, text)
         || (Guid.TryParse(text, out Guid id) && id == message.Id)
         || MessageContentFormatter.Contains(message.Payload, text);
 
@@ -37,7 +37,7 @@ internal static class MessageItems
         message.Headers,
         FindTraceId(message));
 
-    private static bool Has(string? whole, string part) =>
+    private static bool ContainsText(string? whole, string part) =>
         whole?.Contains(part, StringComparison.OrdinalIgnoreCase) == true;
 
     private static string? FindTraceId(MessageEnvelope message) =>

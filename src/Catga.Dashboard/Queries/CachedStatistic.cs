@@ -18,7 +18,7 @@ internal sealed class CachedStatistic<T>(
     private static readonly TimeSpan FailureThreshold = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-    private Task _reading = Task.CompletedTask;
+    private Task _readTask = Task.CompletedTask;
     private T? _value;
     private CatgaError? _error;
     private long _valueAt;
@@ -68,8 +68,8 @@ internal sealed class CachedStatistic<T>(
         lock (_lock)
         {
             TimeSpan idle = clock.GetElapsedTime(_endedAt);
-            if (!_reading.IsCompleted || (!_mustRead && idle < _cacheTime))
-                return _reading;
+            if (!_readTask.IsCompleted || (!_mustRead && idle < _cacheTime))
+                return _readTask;
 
             // No page was open, so the last result is stale.
             if (idle > _cacheTime + FailureThreshold)
@@ -79,7 +79,7 @@ internal sealed class CachedStatistic<T>(
 
             // All operators see the result, so it must not depend on the request of one of them.
             using (ExecutionContext.SuppressFlow())
-                return _reading = Task.Run(ReadAsync, CancellationToken.None);
+                return _readTask = Task.Run(ReadAsync, CancellationToken.None);
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class RequestMeter : IObserver<KeyValuePair<string, object?>>, I
     private readonly CommandScope _commands;
     private readonly TimeProvider _clock;
     private readonly Durations _all = new();
-    private readonly Durations _forwarded = new();
+    private readonly Durations _forwardedDurations = new();
     private readonly ConcurrentDictionary<string, RequestHistory> _requests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Type, string> _names = new();
 
@@ -35,7 +35,7 @@ internal sealed class RequestMeter : IObserver<KeyValuePair<string, object?>>, I
         _listener.Start();
         _failures = CatgaInstruments.Failures.Subscribe(this);
         reports.Add(TrafficReport.Name, () => JsonSerializer.Serialize(
-            new TrafficReport(_all.Read(), _forwarded.Read()), RequestReportJson.Default.TrafficReport));
+            new TrafficReport(_all.Read(), _forwardedDurations.Read()), RequestReportJson.Default.TrafficReport));
         reports.Add(RequestFigures.ReportName, () => JsonSerializer.Serialize(
             [.. _requests.Select(request => request.Value.Read(request.Key))],
             RequestReportJson.Default.IReadOnlyListRequestFigures));
@@ -86,7 +86,7 @@ internal sealed class RequestMeter : IObserver<KeyValuePair<string, object?>>, I
             return;
         if (IsCountedElsewhere(name))
         {
-            _forwarded.Add(seconds);
+            _forwardedDurations.Add(seconds);
             return;
         }
 

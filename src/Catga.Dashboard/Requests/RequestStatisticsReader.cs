@@ -10,7 +10,7 @@ internal sealed class RequestStatisticsReader(NodeQueryRunner queries, TimeProvi
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
-    private readonly Dictionary<string, TrafficReport> _before = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TrafficReport> _previousReports = new(StringComparer.Ordinal);
 
     // A node's counts remain valid after it stops responding.
     private readonly Dictionary<string, IReadOnlyList<RequestFigures>> _figures = new(StringComparer.Ordinal);
@@ -32,13 +32,13 @@ internal sealed class RequestStatisticsReader(NodeQueryRunner queries, TimeProvi
         Durations forwarded = new();
         foreach ((string node, TrafficReport now) in reports)
         {
-            if (_before.TryGetValue(node, out TrafficReport? before))
+            if (_previousReports.TryGetValue(node, out TrafficReport? before))
             {
                 all.AddNew(now.All, before.All);
                 forwarded.AddNew(now.Forwarded, before.Forwarded);
             }
 
-            _before[node] = now;
+            _previousReports[node] = now;
         }
 
         return (RequestRateAndLatency.Of(all, seconds), RequestRateAndLatency.Of(forwarded, seconds));

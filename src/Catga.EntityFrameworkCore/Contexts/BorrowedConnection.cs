@@ -8,13 +8,13 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Lets a context temporarily use the connection and transaction of another context.</summary>
 internal sealed class BorrowedConnection : IDisposable
 {
-    private readonly DbConnection? _given;
+    private readonly DbConnection? _givenConnection;
     private readonly string? _connectionString;
 
     internal BorrowedConnection(DbContext borrower, DbContext lender)
     {
         Context = borrower;
-        _given = RelationalOptionsExtension.Extract(borrower.GetService<IDbContextOptions>()).Connection;
+        _givenConnection = RelationalOptionsExtension.Extract(borrower.GetService<IDbContextOptions>()).Connection;
         _connectionString = borrower.Database.GetConnectionString();
         borrower.Database.SetDbConnection(lender.Database.GetDbConnection());
         borrower.Database.UseTransaction(lender.Database.CurrentTransaction?.GetDbTransaction());
@@ -37,7 +37,7 @@ internal sealed class BorrowedConnection : IDisposable
             return;
 
         Context.Database.UseTransaction(transaction: null);
-        Context.Database.SetDbConnection(_given, contextOwnsConnection: _given is null);
+        Context.Database.SetDbConnection(_givenConnection, contextOwnsConnection: _givenConnection is null);
         if (Context.Database.GetConnectionString() is null)
             Context.Database.SetConnectionString(_connectionString);
     }

@@ -21,7 +21,7 @@ internal static class CalledMethodFinder
     private const byte GenericMethods = 0x2B;
     private const int CallLength = 5;
 
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
+    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     /// <summary>Lists the called methods' names. <see cref="TransactionScope"/> methods use the class name.</summary>
@@ -29,7 +29,8 @@ internal static class CalledMethodFinder
 
     /// <summary>Lists the methods that a class and its nested classes declare.</summary>
     internal static IEnumerable<MethodInfo> MethodsOf(Type type) =>
-        type.GetMethods(Declared).Concat(Try(() => type.GetNestedTypes(Declared))?.SelectMany(MethodsOf) ?? []);
+        type.GetMethods(DeclaredMembers)
+            .Concat(Try(() => type.GetNestedTypes(DeclaredMembers))?.SelectMany(MethodsOf) ?? []);
 
     /// <summary>Lists the methods that a method calls, or for which it creates a delegate.</summary>
     internal static IEnumerable<MethodInfo> TargetsOf(MethodInfo method) =>

@@ -7,11 +7,11 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>Earlier releases discarded such changes, and an application's loop may rely on that.</remarks>
 internal sealed class CallerChangeMonitor(LostChangesPolicy policy)
 {
-    private readonly Dictionary<DbContext, (EntityEntry[] Unsaved, Type Request)> _kept = [];
+    private readonly Dictionary<DbContext, (EntityEntry[] Unsaved, Type Request)> _keptChanges = [];
 
     internal void Watch(DbContext context, EntityEntry[] restored, Type request)
     {
-        _kept[context] = (Array.FindAll(restored, TrackedEntries.IsUnsaved), request);
+        _keptChanges[context] = (Array.FindAll(restored, TrackedEntries.IsUnsaved), request);
         context.SavingChanges -= Check;
         context.SavingChanges += Check;
     }
@@ -20,7 +20,7 @@ internal sealed class CallerChangeMonitor(LostChangesPolicy policy)
     {
         var context = (DbContext)sender!;
         TrackedEntries tracked = new(context);
-        if (_kept.Remove(context, out var kept)
+        if (_keptChanges.Remove(context, out var kept)
             && Array.Find(kept.Unsaved, entry => TrackedEntries.IsUnsaved(tracked.FindNewest(entry))) is { } saved)
         {
             ContextLog.SavesKept(policy.Warnings, kept.Request.Name, saved.Metadata.ClrType.Name);

@@ -22,7 +22,7 @@ internal sealed class CallerEntitySnapshot(
 
     internal bool IsEmpty => _contexts.TrueForAll(each => each.IsEmpty);
 
-    private DetachedEntityMonitor Detached => scope.Detached ??= new(policy);
+    private DetachedEntityMonitor DetachedEntities => scope.DetachedEntities ??= new(policy);
 
     /// <summary>Takes a snapshot of a context's entities, unless an earlier attempt already did.</summary>
     internal void Keep(DbContext context)
@@ -54,7 +54,7 @@ internal sealed class CallerEntitySnapshot(
                 RestoreEntities(snapshot, dropped, isRetry);
             foreach (EntryValueSnapshot conflict in
                 conflicts.Where(each => snapshot.Context.Equals(each.Entry.Context)))
-                (scope.Conflicts ??= new(policy, Detached)).Watch(conflict, requestType);
+                (scope.Conflicts ??= new(policy, DetachedEntities)).Watch(conflict, requestType);
         }
     }
 
@@ -72,6 +72,6 @@ internal sealed class CallerEntitySnapshot(
         if (!isRetry && !IsInner && policy.WarnsOfKeptChanges)
             (scope.CallerChanges ??= new(policy)).Watch(snapshot.Context, restored, requestType);
         foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
-            Detached.Watch(entry, requestType, origin);
+            DetachedEntities.Watch(entry, requestType, origin);
     }
 }

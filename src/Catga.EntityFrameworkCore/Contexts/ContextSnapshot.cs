@@ -9,7 +9,7 @@ internal sealed class ContextSnapshot : IDisposable
 {
     private readonly ChangeTracker _tracker;
     private readonly EntitySnapshot[] _entities;
-    private readonly Dictionary<object, ObjectSnapshot> _carried = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, ObjectSnapshot> _carriedObjects = new(ReferenceEqualityComparer.Instance);
 
     // A handler that works in batches clears its context, and expects that to free the memory.
     private readonly ConditionalWeakTable<object, NewlyTrackedEntry> _arrivals = [];
@@ -21,7 +21,7 @@ internal sealed class ContextSnapshot : IDisposable
         _entities = TrackedEntries.WithoutDetection(
             context, () => Array.ConvertAll(entries, static entry => new EntitySnapshot(entry)));
         foreach (var carried in request is null ? [] : RequestEntityFinder.Find(request, context.Model))
-            _carried.Add(carried.Entity, new(carried.Entity, carried.Type));
+            _carriedObjects.Add(carried.Entity, new(carried.Entity, carried.Type));
         _tracker.Tracked += OnTracked;
         _tracker.StateChanged += OnStateChanged;
     }
@@ -37,7 +37,7 @@ internal sealed class ContextSnapshot : IDisposable
     {
         TrackedEntries tracked = new(Context);
         NewlyTrackedEntry[] arrivals = [.. _arrivals
-            .Where(each => tracked.FindNewest(each.Value.Entry) is not null && !_carried.ContainsKey(each.Key))
+            .Where(each => tracked.FindNewest(each.Value.Entry) is not null && !_carriedObjects.ContainsKey(each.Key))
             .Select(each => each.Value)];
 
         // Without a reset, assigning the same value again would not be detected as a change.
@@ -45,7 +45,7 @@ internal sealed class ContextSnapshot : IDisposable
         [
             .. from each in arrivals
                where each.Origin == EntryOrigin.Query && resets(each.Entry.Entity)
-               select each.BeforeSave ?? new(each.Entry),
+               select each.ValuesBeforeSave ?? new(each.Entry),
         ];
         _tracker.Clear();
         Array.ForEach(loaded, static entity => entity.Reset());
@@ -58,13 +58,13 @@ internal sealed class ContextSnapshot : IDisposable
 
     internal void RecordFailure()
     {
-        foreach (ObjectSnapshot entity in _carried.Values)
+        foreach (ObjectSnapshot entity in _carriedObjects.Values)
             entity.RecordFailure();
     }
 
     internal void RestoreCarried()
     {
-        foreach (ObjectSnapshot entity in _carried.Values)
+        foreach (ObjectSnapshot entity in _carriedObjects.Values)
             entity.Restore();
     }
 
@@ -98,12 +98,12 @@ internal sealed class ContextSnapshot : IDisposable
     {
         if (change.NewState == EntityState.Modified
             && _arrivals.TryGetValue(change.Entry.Entity, out NewlyTrackedEntry? known))
-            known.BeforeSave ??= new(change.Entry);
+            known.ValuesBeforeSave ??= new(change.Entry);
     }
 
     private sealed record NewlyTrackedEntry(EntityEntry Entry, EntryOrigin Origin)
     {
         /// <summary>A save replaces the original values of the entry.</summary>
-        internal EntryValueSnapshot? BeforeSave { get; set; }
+        internal EntryValueSnapshot? ValuesBeforeSave { get; set; }
     }
 }

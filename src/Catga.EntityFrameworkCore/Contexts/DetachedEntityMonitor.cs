@@ -8,19 +8,19 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class DetachedEntityMonitor(LostChangesPolicy policy)
 {
     // The references are weak, because an entity that the application has released needs no monitoring.
-    private readonly ConditionalWeakTable<object, DetachedEntry> _dropped = [];
+    private readonly ConditionalWeakTable<object, DetachedEntry> _detachedEntries = [];
 
     /// <summary>Starts monitoring an entry from before the rollback of a request.</summary>
     internal void Watch(EntityEntry entry, Type request, EntryOrigin origin)
     {
-        _dropped.AddOrUpdate(entry.Entity, new(new(entry), request, origin));
+        _detachedEntries.AddOrUpdate(entry.Entity, new(new(entry), request, origin));
         entry.Context.SavingChanges -= Check;
         entry.Context.SavingChanges += Check;
     }
 
     /// <summary>Stops monitoring an entity. Returns its origin, or null if it was not monitored.</summary>
     internal EntryOrigin? Forget(object entity) =>
-        _dropped.Remove(entity, out DetachedEntry? known) ? known.Origin : null;
+        _detachedEntries.Remove(entity, out DetachedEntry? known) ? known.Origin : null;
 
     /// <summary>Returns an action that makes the changes so far reportable again.</summary>
     /// <remarks>Undoing the attempt that received the error does not undo a change made before that attempt.</remarks>
@@ -28,10 +28,10 @@ internal sealed class DetachedEntityMonitor(LostChangesPolicy policy)
     {
         KeyValuePair<object, DetachedEntry>[] changed =
         [
-            .. _dropped.Where(each => each.Value is { Origin: EntryOrigin.Query, Entry: var entry }
+            .. _detachedEntries.Where(each => each.Value is { Origin: EntryOrigin.Query, Entry: var entry }
                 && ScopeContexts.IsAlive(entry.Entry.Context) && IsChanged(entry)),
         ];
-        return () => Array.ForEach(changed, each => _dropped.AddOrUpdate(each.Key, each.Value));
+        return () => Array.ForEach(changed, each => _detachedEntries.AddOrUpdate(each.Key, each.Value));
     }
 
     private static bool IsChanged(EntryValueSnapshot entry) => entry.HasOtherValues || entry.HasOtherRelations;
@@ -39,7 +39,7 @@ internal sealed class DetachedEntityMonitor(LostChangesPolicy policy)
     private void Check(object? context, SavingChangesEventArgs saving)
     {
         TrackedEntries tracked = new((DbContext)context!);
-        foreach ((object entity, (EntryValueSnapshot entry, Type request, EntryOrigin origin)) in _dropped)
+        foreach ((object entity, (EntryValueSnapshot entry, Type request, EntryOrigin origin)) in _detachedEntries)
         {
             if (!ReferenceEquals(entry.Entry.Context, context))
                 continue;
@@ -47,9 +47,9 @@ internal sealed class DetachedEntityMonitor(LostChangesPolicy policy)
             bool isTracked = tracked.FindNewest(entry.Entry) is not null;
             bool isLost = !isTracked && IsChanged(entry);
             if (isTracked || (isLost && origin != EntryOrigin.Query))
-                _dropped.Remove(entity);
+                _detachedEntries.Remove(entity);
             else if (isLost)
-                _dropped.AddOrUpdate(entity, new(new(entry.Entry), request, origin));
+                _detachedEntries.AddOrUpdate(entity, new(new(entry.Entry), request, origin));
             if (isLost)
                 policy.ReportDetached(request, entry.Type.ClrType, isCertain: origin == EntryOrigin.Query);
         }

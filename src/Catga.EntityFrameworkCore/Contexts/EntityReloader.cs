@@ -10,7 +10,7 @@ internal static class EntityReloader
 {
     /// <summary>Whether an entity has parts in a JSON column or a collection that a reload does not update.</summary>
     internal static bool StaysPartlyStale(IEntityType type) =>
-        OwnedBy(type).Any(part => part.TargetEntityType.IsMappedToJson())
+        OwnedParts(type).Any(part => part.TargetEntityType.IsMappedToJson())
         || type.GetComplexProperties().Any(part => part.IsCollection || part.IsNullable);
 
     /// <summary>Whether an entity has a loaded collection navigation, to which a reload adds no new rows.</summary>
@@ -63,7 +63,7 @@ internal static class EntityReloader
             .Select(entry => entry.Metadata).ToHashSet());
 
     // In Entity Framework Core 11, a query of the owner marks such a replacement as unchanged, so it is never saved.
-    private static bool HasReplacedPart(EntityEntry owner, HashSet<IEntityType> deleted) => OwnedBy(owner.Metadata)
+    private static bool HasReplacedPart(EntityEntry owner, HashSet<IEntityType> deleted) => OwnedParts(owner.Metadata)
         .SelectMany(part => owner.Navigation(part) is CollectionEntry items
             ? items.CurrentValue?.Cast<object>().Select(items.FindEntry) ?? []
             : [owner.Reference(part).TargetEntry])
@@ -73,9 +73,10 @@ internal static class EntityReloader
 
     // A query of the outermost owner loads all that it owns. It would mix old and new items of a JSON column.
     private static bool CanGetOwned(IEntityType type) =>
-        !type.IsOwned() && OwnedBy(type).Any() && !OwnedBy(type).Any(part => part.TargetEntityType.IsMappedToJson());
+        !type.IsOwned() && OwnedParts(type).Any()
+        && !OwnedParts(type).Any(part => part.TargetEntityType.IsMappedToJson());
 
-    private static IEnumerable<INavigation> OwnedBy(IEntityType type) =>
+    private static IEnumerable<INavigation> OwnedParts(IEntityType type) =>
         type.GetNavigations().Where(part => part is { IsOnDependent: false, ForeignKey.IsOwnership: true });
 
     private static IEnumerable<IProperty> ColumnsOf(ITypeBase type) => type.GetProperties().Concat(

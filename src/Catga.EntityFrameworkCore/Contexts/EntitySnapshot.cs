@@ -15,7 +15,7 @@ internal sealed class EntitySnapshot
     private readonly EntityState _state;
     private readonly ObjectSnapshot _object;
     private readonly Value[] _values;
-    private readonly INavigationBase[] _loaded;
+    private readonly INavigationBase[] _loadedNavigations;
     private readonly IComplexProperty[] _modifiedCollections;
 
     // Each command takes a snapshot of each tracked entity, so this allocates only what it keeps.
@@ -38,7 +38,7 @@ internal sealed class EntitySnapshot
                 IsInTracker: property.IsShadowProperty() && !TrackerInternals.IsUnknown(entry, property));
         }
 
-        _loaded = _shape.Navigations.Length == 0 ? [] : FindLoaded(entry, _shape.Navigations);
+        _loadedNavigations = _shape.Navigations.Length == 0 ? [] : FindLoaded(entry, _shape.Navigations);
         _modifiedCollections = _shape.HasComplexCollections
             ? [.. entry.ComplexCollections.Where(one => one.IsModified).Select(one => one.Metadata)]
             : [];
@@ -90,7 +90,7 @@ internal sealed class EntitySnapshot
         // A lazy loader remembers what the handler has loaded, and would not load it again.
         foreach (NavigationEntry navigation in _shape.Navigations.Select(entry.Navigation))
         {
-            bool wasLoaded = _loaded.Contains(navigation.Metadata);
+            bool wasLoaded = _loadedNavigations.Contains(navigation.Metadata);
             if (wasLoaded || navigation.Metadata.IsCollection || navigation.CurrentValue is null)
                 navigation.IsLoaded = wasLoaded;
         }

@@ -10,7 +10,7 @@ internal sealed class EntryValueSnapshot
 {
     private readonly EntityState _state;
     private readonly (IProperty Property, object? Current, object? Original)[] _values;
-    private readonly (INavigationBase Navigation, object?[] Items)[] _related;
+    private readonly (INavigationBase Navigation, object?[] Items)[] _relatedItems;
 
     internal EntryValueSnapshot(EntityEntry entry)
     {
@@ -19,7 +19,7 @@ internal sealed class EntryValueSnapshot
             (property, property.GetValueComparer().Snapshot(CurrentOf(property)), OriginalOf(property)))];
 
         // A lazy loader fills a navigation that the application only reads.
-        _related =
+        _relatedItems =
         [
             .. from navigation in Type.GetNavigations().Concat<INavigationBase>(Type.GetSkipNavigations())
                where !navigation.IsShadowProperty() && (!Type.GetServiceProperties().Any() || IsLoaded(navigation))
@@ -35,13 +35,13 @@ internal sealed class EntryValueSnapshot
 
     internal bool HasOtherValues => _values.Any(each => Differ(each.Property, each.Current, CurrentOf(each.Property)));
 
-    internal bool HasOtherRelations => _related.Any(each =>
+    internal bool HasOtherRelations => _relatedItems.Any(each =>
         !each.Items.SequenceEqual(ItemsOf(each.Navigation), ReferenceEqualityComparer.Instance));
 
     internal bool HasOtherOriginals =>
         _values.Any(each => Differ(each.Property, each.Original, OriginalOf(each.Property)));
 
-    internal static EntryValueSnapshot[] OfUnsaved(DbContext context) =>
+    internal static EntryValueSnapshot[] CaptureUnsaved(DbContext context) =>
         [.. new TrackedEntries(context).Unsaved.Select(entry => new EntryValueSnapshot(entry))];
 
     /// <summary>Whether a save would write the same values as at the snapshot, with no rollback since.</summary>

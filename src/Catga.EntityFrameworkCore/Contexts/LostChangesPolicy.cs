@@ -33,21 +33,22 @@ internal sealed class LostChangesPolicy(
 
     internal bool WarnsOfRewrites { get; } = runtimeWarnings?.IsEnabled(WarningCode.SavedEntitySavedAgain) == true;
 
-    private bool Refuses => Options.UnsavedChangesChoice ?? (defaults.RefusesLostChanges || Options.SharesTransaction);
+    private bool RefusesLostChanges =>
+        Options.UnsavedChangesChoice ?? (defaults.RefusesLostChanges || Options.SharesTransaction);
 
     /// <summary>Whether a handler can succeed with unsaved changes, which its sender may still save.</summary>
     internal bool ToleratesUnsaved(Type request, DbContext context)
     {
-        if (!Refuses)
+        if (!RefusesLostChanges)
             ContextLog.MayLoseChanges(Warnings, request.Name, context.GetType().Name);
-        return !Refuses;
+        return !RefusesLostChanges;
     }
 
     /// <summary>Whether a handler can succeed after an error that rolled back no change known to Catga.</summary>
     internal bool ToleratesRollback(Type request)
     {
         // This error already applied when RefusesUnsavedChanges = false was released, so false does not turn it off.
-        if (Refuses || defaults.RefusesLostChanges)
+        if (RefusesLostChanges || defaults.RefusesLostChanges)
             return false;
 
         ContextLog.IgnoredError(logger, request.Name);

@@ -14,7 +14,7 @@ internal sealed class ObjectSnapshot
     private readonly object?[] _values;
     private readonly (IEnumerable Collection, object?[] Items)[] _collections;
     private readonly ObjectSnapshot[] _parts;
-    private object?[]? _afterFailure;
+    private object?[]? _valuesAfterFailure;
 
     internal ObjectSnapshot(object target, ITypeBase type)
     {
@@ -44,13 +44,13 @@ internal sealed class ObjectSnapshot
     }
 
     /// <summary>Makes <see cref="Restore"/> skip the fields that change from now on.</summary>
-    internal void RecordFailure() => _afterFailure = Array.ConvertAll(_fields, field => field.GetValue(_target));
+    internal void RecordFailure() => _valuesAfterFailure = Array.ConvertAll(_fields, field => field.GetValue(_target));
 
     internal void Restore()
     {
         for (int index = 0; index < _fields.Length; index++)
         {
-            if (_afterFailure is null || Equals(_afterFailure[index], _fields[index].GetValue(_target)))
+            if (_valuesAfterFailure is null || Equals(_valuesAfterFailure[index], _fields[index].GetValue(_target)))
                 _fields[index].SetValue(_target, _values[index]);
         }
 

@@ -19,9 +19,9 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
     private readonly List<(Type Request, Type Key)> _empty = [];
 
     // The newest entity of each key type that has had a temporary key.
-    private readonly ConcurrentDictionary<Type, EntityEntry> _added = [];
+    private readonly ConcurrentDictionary<Type, EntityEntry> _newestEntries = [];
 
-    internal bool Exist => _entityByKey.Count > 0;
+    internal bool HasKeys => _entityByKey.Count > 0;
 
     [GeneratedRegex(
         """
@@ -47,7 +47,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
             && entry.Metadata.FindPrimaryKey()?.Properties is [var key]
             && entry.AsUpdateEntry().HasTemporaryValue(key))
         {
-            _added[key.ClrType] = entry;
+            _newestEntries[key.ClrType] = entry;
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
     /// <param name="message">The message, or its JSON as a string or as bytes.</param>
     internal void CheckMessage(Type request, string place, object message)
     {
-        foreach ((Type key, EntityEntry entry) in _added)
+        foreach ((Type key, EntityEntry entry) in _newestEntries)
         {
             if (entry.State == EntityState.Added && message switch
             {
@@ -84,7 +84,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
     {
         foreach ((Type answering, Type key) in _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
             ContextLog.CopiesEmptyKey(policy.Warnings, answering.Name, _entityByKey[key].Name, "its response");
-        if (Exist && Array.Find(messages, each => EmptyId.IsMatch(Encoding.UTF8.GetString(each.Payload))) is { } empty)
+        if (HasKeys && Array.Find(messages, one => EmptyId.IsMatch(Encoding.UTF8.GetString(one.Payload))) is { } empty)
         {
             ContextLog.CopiesEmptyKey(
                 policy.Warnings, request.Name, _entityByKey.Values.First().Name, $"the event {empty.Name}");

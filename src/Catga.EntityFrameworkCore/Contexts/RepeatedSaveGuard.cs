@@ -6,13 +6,13 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Prevents Catga from repeating a handler's save that left its changes pending in the context.</summary>
 internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) : IDisposable
 {
-    private readonly List<(DbContext, ChangeTracker)> _watched = [];
-    private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _left = [];
-    private readonly List<EntityEntry> _written = [];
-    private int _running;
+    private readonly List<(DbContext, ChangeTracker)> _watchedContexts = [];
+    private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _leftovers = [];
+    private readonly List<EntityEntry> _writtenEntries = [];
+    private int _runningCount;
 
     /// <summary>Whether a save is calling the application's interceptors or its SaveChanges override.</summary>
-    internal bool IsRunning => _running > 0;
+    internal bool IsRunning => _runningCount > 0;
 
     /// <summary>Whether Catga, not the application, started the current save.</summary>
     internal bool IsAutomatic { get; private set; }
@@ -28,7 +28,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 
     internal void Watch(DbContext context)
     {
-        _watched.Add((context, context.ChangeTracker));
+        _watchedContexts.Add((context, context.ChangeTracker));
         context.ChangeTracker.Tracked += Keys.RecordAdded;
         context.SavingChanges += OnSavingChanges;
         context.SavedChanges += RecordSuccess;
@@ -43,11 +43,11 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     }
 
     /// <summary>Called after a rollback to a savepoint, which may have undone a save.</summary>
-    internal void Forget() => _left.Clear();
+    internal void Forget() => _leftovers.Clear();
 
     /// <summary>Whether the only pending changes are those of a failed save whose error the handler caught.</summary>
     internal bool IsGivenUp(DbContext context) =>
-        policy.Defaults.SkipsFailedSave && !HasEvents && _left.TryGetValue(context, out var left) && left.HasFailed
+        policy.Defaults.SkipsFailedSave && !HasEvents && _leftovers.TryGetValue(context, out var left) && left.HasFailed
         && context.ChangeTracker.HasChanges()
         && new TrackedEntries(context) is var tracked && tracked.Unsaved.Count() == left.Entries.Length
         && left.Entries.All(entry => entry.IsSame(tracked));
@@ -57,7 +57,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     {
         string[] properties =
         [
-            .. from entry in _written
+            .. from entry in _writtenEntries
                where entry.State == EntityState.Modified
                from member in entry.Properties.Concat<MemberEntry>(entry.ComplexProperties)
                where member.IsModified
@@ -73,7 +73,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         if (IsGivenUp(context))
             return false;
 
-        if (_left.Remove(context, out var left))
+        if (_leftovers.Remove(context, out var left))
         {
             context.ChangeTracker.DetectChanges();
             TrackedEntries tracked = new(context);
@@ -86,8 +86,8 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
                 ContextLog.SavesAgain(policy.Warnings, request.Name, repeated.Type.ClrType.Name);
         }
 
-        _written.Clear();
-        (int before, bool wasAutomatic, IsAutomatic) = (_running++, IsAutomatic, true);
+        _writtenEntries.Clear();
+        (int before, bool wasAutomatic, IsAutomatic) = (_runningCount++, IsAutomatic, true);
 
         // An interceptor can suppress the save, and an override can leave its changes unaccepted.
         bool isAccepted = !TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
@@ -96,7 +96,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
             Keys.RecordKey(sender, change);
             isAccepted |= change.NewState is EntityState.Unchanged or EntityState.Detached;
             if (change.NewState == EntityState.Unchanged && policy.WarnsOfRewrites)
-                _written.Add(change.Entry);
+                _writtenEntries.Add(change.Entry);
         };
         context.ChangeTracker.StateChanged += noteChange;
         try
@@ -106,14 +106,14 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         }
         finally
         {
-            (_running, IsAutomatic) = (before, wasAutomatic);
+            (_runningCount, IsAutomatic) = (before, wasAutomatic);
             context.ChangeTracker.StateChanged -= noteChange;
         }
     }
 
     public void Dispose()
     {
-        foreach ((DbContext context, ChangeTracker tracker) in _watched)
+        foreach ((DbContext context, ChangeTracker tracker) in _watchedContexts)
         {
             tracker.Tracked -= Keys.RecordAdded;
             context.SavingChanges -= OnSavingChanges;
@@ -124,30 +124,30 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 
     private void OnStateChanged(object? sender, EntityStateChangedEventArgs change) => Keys.RecordKey(sender, change);
 
-    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) => _running++;
+    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) => _runningCount++;
 
     private void RecordSuccess(object? sender, SavedChangesEventArgs saved)
     {
-        _running--;
+        _runningCount--;
         Count += saved.EntitiesSavedCount;
         var context = (DbContext)sender!;
         context.ChangeTracker.StateChanged -= OnStateChanged;
         if (saved.AcceptAllChangesOnSuccess)
-            _left.Remove(context);
+            _leftovers.Remove(context);
         else
-            _left[context] = (EntryValueSnapshot.OfUnsaved(context), HasFailed: false);
+            _leftovers[context] = (EntryValueSnapshot.CaptureUnsaved(context), HasFailed: false);
     }
 
     // Without a savepoint, a part of the failed save can still be in the transaction, and must not be committed.
     private void RecordFailure(object? sender, SaveChangesFailedEventArgs failed)
     {
-        _running--;
+        _runningCount--;
         var context = (DbContext)sender!;
         context.ChangeTracker.StateChanged -= OnStateChanged;
         if (failed.Exception is DbUpdateException
             && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })
         {
-            _left[context] = (EntryValueSnapshot.OfUnsaved(context), HasFailed: true);
+            _leftovers[context] = (EntryValueSnapshot.CaptureUnsaved(context), HasFailed: true);
         }
     }
 }

@@ -36,14 +36,14 @@ internal sealed class RolledBackConflict(EntryValueSnapshot rejected)
         EntityState.Added => rejected.State != EntityState.Added,
         EntityState.Deleted => rejected.HasOtherOriginals,
         _ => rejected.HasOtherOriginals && (new EntryValueSnapshot(Entry).DiffersFromRow()
-            || (Entry.State == EntityState.Modified && !Restored.HasOtherValues && rejected.DiffersFromRow())),
+            || (Entry.State == EntityState.Modified && !RestoredValues.HasOtherValues && rejected.DiffersFromRow())),
     };
 
     /// <summary>The values that Catga has left in the entity.</summary>
-    private EntryValueSnapshot Restored { get => field ?? rejected; set; }
+    private EntryValueSnapshot RestoredValues { get => field ?? rejected; set; }
 
     /// <summary>Records Catga's own changes to the entity, so that they do not count as the application's.</summary>
-    internal void RecordRestored() => Restored = new(Entry);
+    internal void RecordRestored() => RestoredValues = new(Entry);
 
     /// <summary>Whether the application has repeated the handler's change on a tracked entity.</summary>
     internal bool IsRepeated() => ScopeContexts.IsAlive(Entry.Context) && Entry.Context.ChangeTracker.Entries().Any(
@@ -62,7 +62,7 @@ internal sealed class RolledBackConflict(EntryValueSnapshot rejected)
     private bool Repeats(EntityEntry tracked) =>
         rejected.State == EntityState.Deleted ? tracked.State == EntityState.Deleted
         : IsReported ? rejected.IsEditedIn(tracked, needsSameValues: true)
-        : ReferenceEquals(tracked.Entity, Entry.Entity) && Origin is null ? rejected.IsEditedAgain(Restored)
+        : ReferenceEquals(tracked.Entity, Entry.Entity) && Origin is null ? rejected.IsEditedAgain(RestoredValues)
         : rejected.IsEditedIn(tracked, needsSameValues: false);
 
     private bool HasSameKey(EntityEntry tracked)

@@ -15,13 +15,13 @@ internal sealed class ScopeContexts
     internal IReadOnlyList<DbContext> All => _all;
 
     /// <summary>Called for each new context.</summary>
-    internal Action<DbContext>? Created { get; set; }
+    internal Action<DbContext>? OnContextCreated { get; set; }
 
     /// <summary>Called for each event that the scope publishes during the saves of a commit.</summary>
     internal Action<object>? OnPublished { get; set; }
 
     /// <summary>The entities that rollbacks have detached; null before the first one.</summary>
-    internal DetachedEntityMonitor? Detached { get; set; }
+    internal DetachedEntityMonitor? DetachedEntities { get; set; }
 
     /// <summary>The concurrency conflicts that were rolled back; null before the first one.</summary>
     internal RolledBackConflictMonitor? Conflicts { get; set; }
@@ -60,6 +60,6 @@ internal sealed class ScopeContexts
             _all = [.. _all, context];
         }
 
-        Created?.Invoke(context);
+        OnContextCreated?.Invoke(context);
     }
 }

@@ -27,7 +27,7 @@ internal sealed class SecondaryContextEnlistment(
     internal bool HaveChanges => scope.All.Prepend(own).Any(ScopeContexts.HasChanges);
 
     /// <summary>Called for each context that joins the transaction.</summary>
-    internal Action<DbContext>? Joined { get; set; }
+    internal Action<DbContext>? OnContextJoined { get; set; }
 
     /// <summary>All contexts in the transaction, including the one that began it.</summary>
     internal IEnumerable<DbContext> Members => Inside.Prepend(own);
@@ -43,7 +43,7 @@ internal sealed class SecondaryContextEnlistment(
         foreach (DbContext context in scope.All)
             Add(context);
 
-        scope.Created = Add;
+        scope.OnContextCreated = Add;
     }
 
     internal bool Contains(DbContext? context) => _inside.Exists(each => ReferenceEquals(each.Context, context));
@@ -71,7 +71,7 @@ internal sealed class SecondaryContextEnlistment(
         foreach (DbContext left in _outside.Where(ScopeContexts.HasChanges))
         {
             if (policy.WatchesUnsavedChanges && !policy.ToleratesUnsaved(request, left))
-                throw Refuse(left);
+                throw CreateRefusal(left);
             if (IsOutsideForItsSetup(left))
                 ContextLog.HasOwnSetup(policy.Warnings, request.Name, left.GetType().Name);
         }
@@ -105,7 +105,7 @@ internal sealed class SecondaryContextEnlistment(
 
     public void Dispose()
     {
-        scope.Created = null;
+        scope.OnContextCreated = null;
         Saves.Dispose();
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
         _inside.ForEach(other => other.Dispose());
@@ -136,7 +136,7 @@ internal sealed class SecondaryContextEnlistment(
 
         if (policy.CanShare(context, own))
         {
-            Joined?.Invoke(context);
+            OnContextJoined?.Invoke(context);
             Saves.Watch(context);
             _inside.Add(new(context, own));
         }
@@ -155,7 +155,7 @@ internal sealed class SecondaryContextEnlistment(
 
         // Earlier releases allowed the save if only the context's interceptors kept it out of the transaction.
         if (policy.Options.SharesTransaction && !IsOutsideForItsSetup(context))
-            throw Refuse(context);
+            throw CreateRefusal(context);
 
         ContextLog.SavesOutside(policy.Warnings, request.Name, context.GetType().Name);
     }
@@ -168,7 +168,7 @@ internal sealed class SecondaryContextEnlistment(
         && context.Database.CurrentTransaction?.GetDbTransaction() is { } transaction
         && ReferenceEquals(transaction, own.Database.CurrentTransaction?.GetDbTransaction());
 
-    private InvalidOperationException Refuse(DbContext context) => new(
+    private InvalidOperationException CreateRefusal(DbContext context) => new(
         $"The {request.Name} handler changed {context.GetType().Name}, which is not part of the transaction of "
         + $"{own.GetType().Name}, so nothing is saved. " + FindRemedy(context));
 

@@ -7,7 +7,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class SenderContextSnapshot : IDisposable
 {
     private ChangeTracker[] _trackers = [];
-    private HashSet<object>? _tracked;
+    private HashSet<object>? _trackedEntities;
     private Action<Type>? _onChanged;
 
     internal bool HasTransaction { get; set; }
@@ -19,7 +19,7 @@ internal sealed class SenderContextSnapshot : IDisposable
         DbContext[] alive = [.. contexts.Where(ScopeContexts.IsAlive)];
         HasUnsavedChanges = UnsavedChangesReporter.Find(alive) is not null || alive.Any(hasEvents);
         _trackers = Array.ConvertAll(alive, context => context.ChangeTracker);
-        _tracked = new(
+        _trackedEntities = new(
             alive.SelectMany(context => new TrackedEntries(context).Entities), ReferenceEqualityComparer.Instance);
     }
 
@@ -27,7 +27,7 @@ internal sealed class SenderContextSnapshot : IDisposable
     internal void Watch(Action<Type> onChanged)
     {
         _onChanged = onChanged;
-        foreach (ChangeTracker tracker in _tracked is { Count: > 0 } ? _trackers : [])
+        foreach (ChangeTracker tracker in _trackedEntities is { Count: > 0 } ? _trackers : [])
             tracker.StateChanged += OnStateChanged;
     }
 
@@ -39,7 +39,7 @@ internal sealed class SenderContextSnapshot : IDisposable
 
     private void OnStateChanged(object? sender, EntityStateChangedEventArgs change)
     {
-        if (TrackedEntries.IsUnsaved(change.Entry) && _tracked!.Contains(change.Entry.Entity))
+        if (TrackedEntries.IsUnsaved(change.Entry) && _trackedEntities!.Contains(change.Entry.Entity))
             _onChanged!(change.Entry.Metadata.ClrType);
     }
 }

@@ -23,7 +23,7 @@ internal sealed class SuccessAfterCancellationPolicy(
         Type[] messages =
         [
             .. catalog.Routes.Select(route => route.MessageType)
-                .Where(message => MessageNames.RecordedOf(message) == recordedName && ReadersOf(message).Any()),
+                .Where(message => MessageNames.RecordedName(message) == recordedName && ReadersOf(message).Any()),
         ];
         if (Array.Exists(messages, message => MayBeIncomplete(message, cancellationToken)))
             return true;

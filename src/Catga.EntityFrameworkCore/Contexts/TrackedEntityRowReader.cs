@@ -69,7 +69,7 @@ internal sealed class TrackedEntityRowReader(IEntityType type, IProperty[] colum
             .AsTracking(tracking).IgnoreQueryFilters().IgnoreAutoIncludes();
 
     // An owned type has no set, so its query begins at its owner.
-    private static IQueryable All(DbContext context, IEntityType type, QueryTrackingBehavior tracking)
+    private static IQueryable QueryAll(DbContext context, IEntityType type, QueryTrackingBehavior tracking)
     {
         if (type.FindOwnership() is not { PrincipalToDependent: { } owned } ownership)
         {
@@ -77,7 +77,7 @@ internal sealed class TrackedEntityRowReader(IEntityType type, IProperty[] colum
                 .MakeGenericMethod(type.ClrType).Invoke(obj: null, [context, type, tracking])!;
         }
 
-        IQueryable owners = All(context, ownership.PrincipalEntityType, tracking);
+        IQueryable owners = QueryAll(context, ownership.PrincipalEntityType, tracking);
         ParameterExpression owner = Expression.Parameter(owners.ElementType);
         (string method, Type result) = owned.IsCollection
             ? (nameof(Queryable.SelectMany), typeof(IEnumerable<>).MakeGenericType(type.ClrType))
@@ -107,7 +107,8 @@ internal sealed class TrackedEntityRowReader(IEntityType type, IProperty[] colum
         Expression isTracked =
             _key.Select(Expression (part) => IsAmong(entity, part, entries)).Aggregate(Expression.AndAlso);
         return Apply(
-            All(entries[0].Context, type, tracking), nameof(Queryable.Where), Expression.Lambda(isTracked, entity));
+            QueryAll(entries[0].Context, type, tracking), nameof(Queryable.Where),
+            Expression.Lambda(isTracked, entity));
     }
 
     private IQueryable<object?[]> CreateQuery(EntityEntry[] entries)

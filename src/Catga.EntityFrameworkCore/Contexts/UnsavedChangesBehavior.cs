@@ -27,18 +27,18 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
         if (commands.Context.Transaction is not null)
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
-        UnsavedChangesAction action = policy.For(typeof(TRequest));
+        UnsavedChangesAction action = policy.GetAction(typeof(TRequest));
         bool isOwner = action != UnsavedChangesAction.Report && UnsavedChangesReporter.Find(scope.All) is null;
         CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
         if (scope.All.Count == 0)
             return result;
 
         UnsavedChangesReporter reporter = services.GetRequiredService<UnsavedChangesReporter>();
-        (reporter.Command, reporter.Published) = (null, null);
+        (reporter.Command, reporter.LastEventType) = (null, null);
         if (result.FindError(typeof(TRequest)) is not null)
             return result;
 
-        if (isOwner && Tells(action, request)
+        if (isOwner && ShouldReport(action, request)
             && UnsavedChangesReporter.Find(scope.All) is { Database.CurrentTransaction: null } context
             && !services.GetRequiredService<LostChangesPolicy>().ToleratesUnsaved(typeof(TRequest), context))
         {
@@ -57,7 +57,7 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
         return result;
     }
 
-    private bool Tells(UnsavedChangesAction action, TRequest request) =>
+    private bool ShouldReport(UnsavedChangesAction action, TRequest request) =>
         action == UnsavedChangesAction.Refuse
         || (action == UnsavedChangesAction.RefuseWithReply && request is IIdentified { MayBeRepeated: true })
         || commands.Context.OutboxSession is OutboxSession { HasMessages: true };
@@ -115,7 +115,7 @@ internal sealed class UnsavedChangesPolicy(
         });
     }
 
-    internal UnsavedChangesAction For(Type request) => _actions[request];
+    internal UnsavedChangesAction GetAction(Type request) => _actions[request];
 
     // An outer behavior of the application may be the one that saves the changes.
     private static UnsavedChangesAction Choose(BehaviorPart[] chain, bool isStrict) =>

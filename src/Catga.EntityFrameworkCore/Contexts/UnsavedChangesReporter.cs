@@ -21,13 +21,13 @@ internal sealed class UnsavedChangesReporter(
     ILogger<UnsavedChanges> logger,
     DatabaseDefaults defaults) : IUnsavedChanges, IDisposable
 {
-    private readonly IReadOnlyList<DbContext> _watched = scope.All;
+    private readonly IReadOnlyList<DbContext> _contexts = scope.All;
 
     /// <summary>The last request of the scope, if it has succeeded without a transaction.</summary>
     internal Type? Command { get; set; }
 
     /// <summary>The last event that was published directly, outside a transaction.</summary>
-    internal Type? Published { get; set; }
+    internal Type? LastEventType { get; set; }
 
     public bool Exist => policy.WarnsOfEarlyEnqueue && scope.All.Where(ScopeContexts.IsAlive).Any(context =>
         context.Database.CurrentTransaction is not null
@@ -61,7 +61,7 @@ internal sealed class UnsavedChangesReporter(
         if (Find(scope.All) is not { } context)
             return;
 
-        (Command, Published) = (null, null);
+        (Command, LastEventType) = (null, null);
         if (defaults.WatchesEachHandler && options.Value.RefusesUnsavedChanges)
         {
             throw new InvalidOperationException(
@@ -74,12 +74,12 @@ internal sealed class UnsavedChangesReporter(
 
     public void Dispose()
     {
-        if (Command is { } command && _watched.FirstOrDefault(ContextInspection.HasChanges) is { } context)
+        if (Command is { } command && _contexts.FirstOrDefault(ContextInspection.HasChanges) is { } context)
             ContextLog.CommandLeftChanges(logger, Level, command.Name, context.GetType().Name);
-        else if (Published is { } published && _watched.FirstOrDefault(ContextInspection.HasChanges) is { } left)
+        else if (LastEventType is { } published && _contexts.FirstOrDefault(ContextInspection.HasChanges) is { } left)
             ContextLog.EventLeftChanges(logger, LogLevel.Warning, published.Name, left.GetType().Name);
 
-        (Command, Published) = (null, null);
+        (Command, LastEventType) = (null, null);
     }
 
     private EntityEntry[] ListUnsaved() =>
@@ -108,6 +108,6 @@ internal sealed class UnsavedChangesPublishMonitor(
     public void Watch(Type eventType)
     {
         if (scope.All.Count > 0 && commands.Context is { Transaction: null, IsDelivery: false })
-            services.GetRequiredService<UnsavedChangesReporter>().Published = eventType;
+            services.GetRequiredService<UnsavedChangesReporter>().LastEventType = eventType;
     }
 }

@@ -83,7 +83,7 @@ public static class EntityFrameworkRegistrationExtensions
         DatabaseCheck.AddTo(services);
         services.AddSingleton<IStartupCheck, TransactionUsageCheck>();
         services.AddSingleton<IStartupCheck, ForwardedEntityCheck>();
-        ProcessRole.AddTo(services, ProcessRoleKind.Store, DatabaseCheck.Describe);
+        ProcessPart.AddTo(services, ProcessPartKind.Store, DatabaseCheck.Describe);
         AddOptions(services, configure);
         return services;
     }

@@ -65,7 +65,7 @@ internal class Dialect
     internal virtual string? ShowRowCounts => null;
 
     /// <summary>A prefix that shields a parameterized write from the session settings of a handler.</summary>
-    internal virtual string? BeforeChange => null;
+    internal virtual string? WritePrefix => null;
 
     /// <summary>The table hint of a query that may skip locked rows; null if queries never wait for them.</summary>
     internal virtual string? SkipLocked => null;

@@ -31,7 +31,8 @@ internal static class NpgsqlPipeline
 
     private static readonly MethodInfo? Flush = Connector?.PropertyType.GetMethod("Flush", Hidden, []);
 
-    private static readonly PropertyInfo? InTransaction = Connector?.PropertyType.GetProperty("InTransaction", Hidden);
+    private static readonly PropertyInfo? InTransactionProperty =
+        Connector?.PropertyType.GetProperty("InTransaction", Hidden);
 
     /// <summary>Queues a short query that returns no row. Returns false if the caller has to send it.</summary>
     internal static bool TryQueue(DbConnection connection, string query)
@@ -51,7 +52,7 @@ internal static class NpgsqlPipeline
     internal static bool TrySend(DbConnection connection, string statement)
     {
         if (Flush is null || connection is not NpgsqlConnection { FullState: ConnectionState.Open }
-            || FindSession(connection) is not { } session || InTransaction?.GetValue(session) is not true)
+            || FindSession(connection) is not { } session || InTransactionProperty?.GetValue(session) is not true)
         {
             return false;
         }

@@ -143,7 +143,7 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
     public void EndPreparing(DbConnection connection) => ((NpgsqlConnection)connection).UnprepareAll();
 
     // The lock belongs to the transaction, so it also works behind a pooler.
-    public string Tag(long process) => $"SELECT pg_advisory_xact_lock_shared({High(process)}, {Low(process)})";
+    public string Tag(long process) => $"SELECT pg_advisory_xact_lock_shared({HighBits(process)}, {LowBits(process)})";
 
     // A query keeps its snapshot until the next statement, and would hold vacuum back while the handler waits.
     public string Tag(long process, int serial) => $"{TagWithNumber(process, serial)}; SHOW transaction_isolation";
@@ -156,7 +156,7 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
     public string FindTagged(long process, string? only) =>
         "SELECT pid::bigint, pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 "
         + "AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) AND pid IS NOT NULL "
-        + $"AND classid = {High(process)} AND objid::bigint IN ({only ?? $"{Low(process)}"})";
+        + $"AND classid = {HighBits(process)} AND objid::bigint IN ({only ?? $"{LowBits(process)}"})";
 
     // Behind a pooler, the lock would stay with a session that others use next, and outlive this process.
     public string TryHold(DbConnection connection, long key) =>
@@ -264,14 +264,14 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
 
     // The second lock identifies the transaction itself, because a session ID is meaningless behind a pooler.
     private static string TagWithNumber(long process, int serial) =>
-        $"SELECT {NumberOf(serial)}, pg_advisory_xact_lock_shared({High(process)}, {Low(process)}), "
-        + $"pg_advisory_xact_lock_shared({High(process)}, -{serial})";
+        $"SELECT {NumberOf(serial)}, pg_advisory_xact_lock_shared({HighBits(process)}, {LowBits(process)}), "
+        + $"pg_advisory_xact_lock_shared({HighBits(process)}, -{serial})";
 
     private static long NumberOf(int serial) => -serial & uint.MaxValue;
 
-    private static long High(long process) => process >> 32;
+    private static long HighBits(long process) => process >> 32;
 
-    private static long Low(long process) => process & int.MaxValue;
+    private static long LowBits(long process) => process & int.MaxValue;
 
     // A pooler reports a process ID to its clients that differs from that of the server's backend.
     private string IsOwnSession(DbConnection connection) =>

@@ -23,7 +23,7 @@ internal sealed partial class SqlServerDialect : Dialect
 
     // With XACT_ABORT, a duplicate would end the transaction. The driver sends a statement with parameters through
     // sp_executesql, after which the session has its own settings again.
-    internal override string BeforeChange => "SET NOCOUNT OFF; SET XACT_ABORT OFF; ";
+    internal override string WritePrefix => "SET NOCOUNT OFF; SET XACT_ABORT OFF; ";
 
     // The hint takes locks at every isolation level. With an update instead, overlapping snapshot transactions would
     // conflict with each other (error 3960).

@@ -62,7 +62,7 @@ internal sealed class DatabaseInbox(
             transaction.Replies.Remember(replyKey, reply);
 
         // The handler may have failed because of an error after which the database accepts no further statement.
-        if (transaction is not null && key.MessageName == MessageNames.RecordedOf(transaction.Request))
+        if (transaction is not null && key.MessageName == MessageNames.RecordedName(transaction.Request))
         {
             if (reply.IsSuccess)
                 transaction.Replies.Add(replyKey, reply);

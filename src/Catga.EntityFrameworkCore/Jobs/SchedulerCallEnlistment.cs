@@ -26,7 +26,7 @@ internal sealed class SchedulerCallEnlistment(CallerTransactionTracker callers, 
 
         if (hasChoice && chosen is null && !alwaysJoins && callers.Find(scope) is { } context)
         {
-            callers.AfterRollback(
+            callers.CallAfterRollback(
                 context, scope, () => ContextLog.UndoesJobChange(policy.Warnings, context.GetType().Name));
         }
 

@@ -17,7 +17,7 @@ internal sealed class DatabaseHeartbeatConnection(ApplicationDatabase database, 
 
     private volatile Session? _session;
     private TimeSpan? _lastDuration;
-    private volatile int _unanswered;
+    private volatile int _unansweredCount;
     private volatile bool _isCutOff;
 
     internal bool IsOpen => _session is { IsOpen: true };
@@ -35,7 +35,7 @@ internal sealed class DatabaseHeartbeatConnection(ApplicationDatabase database, 
     }
 
     /// <summary>Records that the connection works. Any further delay in this heartbeat is a wait for a lock.</summary>
-    internal void RecordResponse() => _unanswered = 0;
+    internal void RecordResponse() => _unansweredCount = 0;
 
     /// <summary>Runs a heartbeat, which opens the connection if it is closed. Calls must not overlap.</summary>
     /// <param name="beat">Sends the statements of the heartbeat.</param>
@@ -45,7 +45,7 @@ internal sealed class DatabaseHeartbeatConnection(ApplicationDatabase database, 
         Func<DbContext, CancellationToken, Task> beat, TimeSpan? lease, CancellationToken cancellationToken)
     {
         Session session = _session ??= new(database.Open(out DbContext context), context);
-        bool clearsPool = _unanswered == QuickAttempts || (_unanswered > QuickAttempts && pooler.IsFound);
+        bool clearsPool = _unansweredCount == QuickAttempts || (_unansweredCount > QuickAttempts && pooler.IsFound);
         long start = Stopwatch.GetTimestamp();
         CancellationTokenSource abandoned = new();
         CancellationToken token = abandoned.Token;
@@ -71,7 +71,7 @@ internal sealed class DatabaseHeartbeatConnection(ApplicationDatabase database, 
         {
             _isCutOff = !session.HasConnected || (failure.InnerException ?? failure) is not TimeoutException;
             _session = null;
-            _unanswered += failure is TimeoutException || clearsPool ? 1 : 0;
+            _unansweredCount += failure is TimeoutException || clearsPool ? 1 : 0;
             _ = AbandonAsync(session, running, abandoned);
             using TimeLimit limit = new(MinTimeout, TimeProvider.System, cancellationToken);
             await database.HandleFailureAsync(failure, limit.Token).ConfigureAwait(false);
@@ -85,7 +85,7 @@ internal sealed class DatabaseHeartbeatConnection(ApplicationDatabase database, 
     private async Task WaitAsync(Task running, Session session, TimeSpan? lease, CancellationToken cancellationToken)
     {
         TimeSpan limit = FindLimit(lease);
-        if (pooler.IsFound && _unanswered >= QuickAttempts && lease is { } usual)
+        if (pooler.IsFound && _unansweredCount >= QuickAttempts && lease is { } usual)
         {
             await running.WaitAsync(MinTimeout, TimeProvider.System, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -102,7 +102,7 @@ internal sealed class DatabaseHeartbeatConnection(ApplicationDatabase database, 
     // A database that is only slow gets more time.
     private TimeSpan FindLimit(TimeSpan? lease) => (lease, _lastDuration) switch
     {
-        ({ } longest, { } last) when _unanswered < QuickAttempts => TimeSpan.FromTicks(long.Max(
+        ({ } longest, { } last) when _unansweredCount < QuickAttempts => TimeSpan.FromTicks(long.Max(
             long.Clamp(last.Ticks * 3, longest.Ticks / ProcessHeartbeat.BeatsPerLease, longest.Ticks / 2),
             MinTimeout.Ticks)),
         _ => lease ?? Timeout.InfiniteTimeSpan,

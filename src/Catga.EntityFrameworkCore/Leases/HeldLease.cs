@@ -9,11 +9,11 @@ namespace Catga.EntityFrameworkCore.Leases;
 internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvider clock, ILogger logger)
     : IExclusiveWorkPermit
 {
-    private readonly CancellationTokenSource _lost = new();
-    private long _confirmed = clock.GetTimestamp();
+    private readonly CancellationTokenSource _lostSource = new();
+    private long _confirmedAt = clock.GetTimestamp();
     private bool _isOver;
 
-    public CancellationToken Ending => _lost.Token;
+    public CancellationToken Ending => _lostSource.Token;
 
     internal FencingToken Token => token;
 
@@ -37,7 +37,7 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
         batch.Then(_ =>
         {
             if (rows.Any(row => row.Name == Resource && row.Token == token.Value && row.Time is not null))
-                _confirmed = start;
+                _confirmedAt = start;
             else
                 Lose();
             return Task.CompletedTask;
@@ -50,7 +50,7 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
 
         // Clocks can run at different speeds, so this process gives the lease up before another one takes over. But in
         // a full pooler, the other processes wait too, and the repeated work would fill the pooler again.
-        if (lease.StopsIfRenewalFails && !waitsForPooler && clock.GetElapsedTime(_confirmed) > lease.Length * 0.75)
+        if (lease.StopsIfRenewalFails && !waitsForPooler && clock.GetElapsedTime(_confirmedAt) > lease.Length * 0.75)
             Lose();
     }
 
@@ -60,6 +60,6 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
         if (Interlocked.Exchange(ref _isOver, value: true))
             return;
         WorkLeaseLog.Lost(logger, Resource);
-        _ = _lost.CancelAsync();
+        _ = _lostSource.CancelAsync();
     }
 }

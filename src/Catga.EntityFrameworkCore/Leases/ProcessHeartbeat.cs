@@ -29,8 +29,8 @@ internal sealed class ProcessHeartbeat(
     private readonly DatabaseHeartbeatConnection _connection = new(database, pooler);
     private readonly ChangeSignal _woken = new();
     private readonly Lock _lock = new();
-    private TaskCompletionSource<Exception?>? _requested;
-    private Task _running = Task.CompletedTask;
+    private TaskCompletionSource<Exception?>? _requestedBeat;
+    private Task _runTask = Task.CompletedTask;
     private bool _isRunning;
     private volatile bool _monitorsOthers;
     private int _failures;
@@ -48,7 +48,7 @@ internal sealed class ProcessHeartbeat(
 
     private bool KeepsConnection => _monitorsOthers || Worker is { NeedsConnection: true };
 
-    private HeldLease[] Held => [.. Leases.Values.Select(lease => lease.Held).OfType<HeldLease>()];
+    private HeldLease[] HeldLeases => [.. Leases.Values.Select(lease => lease.HeldLease).OfType<HeldLease>()];
 
     /// <summary>Starts renewing a lease. After a crash, others can free it only if a heartbeat recorded it.</summary>
     internal void StartRenewing()
@@ -97,7 +97,7 @@ internal sealed class ProcessHeartbeat(
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await _stopped.CancelAsync().ConfigureAwait(false);
-        await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _runTask.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // A host that fails at startup is disposed without being stopped, so stop the loop here too.
@@ -110,7 +110,7 @@ internal sealed class ProcessHeartbeat(
             if (_isRunning)
                 return;
             _isRunning = true;
-            _running = RunAsync(_stopped.Token);
+            _runTask = RunAsync(_stopped.Token);
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed class ProcessHeartbeat(
     {
         Task<Exception?> answer;
         lock (_lock)
-            answer = (_requested ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            answer = (_requestedBeat ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         _woken.Fire();
         Begin();
         return answer;
@@ -136,8 +136,8 @@ internal sealed class ProcessHeartbeat(
             TaskCompletionSource<Exception?>? requested;
             lock (_lock)
             {
-                (requested, _requested) = (_requested, null);
-                _isRunning = requested is not null || KeepsConnection || IsConnected || Held.Length > 0;
+                (requested, _requestedBeat) = (_requestedBeat, null);
+                _isRunning = requested is not null || KeepsConnection || IsConnected || HeldLeases.Length > 0;
                 if (!_isRunning)
                     return;
             }
@@ -157,7 +157,7 @@ internal sealed class ProcessHeartbeat(
     private async Task<TimeSpan> WaitForNextBeatAsync(CancellationToken cancellationToken)
     {
         (Task woken, long start) = (_woken.Next, clock.GetTimestamp());
-        if (Volatile.Read(ref _requested) is not null)
+        if (Volatile.Read(ref _requestedBeat) is not null)
             return TimeSpan.Zero;
 
         await woken.WaitAsync(Interval, clock, cancellationToken)
@@ -192,7 +192,7 @@ internal sealed class ProcessHeartbeat(
 
                 if (_monitorsOthers && (_failures >= BeatsPerLease || (attempt > 1 && failure is TimeoutException)))
                     processes.RecordFailure(failure);
-                Array.ForEach(Held, held => held.RecordFailure(failure, WaitsForPooler));
+                Array.ForEach(HeldLeases, held => held.RecordFailure(failure, WaitsForPooler));
                 return failure;
             }
         }
@@ -203,7 +203,7 @@ internal sealed class ProcessHeartbeat(
     private async Task BeatAsync(
         DbContext context, bool isConnected, TimeSpan waited, CancellationToken cancellationToken)
     {
-        (long start, HeldLease[] held) = (clock.GetTimestamp(), Held);
+        (long start, HeldLease[] held) = (clock.GetTimestamp(), HeldLeases);
         if (!SessionTag.IsSupported(context))
             _monitorsOthers = false;
         if (!KeepsConnection && held.Length == 0)

@@ -38,10 +38,10 @@ internal sealed class ProcessLivenessMonitor(
         + "so their locks remain. Give all replicas the same database user, or grant pg_signal_backend on PostgreSQL, "
         + "or PROCESS and CONNECTION ADMIN on MariaDB.";
 
-    private readonly ConcurrentDictionary<long, bool> _ended = [];
+    private readonly ConcurrentDictionary<long, bool> _endedProcesses = [];
     private Dictionary<HeartbeatRow, TimeSpan> _silences = [];
     private (string Reason, Exception Cause)? _refusal;
-    private DbContextId? _introduced;
+    private DbContextId? _introducedContext;
     private DateTime _shownUntil;
 
     private TimeSpan Lease => options.Value.RelayLease;
@@ -49,7 +49,7 @@ internal sealed class ProcessLivenessMonitor(
     private StallTracker Progress => field ??= monitor.Watch("heartbeat", stallThreshold: TimeSpan.Zero);
 
     /// <summary>Records that a process has exited. Returns false if that was already known.</summary>
-    internal bool RecordProcessExit(long process) => _ended.TryAdd(process, value: true);
+    internal bool RecordProcessExit(long process) => _endedProcesses.TryAdd(process, value: true);
 
     /// <summary>Restarts the timeouts, because no process can send heartbeats while the database is down.</summary>
     internal void ResetTimeouts() => _silences = [];
@@ -106,14 +106,14 @@ internal sealed class ProcessLivenessMonitor(
     private async Task KeepOwnSessionsAsync(DbContext context, CancellationToken cancellationToken)
     {
         // If the server rejects the session tag, that must not make any handler fail.
-        if (_introduced != context.ContextId
+        if (_introducedContext != context.ContextId
             && !await TryAsync(context, CannotTag, sessionTag.TestTagAsync(context, cancellationToken))
                 .ConfigureAwait(false))
         {
             return;
         }
 
-        _introduced = context.ContextId;
+        _introducedContext = context.ContextId;
         sessionTag.UseFor(Lease);
         Task<int> ending = sessionTag.EndLostSessionsAsync(context, cancellationToken);
         if (await TryAsync(context, CannotEnd, ending).ConfigureAwait(false)
@@ -131,7 +131,7 @@ internal sealed class ProcessLivenessMonitor(
         CancellationToken cancellationToken)
     {
         (long process, long milliseconds) = owned[0].Owner!.Value;
-        bool hasEnded = _ended.TryRemove(process, out _);
+        bool hasEnded = _endedProcesses.TryRemove(process, out _);
         if (!hasEnded && silence.TotalMilliseconds < milliseconds)
             return;
 

@@ -20,9 +20,9 @@ internal sealed class WorkLease(
     TimeProvider clock,
     ILogger<WorkLease> logger)
 {
-    private readonly ChangeSignal _freed = new();
-    private long? _held;
-    private volatile LeaseObservation? _seen;
+    private readonly ChangeSignal _leaseFreed = new();
+    private long? _heldToken;
+    private volatile LeaseObservation? _lastObservation;
     private volatile HeldLease? _permit;
     private TimeSpan _knownUntil = TimeSpan.MinValue;
     private TimeSpan _waitsUntil = TimeSpan.MinValue;
@@ -34,10 +34,10 @@ internal sealed class WorkLease(
     internal bool StopsIfRenewalFails { get; init; } = true;
 
     /// <summary>The token with which this process has last taken the lease; null if it never has.</summary>
-    internal long? LastToken => _held;
+    internal long? LastToken => _heldToken;
 
     /// <summary>The lease that the heartbeat has to renew; null if this process does not have it.</summary>
-    internal HeldLease? Held => _permit is { IsOver: false } held ? held : null;
+    internal HeldLease? HeldLease => _permit is { IsOver: false } held ? held : null;
 
     internal TimeSpan Length => options.Value.RelayLease;
 
@@ -54,7 +54,7 @@ internal sealed class WorkLease(
     /// <summary>Acquires the lease and keeps it renewed. If another process holds it, waits and returns null.</summary>
     internal async ValueTask<HeldLease?> TakeOrWaitAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
-        Task freed = _freed.Next;
+        Task freed = _leaseFreed.Next;
 
         // A process that keeps waiting needs no query while its heartbeat reads the row just as often.
         bool isKnown = pause >= RenewalInterval && Now < _waitsUntil && Now < _knownUntil;
@@ -84,7 +84,7 @@ internal sealed class WorkLease(
     internal void RecordFreed()
     {
         _knownUntil = TimeSpan.MinValue;
-        _freed.Fire();
+        _leaseFreed.Fire();
     }
 
     /// <summary>Takes the lease if no other process has it.</summary>
@@ -110,7 +110,7 @@ internal sealed class WorkLease(
                 .ExecuteUpdateAsync(
                     fence => fence.SetProperty(row => row.Token, next).SetProperty(row => row.HeldUntil, end), token),
             cancellationToken).ConfigureAwait(false);
-        return taken == 1 ? new FencingToken((_held = next).Value) : null;
+        return taken == 1 ? new FencingToken((_heldToken = next).Value) : null;
     }
 
     /// <summary>Creates the statement that renews the lease. It has no effect after the release.</summary>
@@ -139,15 +139,17 @@ internal sealed class WorkLease(
         bool isAdded = await database
             .RunAsync((context, token) => context.TryInsertQuietlyAsync(first, token), cancellationToken)
             .ConfigureAwait(false);
-        return isAdded ? new FencingToken((_held = first.Token).Value) : null;
+        return isAdded ? new FencingToken((_heldToken = first.Token).Value) : null;
     }
 
     private bool IsTaken(Lease lease) =>
-        lease.HeldUntil is not null && lease.Token != _held && clock.GetElapsedTime(Observe(lease).Since) < Length;
+        lease.HeldUntil is not null && lease.Token != _heldToken && clock.GetElapsedTime(Observe(lease).Since) < Length;
 
     // A race between two threads can only make the wait longer.
     private LeaseObservation Observe(Lease lease) =>
-        _seen is { } seen && seen.Lease == lease ? seen : _seen = new LeaseObservation(lease, clock.GetTimestamp());
+        _lastObservation is { } seen && seen.Lease == lease
+            ? seen
+            : _lastObservation = new LeaseObservation(lease, clock.GetTimestamp());
 
     private IQueryable<FenceRow> Rows(DbContext context) =>
         context.Set<FenceRow>().Where(fence => fence.Resource == Resource);

@@ -5,7 +5,7 @@ namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>The messages that wait behind a failed one with the same key.</summary>
 /// <remarks>
-/// They have the state <see cref="BlockedMessageStateCalculator.Behind"/> until the failed message is published or
+/// They have the state <see cref="BlockedMessageStateCalculator.StateBehind"/> until the failed message is published or
 /// becomes a dead letter. Then a limited number of them is released, and the one after these takes the role of the
 /// failed message: the others wait until it is published. No statement therefore changes all of them.
 /// </remarks>
@@ -15,10 +15,10 @@ internal static class BlockedMessageStatements
     internal const int Successor = -1;
 
     /// <summary>How many messages are released at once.</summary>
-    private const int ReleasedAtOnce = OutboxRow.MaxParameters;
+    private const int ReleaseBatchSize = OutboxRow.MaxParameters;
 
     /// <summary>How many positions beyond the messages just read are also checked for messages to hold.</summary>
-    private const int MovedAhead = 20_000;
+    private const int LookAheadCount = 20_000;
 
     /// <summary>Whether held messages can exist, because a failed message is waiting for a retry.</summary>
     internal static Task<bool> ExistAsync(DbContext context, CancellationToken cancellationToken) =>
@@ -49,7 +49,7 @@ internal static class BlockedMessageStatements
     internal static async Task AddAsync(
         DbContext context, string key, OutboxRow[] messages, CancellationToken cancellationToken)
     {
-        OutboxState held = BlockedMessageStateCalculator.Behind(key);
+        OutboxState held = BlockedMessageStateCalculator.StateBehind(key);
         foreach (OutboxRow[] part in messages.Chunk(OutboxRow.MaxParameters))
         {
             long[] positions = [.. part.Select(row => row.Position)];
@@ -64,7 +64,7 @@ internal static class BlockedMessageStatements
         }
 
         long first = messages.Max(row => row.Position);
-        long last = first + MovedAhead;
+        long last = first + LookAheadCount;
         await context.Set<OutboxRow>()
             .Where(row => row.State == OutboxState.Ready && row.Position > first && row.Position <= last)
             .WhereExactly(context, nameof(OutboxRow.Key), key)
@@ -76,15 +76,15 @@ internal static class BlockedMessageStatements
     internal static async Task ReleaseAsync(
         DbContext context, string key, DateTime now, CancellationToken cancellationToken)
     {
-        OutboxState held = BlockedMessageStateCalculator.Behind(key);
+        OutboxState held = BlockedMessageStateCalculator.StateBehind(key);
         long[] next = await context.Set<OutboxRow>()
             .Where(row => row.State == held)
             .WhereExactly(context, nameof(OutboxRow.Key), key)
             .OrderBy(row => row.Position)
             .Select(row => row.Position)
-            .Take(ReleasedAtOnce + 1)
+            .Take(ReleaseBatchSize + 1)
             .ToArrayAsync(cancellationToken).ConfigureAwait(false);
-        if (next.Length > ReleasedAtOnce)
+        if (next.Length > ReleaseBatchSize)
         {
             long successor = next[^1];
             await context.Set<OutboxRow>()
@@ -98,7 +98,7 @@ internal static class BlockedMessageStatements
                     cancellationToken).ConfigureAwait(false);
         }
 
-        long[] released = [.. next.Take(ReleasedAtOnce)];
+        long[] released = [.. next.Take(ReleaseBatchSize)];
         if (released.Length > 0)
         {
             await context.Set<OutboxRow>()

@@ -41,10 +41,10 @@ internal sealed class CrossProcessWakeUpNotifier(
     private static readonly TimeSpan ListenTimeout = TimeSpan.FromSeconds(30);
 
     // A message can be stored before the service runs, so subscribe now.
-    private Task _stored = poller.StoredForOthers.Next;
+    private Task _messageStored = poller.StoredForOthers.Next;
 
     /// <summary>For each queue, the session whose notification has not come back yet.</summary>
-    private readonly ConcurrentDictionary<string, int> _sent = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, int> _pendingSenders = new(StringComparer.Ordinal);
 
     private readonly Channel<string> _queues = Channel.CreateBounded<string>(
         new BoundedChannelOptions(capacity: 1_000) { FullMode = BoundedChannelFullMode.DropOldest });
@@ -84,8 +84,8 @@ internal sealed class CrossProcessWakeUpNotifier(
     {
         while (true)
         {
-            await _stored.WaitAsync(cancellationToken).ConfigureAwait(false);
-            _stored = poller.StoredForOthers.Next;
+            await _messageStored.WaitAsync(cancellationToken).ConfigureAwait(false);
+            _messageStored = poller.StoredForOthers.Next;
             await notify(cancellationToken).ConfigureAwait(false);
         }
     }
@@ -156,7 +156,7 @@ internal sealed class CrossProcessWakeUpNotifier(
     {
         DbConnection connection = context.Database.GetDbConnection();
         foreach (string queue in queues)
-            _sent[queue] = DialectOf(context).SessionOf(connection);
+            _pendingSenders[queue] = DialectOf(context).SessionOf(connection);
         DbCommand command = connection.CreateCommand();
         command.CommandText = string.Join("; ", queues.Select(queue => DialectOf(context).Notify(WorkChannel, queue)));
         return command;
@@ -167,7 +167,7 @@ internal sealed class CrossProcessWakeUpNotifier(
     {
         if (channel != WorkChannel)
             poller.Changed.Fire();
-        else if (!_sent.TryRemove(KeyValuePair.Create(queue, sender)))
+        else if (!_pendingSenders.TryRemove(KeyValuePair.Create(queue, sender)))
             jobs?.Wake(queue);
     }
 

@@ -93,7 +93,7 @@ internal sealed class DatabaseOutbox(
     public async ValueTask<CatgaResult<Unit>> WaitForPendingAsync(
         FencingToken token, CancellationToken cancellationToken = default) =>
         await poller.WaitAsync(token, cancellationToken).ConfigureAwait(false) is { } newest
-            ? RelayStatements.Fenced(token, newest)
+            ? RelayStatements.FencedError(token, newest)
             : CatgaResult.Success();
 
     public async ValueTask<IReadOnlyList<OutboxMessage>> GetPendingAsync(
@@ -243,8 +243,12 @@ internal sealed class DatabaseOutbox(
             foreach (Guid messageId in expected.Where(each => !IsStored(each)))
                 queue!.StopExpecting(messageId);
             int taken = reserved.Count(messageId => queue!.EndReservation(messageId, IsStored(messageId)));
-            if (check is { IsFirst: true } && isCommitted && queue!.TryAddExpected(check.Message, clock.GetUtcNow()))
+            if (check is { HasNoPredecessor: true } && isCommitted
+                && queue!.TryAddExpected(check.Message, clock.GetUtcNow()))
+            {
                 taken++;
+            }
+
             if (taken < messages.Count)
                 Wake();
         });
@@ -260,11 +264,11 @@ internal sealed class DatabaseOutbox(
             transaction.Messages.Add(OutboxRow.Create(message, now, isClaimed));
         }
 
-        if (transaction.Messages.Check is null && queue is { PrefersCheck: true }
+        if (transaction.Messages.PredecessorCheck is null && queue is { PrefersCheck: true }
             && messages.Where(message => message.Envelope.Key is not null).ToArray() is [{ Delay.Ticks: <= 0 } keyed]
             && expected.Contains(keyed.Envelope.Id))
         {
-            transaction.Messages.Check = check = new(keyed);
+            transaction.Messages.PredecessorCheck = check = new(keyed);
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class MissingRelayCheck(
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
     // A message can be stored before the service runs, so subscribe now.
-    private Task _stored = poller.StoredForOthers.Next;
+    private Task _messageStored = poller.StoredForOthers.Next;
 
     // The services that need the database already report that it is down, so log nothing.
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
@@ -32,8 +32,8 @@ internal sealed class MissingRelayCheck(
         // A custom relay claims nothing, so its messages would look abandoned.
         while (!relays.IsCustom && !poller.RelayStarted.IsCompleted)
         {
-            await Task.WhenAny(_stored, poller.RelayStarted).WaitAsync(cancellationToken).ConfigureAwait(false);
-            _stored = poller.StoredForOthers.Next;
+            await Task.WhenAny(_messageStored, poller.RelayStarted).WaitAsync(cancellationToken).ConfigureAwait(false);
+            _messageStored = poller.StoredForOthers.Next;
             if (await FindOldestAsync(cancellationToken).ConfigureAwait(false) is not { } oldest)
                 continue;
 

@@ -13,8 +13,8 @@ internal sealed class OutboxGauges(DatabaseOutbox outbox) : IHostedService, IDis
 {
     private readonly CancellationTokenSource _stopped = new();
     private Meter? _meter;
-    private Task _counting = Task.CompletedTask;
-    private volatile OutboxStatus? _latest;
+    private Task _countTask = Task.CompletedTask;
+    private volatile OutboxStatus? _latestStatus;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -46,9 +46,9 @@ internal sealed class OutboxGauges(DatabaseOutbox outbox) : IHostedService, IDis
 
     private IEnumerable<Measurement<long>> Measure(Func<OutboxStatus, long> select)
     {
-        OutboxStatus? latest = _latest;
-        if (_counting.IsCompleted)
-            _counting = Task.Run(CountAsync);
+        OutboxStatus? latest = _latestStatus;
+        if (_countTask.IsCompleted)
+            _countTask = Task.Run(CountAsync);
         return latest is null ? [] : [new(select(latest))];
     }
 
@@ -56,12 +56,12 @@ internal sealed class OutboxGauges(DatabaseOutbox outbox) : IHostedService, IDis
     {
         try
         {
-            _latest = await outbox.GetStatusAsync(_stopped.Token).ConfigureAwait(false);
+            _latestStatus = await outbox.GetStatusAsync(_stopped.Token).ConfigureAwait(false);
         }
         catch (Exception)
         {
             // Other components report that the database is down. Stale counts would hide that.
-            _latest = null;
+            _latestStatus = null;
         }
     }
 }

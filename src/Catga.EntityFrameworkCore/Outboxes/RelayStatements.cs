@@ -21,7 +21,7 @@ internal sealed class RelayStatements(
     private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The keys of claimed messages that other messages may be waiting behind.</summary>
-    private readonly ConcurrentDictionary<Guid, string> _blocking = [];
+    private readonly ConcurrentDictionary<Guid, string> _blockingKeys = [];
 
     /// <summary>
     /// Allows one transaction at a time. Otherwise, the transactions of a frozen process would lock the token row one
@@ -81,7 +81,7 @@ internal sealed class RelayStatements(
             return error;
 
         foreach (OutboxRow row in rows.Where(row => row is { Attempts: not 0, Key: not null }))
-            _blocking[row.MessageId] = row.Key!;
+            _blockingKeys[row.MessageId] = row.Key!;
         Interlocked.Exchange(ref _newestToken, token.Value);
         _lastTransaction = clock.GetTimestamp();
 
@@ -111,7 +111,7 @@ internal sealed class RelayStatements(
     internal async ValueTask<CatgaResult<Unit>> CompleteAsync(
         FencingToken token, IReadOnlyList<Guid> messageIds, CancellationToken cancellationToken)
     {
-        if (!messageIds.Any(_blocking.ContainsKey))
+        if (!messageIds.Any(_blockingKeys.ContainsKey))
             return await DeleteAsync(token, messageIds, cancellationToken).ConfigureAwait(false);
 
         CatgaResult<Unit> completed = await ChangeAsync(
@@ -119,14 +119,14 @@ internal sealed class RelayStatements(
             async (context, cancellationToken) =>
             {
                 await Select(context, messageIds).DeleteAsync(context, cancellationToken).ConfigureAwait(false);
-                foreach (string key in messageIds.Select(_blocking.GetValueOrDefault).OfType<string>().Distinct())
+                foreach (string key in messageIds.Select(_blockingKeys.GetValueOrDefault).OfType<string>().Distinct())
                     await BlockedMessageStatements.ReleaseAsync(context, key, Now, cancellationToken)
                         .ConfigureAwait(false);
                 return Unit.Value;
             },
             cancellationToken).ConfigureAwait(false);
         foreach (Guid messageId in messageIds)
-            _blocking.TryRemove(messageId, out _);
+            _blockingKeys.TryRemove(messageId, out _);
 
         // The relay in this process may be sleeping until a later due time, so wake it.
         poller.Changed.Fire();
@@ -165,7 +165,7 @@ internal sealed class RelayStatements(
         }
     }
 
-    internal static CatgaError Fenced(FencingToken token, FencingToken newest) => new(
+    internal static CatgaError FencedError(FencingToken token, FencingToken newest) => new(
         CatgaErrorCodes.Fenced,
         $"The fencing token {token} is no longer valid: another relay uses the token {newest}. If each replica makes "
         + "itself the leader, call AddDatabaseEngine(). If the cluster lost its data and its tokens started over, "
@@ -187,7 +187,7 @@ internal sealed class RelayStatements(
                 // The messages may already be deleted, for example if the response to an earlier call was lost.
                 long? newest = await newer.Select(fence => (long?)fence.Token).FirstOrDefaultAsync(cancellationToken)
                     .ConfigureAwait(false);
-                return newest is null ? Unit.Value : Fenced(token, new FencingToken(newest.Value));
+                return newest is null ? Unit.Value : FencedError(token, new FencingToken(newest.Value));
             },
             cancellationToken).ConfigureAwait(false);
 
@@ -214,7 +214,7 @@ internal sealed class RelayStatements(
                             .SetProperty(message => message.State, state)
                             .SetProperty(message => message.DueAt, dueAt),
                         cancellationToken).ConfigureAwait(false);
-                    if (state == OutboxState.Dead && _blocking.TryGetValue(failure.MessageId, out string? key))
+                    if (state == OutboxState.Dead && _blockingKeys.TryGetValue(failure.MessageId, out string? key))
                         await BlockedMessageStatements.ReleaseAsync(context, key, now, cancellationToken)
                             .ConfigureAwait(false);
                 }
@@ -240,7 +240,7 @@ internal sealed class RelayStatements(
                 async (context, cancelled) =>
                     await FenceTable.EnterAsync(context, FenceName.Outbox, token, cancelled).ConfigureAwait(false)
                         is { } newest
-                        ? Fenced(token, newest)
+                        ? FencedError(token, newest)
                         : CatgaResult<T>.Success(await change(context, cancelled).ConfigureAwait(false)),
                 cancellationToken).ConfigureAwait(false);
         }

@@ -59,8 +59,8 @@ internal sealed class ForwardedEntityCheck(
     }
 
     private WarningCode CodeOf(Route route) =>
-        route is HandlerRoute request && catalog.Has(request, typeof(ForwardToLeaderBehavior<,>))
-        && !catalog.Has(request, typeof(ForwardToOwnerBehavior<,>))
+        route is HandlerRoute request && catalog.HasBehavior(request, typeof(ForwardToLeaderBehavior<,>))
+        && !catalog.HasBehavior(request, typeof(ForwardToOwnerBehavior<,>))
             ? WarningCode.LeaderCommandContainsEntity
             : WarningCode.MessageContainsEntity;
 

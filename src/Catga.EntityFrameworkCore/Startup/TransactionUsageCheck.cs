@@ -52,8 +52,8 @@ internal sealed class TransactionUsageCheck(
     {
         string[] commands = own.Dialect().HasOneWriter
             ? [.. catalog.Routes.OfType<HandlerRoute>()
-                .Where(route => catalog.Has(route, typeof(Cluster.ForwardToOwnerBehavior<,>))
-                    && catalog.Has(route, typeof(TransactionalBehavior<,>)))
+                .Where(route => catalog.HasBehavior(route, typeof(Cluster.ForwardToOwnerBehavior<,>))
+                    && catalog.HasBehavior(route, typeof(TransactionalBehavior<,>)))
                 .Select(route => TypeNames.Of(route.MessageType))]
             : [];
         if (commands.Length > 0)
@@ -92,7 +92,7 @@ internal sealed class TransactionUsageCheck(
 
     private IEnumerable<Type> FindTransactional() => catalog.Routes.SelectMany(route => route switch
     {
-        HandlerRoute request when catalog.Has(request, typeof(TransactionalBehavior<,>)) =>
+        HandlerRoute request when catalog.HasBehavior(request, typeof(TransactionalBehavior<,>)) =>
             HandlerDatabaseAccessInspector.InnerBehaviors(catalog.BehaviorsOf(request))
                 .Append(catalog.HandlersOf(request).First().Type),
         NotificationRoute =>
@@ -153,7 +153,8 @@ internal sealed class TransactionUsageCheck(
     private void CheckCookies(StartupReport report) => Warn(
         report,
         from route in catalog.Routes.OfType<HandlerRoute>()
-        where route.MessageType.IsAssignableTo(typeof(IIdentified)) && catalog.Has(route, typeof(InboxBehavior<,>))
+        where route.MessageType.IsAssignableTo(typeof(IIdentified))
+            && catalog.HasBehavior(route, typeof(InboxBehavior<,>))
         let handler = catalog.HandlersOf(route).First().Type
         where AttributeReader.Find<HandledOnceAttribute>(handler) is null
         select new Part(handler, inspector.Graph.Reach(handler)) into part

@@ -15,18 +15,18 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// </remarks>
 internal sealed class IdleTransactionTimeout(DbContext context) : IAsyncDisposable
 {
-    private IRelationalConnection? _changed;
+    private IRelationalConnection? _changedConnection;
 
     /// <summary>Returns the statements that set the limit. The caller runs them in the transaction.</summary>
     /// <returns>Statements that end with a semicolon; empty if the database has no such limit.</returns>
     internal async ValueTask<string> PrepareAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         // If the settings outlive the transaction, the connection must stay open until they are reset.
-        if (_changed is null && context.Dialect().ResetIdleTime is not null)
+        if (_changedConnection is null && context.Dialect().ResetIdleTime is not null)
         {
             IRelationalConnection connection = context.GetService<IRelationalConnection>();
             await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
-            _changed = connection;
+            _changedConnection = connection;
         }
 
         string[] statements =
@@ -36,7 +36,7 @@ internal sealed class IdleTransactionTimeout(DbContext context) : IAsyncDisposab
 
     public async ValueTask DisposeAsync()
     {
-        if (_changed is not { } connection)
+        if (_changedConnection is not { } connection)
             return;
 
         if (connection.DbConnection is { State: ConnectionState.Open } open)

@@ -24,7 +24,7 @@ internal sealed class KeyedTaskCommitFence(
         await database.RunAsync(
             (context, token) => FenceTable.EnterDigestAsync(context, RowOf(fence), new(fence.Token), token),
             cancellationToken).ConfigureAwait(false) is not { } newer ? null
-            : newer.Value == KeyFence.PausedToken ? KeyFence.Paused
+            : newer.Value == KeyFence.PausedToken ? KeyFence.PausedError
             : new CatgaError(
                 CatgaErrorCodes.Fenced,
                 $"The database has the fencing token {newer} for the key, but this cluster issued {fence.Token}. If "
@@ -54,7 +54,7 @@ internal sealed class KeyedTaskCommitFence(
         FindFence(context) is { } fence ? new(PassAsync(fence, context, timeout)) : default;
 
     /// <summary>Whether the commits of a context must pass the fence of a key.</summary>
-    public bool Guards(DbContext? context) => FindFence(context) is not null;
+    public bool GuardsContext(DbContext? context) => FindFence(context) is not null;
 
     // Databases differ in how they compare and limit texts, so the row has a digest of the key.
     private static string RowOf(KeyFence fence) => FenceName.OwnedKey + fence.CreateId();

@@ -25,6 +25,6 @@ public enum OutboxState
 internal static class BlockedMessageStateCalculator
 {
     /// <summary>The state of the messages behind a failed one with this key. Two keys rarely have the same.</summary>
-    internal static OutboxState Behind(string key) =>
+    internal static OutboxState StateBehind(string key) =>
         (OutboxState)(BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key))) | int.MinValue);
 }

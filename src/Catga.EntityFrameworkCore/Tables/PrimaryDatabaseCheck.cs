@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// </remarks>
 internal sealed class PrimaryDatabaseCheck(
     ApplicationDatabase database,
-    IEnumerable<ProcessRole> parts,
+    IEnumerable<ProcessPart> parts,
     IOptions<EntityFrameworkOptions> options,
     DatabaseDefaults defaults,
     IServiceProvider services,
@@ -23,13 +23,13 @@ internal sealed class PrimaryDatabaseCheck(
     // The cache is bounded, because a rotating password produces ever new connection strings.
     private const int MaxCacheEntries = 10_000;
 
-    private readonly ConcurrentDictionary<((string?, IModel) Place, bool AtCommit), bool> _known = new();
-    private readonly bool _hasJobs = parts.Any(part => part.Kind == ProcessRoleKind.Jobs);
+    private readonly ConcurrentDictionary<((string?, IModel) Place, bool AtCommit), bool> _knownDatabases = new();
+    private readonly bool _hasJobs = parts.Any(part => part.Kind == ProcessPartKind.Jobs);
     private readonly WarningFilter _warnings = new(services);
     private volatile bool _hasWarned;
 
     /// <summary>Whether this process publishes messages. Otherwise, others can do it for each database.</summary>
-    internal bool HasRelay { get; } = parts.Any(part => part.Kind == ProcessRoleKind.Relay);
+    internal bool HasRelay { get; } = parts.Any(part => part.Kind == ProcessPartKind.Relay);
 
     /// <summary>Whether this process has background work. Otherwise, it does not compare databases.</summary>
     internal bool IsEnabled => HasRelay || _hasJobs;
@@ -55,8 +55,8 @@ internal sealed class PrimaryDatabaseCheck(
             return defaults.NeedsOwnDatabase ? throw new InvalidOperationException(reason) : false;
 
         (string?, IModel) place = LocationOf(context);
-        if (_known.TryGetValue((place, false), out bool isElsewhere)
-            || (atCommit && _known.TryGetValue((place, true), out isElsewhere)))
+        if (_knownDatabases.TryGetValue((place, false), out bool isElsewhere)
+            || (atCommit && _knownDatabases.TryGetValue((place, true), out isElsewhere)))
         {
             return isElsewhere;
         }
@@ -83,10 +83,10 @@ internal sealed class PrimaryDatabaseCheck(
             return true;
         }
 
-        if (_known.Count >= MaxCacheEntries)
-            _known.Clear();
+        if (_knownDatabases.Count >= MaxCacheEntries)
+            _knownDatabases.Clear();
 
-        return _known[(place, atCommit)] = isElsewhere;
+        return _knownDatabases[(place, atCommit)] = isElsewhere;
     }
 
     /// <summary>Throws an exception, or warns, if this process would never read what the caller stores.</summary>

@@ -18,7 +18,7 @@ namespace Catga.EntityFrameworkCore.Tables;
 internal sealed class SessionTag(TimeProvider clock)
 {
     private readonly ConcurrentDictionary<DbConnection, TaggedTransaction> _open = [];
-    private readonly ConcurrentDictionary<(string Server, long Number), bool> _givenUp = [];
+    private readonly ConcurrentDictionary<(string Server, long Number), bool> _givenUpSessions = [];
     private long _validUntil = long.MinValue;
     private long _transactions;
 
@@ -62,7 +62,7 @@ internal sealed class SessionTag(TimeProvider clock)
         (string, long) name = (ServerOf(context), Convert.ToInt64(answer, CultureInfo.InvariantCulture));
 
         // After a restart, MariaDB uses the same numbers again.
-        _givenUp.TryRemove(name, out _);
+        _givenUpSessions.TryRemove(name, out _);
         IRelationalConnection owner = context.GetService<IRelationalConnection>();
         if (!_open.ContainsKey(owner.DbConnection))
             owner.DbConnection.StateChange += OnStateChanged;
@@ -73,12 +73,12 @@ internal sealed class SessionTag(TimeProvider clock)
     /// <returns>The number of these sessions that still existed.</returns>
     internal async Task<int> EndLostSessionsAsync(DbContext context, CancellationToken cancellationToken)
     {
-        (string Server, long Number)[] lost = [.. _givenUp.Keys];
+        (string Server, long Number)[] lost = [.. _givenUpSessions.Keys];
         string numbers =
             string.Join(", ", lost.Where(each => each.Server == ServerOf(context)).Select(each => each.Number));
         int ended =
             numbers.Length == 0 ? 0 : await EndAsync(context, Id, numbers, cancellationToken).ConfigureAwait(false);
-        Array.ForEach(lost, each => _givenUp.TryRemove(each, out _));
+        Array.ForEach(lost, each => _givenUpSessions.TryRemove(each, out _));
         return ended;
     }
 
@@ -129,7 +129,7 @@ internal sealed class SessionTag(TimeProvider clock)
         connection.StateChange -= OnStateChanged;
         if (_open.TryRemove(connection, out TaggedTransaction? tagged)
             && tagged.Owner.CurrentTransaction == tagged.Transaction)
-            _givenUp[tagged.Name] = true;
+            _givenUpSessions[tagged.Name] = true;
     }
 
     private static INamedLockDialect LocksOf(DbContext context) => (INamedLockDialect)context.Dialect();

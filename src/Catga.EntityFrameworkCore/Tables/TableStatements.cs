@@ -18,7 +18,7 @@ internal sealed class TableStatements(DbContext context, Type row)
 
     internal string Table => _sql.DelimitIdentifier(_table.GetTableName()!, _table.GetSchema());
 
-    private string? BeforeChange => context.Dialect().BeforeChange;
+    private string? WritePrefix => context.Dialect().WritePrefix;
 
     /// <summary>Begins a query of a table, with a table hint of the dialect if that has one.</summary>
     internal static IQueryable<TRow> Query<TRow>(DbContext context, string? hint)
@@ -58,7 +58,7 @@ internal sealed class TableStatements(DbContext context, Type row)
         DbCommand command = Create("");
         string columns = string.Join(", ", values.Select(value => NameOf(value.Column)));
         string added = string.Join(", ", values.Select(value => Add(command, value)));
-        command.CommandText = $"{BeforeChange}INSERT INTO {Table} ({columns}) VALUES ({added})";
+        command.CommandText = $"{WritePrefix}INSERT INTO {Table} ({columns}) VALUES ({added})";
         return command;
     }
 
@@ -74,7 +74,7 @@ internal sealed class TableStatements(DbContext context, Type row)
     {
         DbCommand command = Create("");
         string changes = string.Join(", ", values.Select(value => $"{NameOf(value.Column)} = {Add(command, value)}"));
-        command.CommandText = $"{BeforeChange}UPDATE {Table} SET {changes} WHERE {Condition(command, where)}";
+        command.CommandText = $"{WritePrefix}UPDATE {Table} SET {changes} WHERE {Condition(command, where)}";
         return command;
     }
 
@@ -84,14 +84,14 @@ internal sealed class TableStatements(DbContext context, Type row)
     {
         DbCommand command = Update(values, where);
         command.CommandText = command.CommandText
-            .Insert($"{BeforeChange}UPDATE {Table} SET ".Length, $"{NameOf(counter)} = {NameOf(counter)} + 1, ");
+            .Insert($"{WritePrefix}UPDATE {Table} SET ".Length, $"{NameOf(counter)} = {NameOf(counter)} + 1, ");
         return command;
     }
 
     internal DbCommand Delete(params (string Column, object? Value)[] where)
     {
         DbCommand command = Create("");
-        command.CommandText = $"{BeforeChange}DELETE FROM {Table} WHERE {Condition(command, where)}";
+        command.CommandText = $"{WritePrefix}DELETE FROM {Table} WHERE {Condition(command, where)}";
         return command;
     }
 

@@ -25,7 +25,7 @@ internal sealed class AfterCommit(TransactionServices shared, IServiceProvider s
 /// <summary>Runs the actions of successful commands, after the caller's transaction, if any, has committed.</summary>
 internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandScope commands)
 {
-    private readonly ConditionalWeakTable<IDbContextTransaction, List<Func<Task>>> _waiting = [];
+    private readonly ConditionalWeakTable<IDbContextTransaction, List<Func<Task>>> _waitingActions = [];
 
     internal Task RunOrPassOnAsync(DbContext? context, List<Func<Task>> actions)
     {
@@ -33,7 +33,7 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
             return Task.CompletedTask;
 
         if (context?.Database.CurrentTransaction is { } ofCaller)
-            _waiting.GetOrAdd(ofCaller, []).AddRange(actions);
+            _waitingActions.GetOrAdd(ofCaller, []).AddRange(actions);
         else if (Transaction.Current is { } ambient)
             ambient.TransactionCompleted += (_, ended) => RunIfCommitted(ended, context, actions);
         else
@@ -43,7 +43,7 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
 
     /// <summary>Runs the actions that waited for the caller's commit.</summary>
     internal Task RunWaitingAsync(DbContext? context) =>
-        context?.Database.CurrentTransaction is { } ofCaller && _waiting.Remove(ofCaller, out var actions)
+        context?.Database.CurrentTransaction is { } ofCaller && _waitingActions.Remove(ofCaller, out var actions)
             ? Task.Run(() => RunAsync(context, actions))
             : Task.CompletedTask;
 

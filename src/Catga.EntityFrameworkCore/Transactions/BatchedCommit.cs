@@ -23,7 +23,7 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
     internal Action<DbDataReader>? ReadCondition { get; set; }
 
     /// <summary>Whether the condition found no row, so that the transaction was rolled back instead.</summary>
-    internal bool IsRefused { get; private set; }
+    internal bool HasConditionFailed { get; private set; }
 
     /// <summary>Throws an exception if the transaction is aborted, so that a commit would roll it back.</summary>
     internal static async Task RequireNoErrorAsync(UnitOfWork work, CancellationToken cancellationToken)
@@ -47,12 +47,12 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
         DbContext context = work.Context;
 
         // This throws if the transaction has ended. The rows would then be stored without the changes of the handler.
-        TableRow? checkedRow = FindRowToCheck(transaction.IsolationLevel);
+        TableRow? outboxRowToCheck = FindRowToCheck(transaction.IsolationLevel);
         DbConnection connection = context.Database.GetDbConnection();
-        using DbBatch batch = Statement.CreateBatch(context, ListStatements(checkedRow));
+        using DbBatch batch = Statement.CreateBatch(context, ListStatements(outboxRowToCheck));
         try
         {
-            await (ReadCondition is null && checkedRow is null
+            await (ReadCondition is null && outboxRowToCheck is null
                 ? batch.ExecuteNonQueryAsync(cancellationToken)
                 : (Task)Statement.RunAsync(batch, ReadAsync, cancellationToken)).ConfigureAwait(false);
             return InterceptionResult.Suppress();
@@ -66,7 +66,7 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
         catch (DbException refusal) when (((IBatchDialect)context.Dialect()).HasMissedRow(refusal))
         {
             await transaction.RollbackAsync(cancellationToken).ConfigureAwait(false);
-            IsRefused = true;
+            HasConditionFailed = true;
             return InterceptionResult.Suppress();
         }
         catch (DbException refusal) when (rows.Count > 0
@@ -80,9 +80,9 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
         // The driver skips the statements that return no rows.
         async Task ReadAsync(DbDataReader result)
         {
-            if (checkedRow is not null)
+            if (outboxRowToCheck is not null)
             {
-                work.Messages.Check!.IsFirst =
+                work.Messages.PredecessorCheck!.HasNoPredecessor =
                     await result.ReadAsync(cancellationToken).ConfigureAwait(false) && result.IsDBNull(0);
                 await result.NextResultAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -99,19 +99,20 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
 
     // A stricter isolation level would hide recent messages, and a session that the application sets up could too.
     private OutboxRow? FindRowToCheck(IsolationLevel level) =>
-        work.Messages.Check is { } check && level == IsolationLevel.ReadCommitted
+        work.Messages.PredecessorCheck is { } check && level == IsolationLevel.ReadCommitted
         && SessionSetupComparison.HasNoSetup(work.Context)
             ? rows.OfType<OutboxRow>().FirstOrDefault(row => row.MessageId == check.Message.Envelope.Id)
             : null;
 
-    private List<Statement> ListStatements(TableRow? checkedRow)
+    private List<Statement> ListStatements(TableRow? outboxRowToCheck)
     {
         var dialect = (IBatchDialect)work.Context.Dialect();
         List<Statement> statements = [];
         foreach (TableRow row in rows)
         {
             BatchTable table = BatchTable.Find(work.Context, row.GetType())!;
-            statements.Add(table.Insert(row, row == checkedRow ? table.Create(dialect.ReturnPredecessor).Text : null));
+            statements.Add(
+                table.Insert(row, row == outboxRowToCheck ? table.Create(dialect.ReturnPredecessor).Text : null));
         }
 
         foreach (ReplyRow reply in begun)

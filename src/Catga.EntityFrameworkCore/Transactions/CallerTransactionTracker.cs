@@ -11,8 +11,8 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>Finds the transactions that the application has begun, and learns when they end.</summary>
 internal sealed class CallerTransactionTracker(CurrentTransaction current, ApplicationDatabase database)
 {
-    private readonly ConditionalWeakTable<DbContext, PendingWakeUps> _waiting = [];
-    private readonly ConcurrentDictionary<Guid, Action> _afterRollback = new();
+    private readonly ConditionalWeakTable<DbContext, PendingWakeUps> _wakeUps = [];
+    private readonly ConcurrentDictionary<Guid, Action> _rollbackActions = new();
 
     internal static bool ExistsIn(DbContext context) =>
         context.Database.CurrentTransaction is not null || Transaction.Current is not null;
@@ -61,7 +61,7 @@ internal sealed class CallerTransactionTracker(CurrentTransaction current, Appli
     }
 
     /// <summary>Wakes the relay or the workers when they can see the rows of the context's transaction.</summary>
-    internal void AfterEnd(DbContext context, IServiceProvider scope, Action wake)
+    internal void WakeAfterEnd(DbContext context, IServiceProvider scope, Action wake)
     {
         if (Transaction.Current is { } ambient)
         {
@@ -71,27 +71,27 @@ internal sealed class CallerTransactionTracker(CurrentTransaction current, Appli
 
         PendingWakeUps pending = scope.GetRequiredService<PendingWakeUps>();
         pending.Wake += wake;
-        _waiting.AddOrUpdate(context, pending);
+        _wakeUps.AddOrUpdate(context, pending);
     }
 
     /// <summary>Calls a function if the transaction that a context has begun ends without a commit.</summary>
-    internal void AfterRollback(DbContext context, IServiceProvider scope, Action call)
+    internal void CallAfterRollback(DbContext context, IServiceProvider scope, Action call)
     {
         // No interceptor learns of a transaction that is only disposed.
-        if (context.Database.CurrentTransaction?.TransactionId is { } id && _afterRollback.TryAdd(id, call))
-            AfterEnd(context, scope, () => RecordRollback(id));
+        if (context.Database.CurrentTransaction?.TransactionId is { } id && _rollbackActions.TryAdd(id, call))
+            WakeAfterEnd(context, scope, () => RecordRollback(id));
     }
 
     internal void RecordRollback(Guid transaction)
     {
-        if (_afterRollback.TryRemove(transaction, out Action? call))
+        if (_rollbackActions.TryRemove(transaction, out Action? call))
             call();
     }
 
     internal void RecordCommit(DbContext? context, Guid transaction)
     {
-        _afterRollback.TryRemove(transaction, out _);
-        if (context is not null && _waiting.TryGetValue(context, out PendingWakeUps? pending))
+        _rollbackActions.TryRemove(transaction, out _);
+        if (context is not null && _wakeUps.TryGetValue(context, out PendingWakeUps? pending))
             pending.Dispose();
     }
 }

@@ -34,7 +34,7 @@ internal sealed class CommandAttempt<TResponse>(
     internal List<Func<Task>> Actions => work.Actions;
 
     /// <summary>Whether the ID is new, so that no lookup of an earlier reply precedes the handler.</summary>
-    private bool IsFirst => command?.Deduplication is { IsFirst: true };
+    private bool IsFirstDelivery => command?.Deduplication is { IsFirst: true };
 
     /// <summary>Whether all successes are equal, so that their reply can be stored before the handler runs.</summary>
     private static bool HasNoResponse => typeof(TResponse) == typeof(Unit);
@@ -54,7 +54,7 @@ internal sealed class CommandAttempt<TResponse>(
         try
         {
             using SecondaryContextEnlistment secondaries = work.Secondaries;
-            secondaries.Joined = caller.Keep;
+            secondaries.OnContextJoined = caller.Keep;
             await using (work.ConfigureAwait(false))
                 result = await HandleAndCommitAsync(handler, cancellationToken).ConfigureAwait(false);
         }
@@ -156,7 +156,7 @@ internal sealed class CommandAttempt<TResponse>(
         if (_key is null)
             return await handler(cancellationToken).ConfigureAwait(false);
 
-        if (!IsFirst)
+        if (!IsFirstDelivery)
         {
             // If an earlier attempt still runs on the former leader, this waits for the end of its transaction.
             await work.RequireAsync(cancellationToken).ConfigureAwait(false);
@@ -175,8 +175,8 @@ internal sealed class CommandAttempt<TResponse>(
             return result;
 
         command!.CheckSuccess?.Invoke();
-        if (IsFirst || !HasNoResponse)
-            work.Replies.Add(_key, result, isNew: IsFirst);
+        if (IsFirstDelivery || !HasNoResponse)
+            work.Replies.Add(_key, result, isNew: IsFirstDelivery);
         return result;
     }
 

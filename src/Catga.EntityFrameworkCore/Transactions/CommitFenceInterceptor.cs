@@ -20,7 +20,7 @@ internal sealed class CommitFenceInterceptor(
     RuntimeWarnings? runtimeWarnings = null) : SaveChangesInterceptor
 {
     private readonly ConditionalWeakTable<DbContext, IdleTransactionTimeout> _limits = [];
-    private readonly bool _warns = new WarningFilter(services).Allows(WarningCode.LateLeaderCommit);
+    private readonly bool _shouldWarn = new WarningFilter(services).Allows(WarningCode.LateLeaderCommit);
 
     // Creating the engine opens a context, which needs this interceptor, so resolve it lazily.
     private readonly Lazy<ITransactionFence?> _leader =
@@ -31,7 +31,7 @@ internal sealed class CommitFenceInterceptor(
     public async ValueTask<InterceptionResult> RequireAsync(
         DbContext? context, DbTransaction transaction, InterceptionResult result)
     {
-        if (result.IsSuppressed || (!keyFence.Guards(context) && FindWork(context) is null))
+        if (result.IsSuppressed || (!keyFence.GuardsContext(context) && FindWork(context) is null))
             return result;
 
         IdleTransactionTimeout timeout = new(context!);
@@ -86,7 +86,7 @@ internal sealed class CommitFenceInterceptor(
         if (eventData.Context is not { } context)
             return result;
 
-        if (keyFence.Guards(context))
+        if (keyFence.GuardsContext(context))
             context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
         if (current.Transaction?.Contains(context) == true || FindWork(context) is not { } work
             || context.Database.CurrentTransaction is not null)
@@ -109,7 +109,7 @@ internal sealed class CommitFenceInterceptor(
             && SqlServerDialect.HasMars(context.Database.GetDbConnection().ConnectionString));
 
     private async ValueTask<bool> IsLateAsync(LeaderWork work) =>
-        _warns && !await work.Term.IsHeldAsync().ConfigureAwait(false);
+        _shouldWarn && !await work.Term.IsHeldAsync().ConfigureAwait(false);
 
     private LeaderWork? FindWork(DbContext? context) =>
         commands.LeaderWork is { } work && database.IsUsedByApplication(context) ? work : null;

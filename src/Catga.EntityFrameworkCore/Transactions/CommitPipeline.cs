@@ -50,10 +50,10 @@ internal sealed class CommitPipeline(
         try
         {
             // The last save would notice the cancellation, but Catga has already saved nested commands' changes.
-            if (work is { MayBeIncomplete: true, Nested.Exist: true })
+            if (work is { MayBeIncomplete: true, NestedSaver.HasChanges: true })
                 cancellationToken.ThrowIfCancellationRequested();
             await SaveEntitiesAsync(grace.Token).ConfigureAwait(false);
-            if (work.Secondaries.Saves.Keys is { Exist: true } keys)
+            if (work.Secondaries.Saves.Keys is { HasKeys: true } keys)
                 keys.RecordResponse(work.Request, response);
             foreach (var participant in Participants)
             {
@@ -96,7 +96,7 @@ internal sealed class CommitPipeline(
                 + "With Catga:Defaults = 2 and savepoints, only the failed request is undone.");
         }
 
-        work.Nested.CheckBeforeCommit();
+        work.NestedSaver.CheckBeforeCommit();
         await work.Boundary.RequireOpenAsync(work.Request).ConfigureAwait(false);
         _isBatched = !work.IsEnlisted && new BatchingCapabilities(_context).CanBatchCommit;
         if (canRepeat || work.Replies.Count > 0 || work.IsEnlisted)
@@ -182,7 +182,7 @@ internal sealed class CommitPipeline(
             return OutcomeUnknown(owned.Id, failure);
         }
 
-        if (work.Batch is { IsRefused: true })
+        if (work.Batch is { HasConditionFailed: true })
             return command!.Withdraw();
 
         // A correct program can continue in these cases, so none is rolled back.

@@ -26,8 +26,8 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-    private readonly List<Request> _waiting = [];
-    private TaskCompletionSource? _arrived;
+    private readonly List<Request> _waitingRequests = [];
+    private TaskCompletionSource? _requestArrived;
 
     /// <summary>Identifies the loop that sends the next requests; null while there is none.</summary>
     private object? _sender;
@@ -45,10 +45,10 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
         object? awaited;
         lock (_lock)
         {
-            _waiting.Add(request);
-            _arrived?.TrySetResult();
+            _waitingRequests.Add(request);
+            _requestArrived?.TrySetResult();
             if (_sender is null)
-                Replace(sender: null);
+                ReplaceSender(sender: null);
             awaited = _sender;
         }
 
@@ -58,9 +58,9 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
         lock (_lock)
         {
             // An unresponsive connection blocks only the callers of one batch.
-            if (!request.Task.IsCompleted && _waiting.Remove(request))
+            if (!request.Task.IsCompleted && _waitingRequests.Remove(request))
             {
-                Replace(awaited);
+                ReplaceSender(awaited);
                 return false;
             }
         }
@@ -69,14 +69,14 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
     }
 
     // The new loop does not inherit the execution context of a caller.
-    private void Replace(object? sender)
+    private void ReplaceSender(object? sender)
     {
         lock (_lock)
         {
             if (_sender != sender)
                 return;
 
-            _sender = _waiting.Count > 0 ? new object() : null;
+            _sender = _waitingRequests.Count > 0 ? new object() : null;
             if (_sender is not null)
                 ThreadPool.UnsafeQueueUserWorkItem(next => _ = ServeAsync(next), _sender, preferLocal: false);
         }
@@ -93,10 +93,10 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
         catch (Exception)
         {
             // Each caller then sends its own statements, and handles the failure under its execution strategy.
-            Take(sender).ForEach(request => request.SetResult(false));
+            TakeBatch(sender).ForEach(request => request.SetResult(false));
         }
 
-        Replace(sender);
+        ReplaceSender(sender);
     }
 
     private async Task SendAllAsync(DbContext context, object sender)
@@ -119,7 +119,7 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
                         await context.ExecuteInSessionAsync(setup, CancellationToken.None).ConfigureAwait(false) is 1;
             }
 
-            Replace(sender);
+            ReplaceSender(sender);
             if (prepares && connection.State == ConnectionState.Open)
                 dialect.EndPreparing(connection);
         }
@@ -169,27 +169,27 @@ internal sealed class EnqueueAndClaimBatcher(ApplicationDatabase database)
         Task arrived = Task.CompletedTask;
         lock (_lock)
         {
-            if (_waiting.Count == 0 && _sender == sender)
-                arrived = (_arrived = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            if (_waitingRequests.Count == 0 && _sender == sender)
+                arrived = (_requestArrived = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         }
 
         // Yielding lets the callers that were just completed run first, so that they can join the batch.
         await arrived.WaitAsync(IdleTimeout, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        return Take(sender);
+        return TakeBatch(sender);
     }
 
     // One claim goes last, so it sees the new runs, and holds no locks if this process freezes while sending the batch.
-    private List<Request> Take(object sender)
+    private List<Request> TakeBatch(object sender)
     {
         lock (_lock)
         {
             List<Request> taken = _sender != sender ? [] :
             [
-                .. _waiting.Where(request => request.Read is null).Take(MaxBatchSize),
-                .. _waiting.Where(request => request.Read is not null).Take(1),
+                .. _waitingRequests.Where(request => request.Read is null).Take(MaxBatchSize),
+                .. _waitingRequests.Where(request => request.Read is not null).Take(1),
             ];
-            _waiting.RemoveAll(taken.Contains);
+            _waitingRequests.RemoveAll(taken.Contains);
             return taken;
         }
     }

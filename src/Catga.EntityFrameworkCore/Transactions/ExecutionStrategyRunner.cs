@@ -33,7 +33,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         shared.LostChanges);
 
     private CommandAttempt<TResponse>? _attempt;
-    private (AggregateException Failure, Exception Cause)? _wrapped;
+    private (AggregateException Failure, Exception Cause)? _wrappedFailure;
 
     public void Dispose() => _caller.Dispose();
 
@@ -92,9 +92,9 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
                     static (_, state, cancellationToken) => state.Run.VerifyAsync(cancellationToken),
                     cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception failure) when (ReferenceEquals(failure, _wrapped?.Cause))
+            catch (Exception failure) when (ReferenceEquals(failure, _wrappedFailure?.Cause))
             {
-                ExceptionDispatchInfo.Throw(_wrapped!.Value.Failure);
+                ExceptionDispatchInfo.Throw(_wrappedFailure!.Value.Failure);
             }
             catch (Exception failure) when (_attempt?.Commit.Marker is { } marker)
             {
@@ -125,7 +125,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
             && failure.Flatten().InnerExceptions is [var cause, ..]
             && cause is DbException or { InnerException: DbException })
         {
-            _wrapped = (failure, cause);
+            _wrappedFailure = (failure, cause);
             ExceptionDispatchInfo.Throw(cause);
             throw;
         }

@@ -65,7 +65,7 @@ internal readonly record struct ForwardedRoute(
     bool IsForOwner, bool UsesDatabase, bool IsTransactional, Type[] Services)
 {
     /// <summary>Whether the request uses a context of its sender, who may use any other one in parallel.</summary>
-    internal bool Shares(DbContext context) => IsTransactional
+    internal bool SharesContext(DbContext context) => IsTransactional
         || (Array.Exists(Services, service => service.IsInstanceOfType(context))
             && ScopeContexts.IsAlive(context) && !ContextInspection.MayBeBusy(context));
 }

@@ -18,7 +18,8 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
     private static string Name => TypeNames.Of(typeof(TRequest));
 
     private bool ReadsEntities =>
-        Allows(WarningCode.LeaderCommandWithUnsavedChanges) || Allows(WarningCode.LeaderCommandChangesSenderContext);
+        AllowsWarning(WarningCode.LeaderCommandWithUnsavedChanges)
+        || AllowsWarning(WarningCode.LeaderCommandChangesSenderContext);
 
     // An application that refuses such commands relies on the check, also if the handler finds its context indirectly.
     private bool GuardsAllContexts => routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges)
@@ -54,7 +55,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
                 + "leader. If a follower forwards the command, they are not saved with it. Save them first, or make "
                 + "them in the handler.");
         }
-        else if (Allows(WarningCode.LeaderCommandChangesSenderContext))
+        else if (AllowsWarning(WarningCode.LeaderCommandChangesSenderContext))
         {
             sender.Watch(WarnOfChangedEntity);
             try
@@ -70,13 +71,13 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    private bool Allows(WarningCode code) => routes.Warnings.Allows(code);
+    private bool AllowsWarning(WarningCode code) => routes.Warnings.Allows(code);
 
     // Requests that leader-only work sends are never forwarded to the leader.
     private bool CanWarn(ForwardedRoute route) => route.IsForOwner
-        ? Allows(WarningCode.OwnerCommitsSeparately)
+        ? AllowsWarning(WarningCode.OwnerCommitsSeparately)
         : route.UsesDatabase && shared.Commands.Leadership is null
-            && (Allows(WarningCode.LeaderCommandInTransaction) || ReadsEntities);
+            && (AllowsWarning(WarningCode.LeaderCommandInTransaction) || ReadsEntities);
 
     private SenderContextSnapshot Inspect(ForwardedRoute route, bool isAfterSend)
     {
@@ -87,7 +88,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
 
             // After the send, this code runs beside whatever else the sender has started.
             if (sender.HasTransaction || !contexts.All.Any(shared.Database.ContextType.IsInstanceOfType)
-                || (isAfterSend && !contexts.All.Any(route.Shares)))
+                || (isAfterSend && !contexts.All.Any(route.SharesContext)))
             {
                 return sender;
             }
@@ -97,7 +98,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
             {
                 sender.HasTransaction = shared.Callers.Find(scope) is not null;
                 if (!route.IsForOwner && !sender.HasTransaction && ReadsEntities)
-                    sender.Read(readsAll ? contexts.All : contexts.All.Where(route.Shares), HasEvents);
+                    sender.Read(readsAll ? contexts.All : contexts.All.Where(route.SharesContext), HasEvents);
             });
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)

@@ -15,21 +15,21 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
 {
     private const int ManySaves = 100;
 
-    private readonly List<EntityEntry> _left = [];
-    private (Type Sender, EntityEntry? Entry)? _saved;
+    private readonly List<EntityEntry> _leftovers = [];
+    private (Type Sender, EntityEntry? Entry)? _savedChange;
     private DbUpdateException? _refusal;
     private int _saves;
     private bool _hasUnfinished;
 
     /// <summary>Whether a command has left changes. Later commands then run one at a time, due to the save.</summary>
-    internal bool Exist { get; private set; }
+    internal bool HasChanges { get; private set; }
 
     /// <summary>Saves the changes of earlier commands. Returns the entries that are still unsaved.</summary>
     internal async Task<EntryValueSnapshot[]> BeginAsync(Type request, CancellationToken cancellationToken)
     {
         if (AreLeft() && !await TrySaveAsync(hasOthers: true, cancellationToken).ConfigureAwait(false))
             ContextLog.HidesChanges(shared.Warnings, _refusal, transaction.Request.Name, request.Name);
-        return [.. FindChanged().SelectMany(EntryValueSnapshot.OfUnsaved)];
+        return [.. FindChanged().SelectMany(EntryValueSnapshot.CaptureUnsaved)];
     }
 
     /// <summary>Called after a nested command has succeeded.</summary>
@@ -46,9 +46,9 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         if (changed.Length == 0)
             return;
 
-        _left.AddRange(changed);
+        _leftovers.AddRange(changed);
         _hasUnfinished = before.Length > 0;
-        Exist = true;
+        HasChanges = true;
         if (savesNow)
             await TrySaveAsync(hasOthers: before.Length > 0, cancellationToken).ConfigureAwait(false);
         transaction.Secondaries.Saves.Keys.RecordResponse(request, response);
@@ -69,14 +69,17 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     /// <summary>Called after a save by the application that had nothing to write.</summary>
     internal void RecordEmptySave()
     {
-        if (_saved is var (sender, _) && sender == transaction.Request && !transaction.Secondaries.Saves.IsAutomatic)
+        if (_savedChange is var (sender, _) && sender == transaction.Request
+            && !transaction.Secondaries.Saves.IsAutomatic)
+        {
             Warn(sender, "its own SaveChanges then returns 0");
+        }
     }
 
     /// <summary>Warns if the sender has dropped entities that were saved already.</summary>
     internal void CheckBeforeCommit()
     {
-        if (_saved is (var sender, { } entry) && ScopeContexts.IsAlive(entry.Context)
+        if (_savedChange is (var sender, { } entry) && ScopeContexts.IsAlive(entry.Context)
             && entry.State != EntityState.Detached && new TrackedEntries(entry.Context).FindNewest(entry) is null)
         {
             Warn(sender, "ChangeTracker.Clear() does not discard them");
@@ -84,13 +87,13 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     }
 
     /// <summary>Called after a rollback, which replaces all entries and can undo the last save.</summary>
-    internal void Forget() => _saved = null;
+    internal void Forget() => _savedChange = null;
 
     /// <summary>Returns an action that forgets a rolled-back attempt, so that it does not cause a later save.</summary>
     /// <param name="before">What <see cref="BeginAsync"/> has returned for the commands that are running.</param>
     internal Action CreateSavepoint(IEnumerable<EntryValueSnapshot> before)
     {
-        (EntityEntry[] left, bool hasUnfinished, bool exist) = ([.. _left], _hasUnfinished, Exist);
+        (EntityEntry[] left, bool hasUnfinished, bool exist) = ([.. _leftovers], _hasUnfinished, HasChanges);
         EntryValueSnapshot[][] contexts =
         [
             .. from each in before
@@ -101,9 +104,9 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         ];
         return () =>
         {
-            (_hasUnfinished, Exist) = (hasUnfinished, exist);
-            _left.Clear();
-            _left.AddRange(left);
+            (_hasUnfinished, HasChanges) = (hasUnfinished, exist);
+            _leftovers.Clear();
+            _leftovers.AddRange(left);
             foreach (EntryValueSnapshot[] entries in contexts)
             {
                 TrackedEntries current = new(entries[0].Entry.Context);
@@ -126,8 +129,8 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     private bool AreLeft()
     {
         TrackedEntries[] now = [.. transaction.Secondaries.Members.Select(context => new TrackedEntries(context))];
-        _left.RemoveAll(entry => !Array.Exists(now, each => TrackedEntries.IsUnsaved(each.FindNewest(entry))));
-        return _left.Count > 0;
+        _leftovers.RemoveAll(entry => !Array.Exists(now, each => TrackedEntries.IsUnsaved(each.FindNewest(entry))));
+        return _leftovers.Count > 0;
     }
 
     private async Task<bool> TrySaveAsync(bool hasOthers, CancellationToken cancellationToken)
@@ -147,8 +150,8 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
             using AutoSavepointSettingScope savepoints = new(transaction.Context, isEnabled: true);
             using CommitGracePeriod grace = shared.StartGracePeriod(wasCancelled: false, cancellationToken);
             await transaction.SaveChangesAsync(isLast: false, grace.Token).ConfigureAwait(false);
-            _saved = (transaction.Request, _left.LastOrDefault());
-            _left.Clear();
+            _savedChange = (transaction.Request, _leftovers.LastOrDefault());
+            _leftovers.Clear();
             if (_hasUnfinished)
                 Warn(transaction.Request, "that save also writes its unfinished entities, and publishes their events");
             if (++_saves == ManySaves)

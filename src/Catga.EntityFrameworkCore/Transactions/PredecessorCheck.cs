@@ -12,5 +12,5 @@ internal sealed class PredecessorCheck(EnqueuedMessage message)
     internal EnqueuedMessage Message => message;
 
     /// <summary>Whether the message was inserted, and has no predecessor. It counts only after the commit.</summary>
-    internal bool IsFirst { get; set; }
+    internal bool HasNoPredecessor { get; set; }
 }

@@ -4,23 +4,23 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <remarks>The nesting depth would not be unique, because an abandoned attempt stays open beside later ones.</remarks>
 internal sealed class SavepointNumbers
 {
-    private readonly List<int> _taken = [];
+    private readonly List<int> _takenNumbers = [];
 
     internal int Take()
     {
-        lock (_taken)
+        lock (_takenNumbers)
         {
             int number = 1;
-            while (_taken.Contains(number))
+            while (_takenNumbers.Contains(number))
                 number++;
-            _taken.Add(number);
+            _takenNumbers.Add(number);
             return number;
         }
     }
 
     internal void Return(int number)
     {
-        lock (_taken)
-            _taken.Remove(number);
+        lock (_takenNumbers)
+            _takenNumbers.Remove(number);
     }
 }

@@ -49,7 +49,7 @@ internal sealed class StatementEnlistmentInterceptor(
         }
 
         if (result == 0)
-            Find(eventData)?.Nested.RecordEmptySave();
+            Find(eventData)?.NestedSaver.RecordEmptySave();
         return RecordRows(eventData, result);
     }
 

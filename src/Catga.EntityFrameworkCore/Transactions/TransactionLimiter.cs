@@ -49,12 +49,12 @@ internal sealed class TransactionLimiter
         }
 
         // If no slot frees up, long handlers hold them all. The spare connections then serve the other commands.
-        for (long seen = -1; seen != pool.Taken;)
+        for (long seen = -1; seen != pool.TakenCount;)
         {
-            seen = pool.Taken;
+            seen = pool.TakenCount;
             if (await pool.Slots.WaitAsync(SlotTimeout, cancellationToken).ConfigureAwait(false))
             {
-                pool.Taken++;
+                pool.TakenCount++;
                 return pool.Slots;
             }
         }
@@ -95,6 +95,6 @@ internal sealed class TransactionLimiter
     private sealed record Pool(SemaphoreSlim Slots)
     {
         /// <summary>Changes whenever a slot is taken. The exact number does not matter.</summary>
-        internal long Taken { get; set; }
+        internal long TakenCount { get; set; }
     }
 }

@@ -12,14 +12,14 @@ internal sealed class TransactionMessages
 {
     private readonly Lock _lock = new();
     private readonly List<OutboxRow> _rows = [];
-    private readonly List<Guid> _sinceSavepoint = [];
-    private readonly List<Guid> _added = [];
+    private readonly List<Guid> _idsSinceSavepoint = [];
+    private readonly List<Guid> _addedIds = [];
     private readonly Dictionary<Guid, Guid[]> _marked = [];
-    private readonly HashSet<Guid> _discarded = [];
+    private readonly HashSet<Guid> _discardedIds = [];
     private bool _hasRolledBack;
 
     /// <summary>How many messages were added so far.</summary>
-    internal int Count => _added.Count;
+    internal int Count => _addedIds.Count;
 
     /// <summary>An upper bound on the number of savepoints to which the application can roll back.</summary>
     internal int Savepoints { get; set; }
@@ -28,15 +28,15 @@ internal sealed class TransactionMessages
     internal bool MayLoseSome { get; private set; }
 
     /// <summary>The message whose order the commit should check, if any.</summary>
-    internal PredecessorCheck? Check { get; set; }
+    internal PredecessorCheck? PredecessorCheck { get; set; }
 
-    internal bool IsDiscarded(Guid messageId) => _discarded.Contains(messageId);
+    internal bool IsDiscarded(Guid messageId) => _discardedIds.Contains(messageId);
 
     /// <summary>Records a call of <c>Enqueue</c>. The message's row is added after its handler succeeds.</summary>
     internal void RecordEnqueued(Guid messageId)
     {
         lock (_lock)
-            _sinceSavepoint.Add(messageId);
+            _idsSinceSavepoint.Add(messageId);
         MayLoseSome |= Savepoints > 0;
     }
 
@@ -45,7 +45,7 @@ internal sealed class TransactionMessages
         lock (_lock)
         {
             _rows.Add(message);
-            _added.Add(message.MessageId);
+            _addedIds.Add(message.MessageId);
         }
     }
 
@@ -54,10 +54,10 @@ internal sealed class TransactionMessages
     /// <returns>The row to insert before the savepoint; null if none is needed.</returns>
     internal ReplyRow? Seal(Func<ReplyRow>? createMarker)
     {
-        ReplyRow? marker = Savepoints > 0 && _sinceSavepoint.Count > 0 ? createMarker?.Invoke() : null;
+        ReplyRow? marker = Savepoints > 0 && _idsSinceSavepoint.Count > 0 ? createMarker?.Invoke() : null;
         if (marker is not null)
-            _marked.Add(marker.Id, [.. _sinceSavepoint]);
-        _sinceSavepoint.Clear();
+            _marked.Add(marker.Id, [.. _idsSinceSavepoint]);
+        _idsSinceSavepoint.Clear();
         return marker;
     }
 
@@ -65,12 +65,12 @@ internal sealed class TransactionMessages
     internal void RollBack()
     {
         _hasRolledBack = true;
-        _discarded.UnionWith(_sinceSavepoint);
-        _sinceSavepoint.Clear();
+        _discardedIds.UnionWith(_idsSinceSavepoint);
+        _idsSinceSavepoint.Clear();
     }
 
     /// <summary>Discards the messages of a nested command that is undone.</summary>
-    internal void DiscardAfter(int count) => _discarded.UnionWith(_added.Skip(count));
+    internal void DiscardAfter(int count) => _discardedIds.UnionWith(_addedIds.Skip(count));
 
     /// <summary>Takes the messages that are not stored yet, and not discarded.</summary>
     internal async ValueTask<OutboxRow[]> TakeAsync(DbContext context, CancellationToken cancellationToken)
@@ -79,7 +79,7 @@ internal sealed class TransactionMessages
         {
             List<Guid> left = await context.Set<ReplyRow>().Where(row => markers.Contains(row.Id))
                 .Select(row => row.Id).ToListAsync(cancellationToken).ConfigureAwait(false);
-            _discarded.UnionWith(markers.Except(left).SelectMany(marker => _marked[marker]));
+            _discardedIds.UnionWith(markers.Except(left).SelectMany(marker => _marked[marker]));
         }
 
         lock (_lock)

@@ -9,10 +9,10 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <summary>The replies of a transaction. They wait for the save, which generates keys and versions.</summary>
 internal sealed class TransactionReplies(DbContext context, TransactionServices shared)
 {
-    private readonly List<Reply> _waiting = [];
+    private readonly List<Reply> _replies = [];
     private (object Result, ReplyRow Row)? _refusal;
 
-    internal int Count => _waiting.Count;
+    internal int Count => _replies.Count;
 
     /// <summary>
     /// Adds the reply to a success. If <paramref name="isNew"/>, no placeholder row exists, so its row
@@ -21,7 +21,7 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
     internal void Add<TResponse>(ReplyKey key, CatgaResult<TResponse> result, bool isNew = false)
     {
         ReplyRow before = shared.Replies.Write(key, result);
-        _waiting.Add(new(before, isNew, RuntimeHelpers.IsReferenceOrContainsReferences<TResponse>() ? Again : null));
+        _replies.Add(new(before, isNew, RuntimeHelpers.IsReferenceOrContainsReferences<TResponse>() ? Again : null));
 
         ReplyRow Again()
         {
@@ -41,7 +41,7 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
     /// <summary>Removes and returns the replies from an index on, serialized with their current values.</summary>
     internal (ReplyRow[] New, ReplyRow[] Begun) Take(int after = 0)
     {
-        ILookup<bool, ReplyRow> taken = _waiting.Skip(after).ToLookup(each => each.IsNew, each => each.Current);
+        ILookup<bool, ReplyRow> taken = _replies.Skip(after).ToLookup(each => each.IsNew, each => each.Current);
         DiscardAfter(after);
         return ([.. taken[true]], [.. taken[false]]);
     }
@@ -49,7 +49,7 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
     internal void DiscardAfter(int count)
     {
         if (count < Count)
-            _waiting.RemoveRange(count, Count - count);
+            _replies.RemoveRange(count, Count - count);
     }
 
     internal async Task CompleteAsync(IEnumerable<ReplyRow> begun, CancellationToken cancellationToken)
@@ -61,14 +61,14 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
     /// <summary>Inserts a message's placeholder row. Returns any earlier reply, even from this transaction.</summary>
     internal async Task<ReplyRow?> BeginAsync(ReplyKey key, CancellationToken cancellationToken)
     {
-        ReplyRow[] own = [.. _waiting.Where(each => each.Row.Id == key.Id && !each.IsNew).Select(each => each.Current)];
+        ReplyRow[] own = [.. _replies.Where(each => each.Row.Id == key.Id && !each.IsNew).Select(each => each.Current)];
         await CompleteAsync(own, cancellationToken).ConfigureAwait(false);
         ReplyRow? earlier = await shared.Replies.BeginAsync(context, shared.Replies.CreateRow(key), cancellationToken)
             .ConfigureAwait(false);
 
         // A behavior has rolled back to a savepoint, and is retrying.
         if (earlier is null)
-            _waiting.RemoveAll(each => each.Row.Id == key.Id && !each.IsNew);
+            _replies.RemoveAll(each => each.Row.Id == key.Id && !each.IsNew);
         return earlier;
     }
 

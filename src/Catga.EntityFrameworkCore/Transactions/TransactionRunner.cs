@@ -24,14 +24,14 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
     private readonly AsyncLocal<SendSequence?> _sender = new();
     private readonly AsyncLocal<int> _joinedAround = new();
     private readonly ScopeContexts _contexts = services.GetRequiredService<ScopeContexts>();
-    private int _joined;
+    private int _joinedCount;
 
     private bool HasSavepoints => shared.Defaults.NestsWithSavepoints && Savepoint.IsSupported(context);
 
     private bool SavesNested => shared.Options.SavesNestedCommands != false;
 
     /// <summary>Whether no command without a savepoint runs beside this one and its senders.</summary>
-    private bool IsAlone => Volatile.Read(ref _joined) == _joinedAround.Value;
+    private bool IsAlone => Volatile.Read(ref _joinedCount) == _joinedAround.Value;
 
     public async ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
         Type requestType,
@@ -41,11 +41,11 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
     {
         if (FindOuter() is { } sending && RequestOf(state) is { } request)
             sending.CheckForEmptyKeys($"the command {requestType.Name}", request);
-        if (FindOuter() is { Nested.Exist: false } enclosing && !HasSavepoints)
+        if (FindOuter() is { NestedSaver.HasChanges: false } enclosing && !HasSavepoints)
             return await JoinAsync(enclosing, requestType, handler, state, cancellationToken).ConfigureAwait(false);
 
         // A context is not thread-safe, so the commands that one sender starts in parallel run one at a time.
-        SendSequence sender = (_sender.Value ?? _scope).Running;
+        SendSequence sender = (_sender.Value ?? _scope).RunningSequence;
         SendSequence own = _sender.Value = new(sender);
         int conflicts = int.MaxValue;
         try
@@ -105,7 +105,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         command.Undone?.RestoreRequest();
         command.Undone = null;
         UnitOfWorkCheckpoint checkpoint = new(work, attempt.RequestType, attempt);
-        checkpoint.OnUndone = attempt.DiscardMessages + work.Nested.CreateSavepoint(command.Unsaved) + (() =>
+        checkpoint.OnUndone = attempt.DiscardMessages + work.NestedSaver.CreateSavepoint(command.Unsaved) + (() =>
         {
             command.Undone = checkpoint.Entities;
             command.Undone.RecordFailedRequest();
@@ -116,7 +116,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
     /// <summary>Reads the contexts of the scope, unless a command that was sent in parallel is using them.</summary>
     internal void Inspect(Action read)
     {
-        SendSequence sender = (_sender.Value ?? _scope).Running;
+        SendSequence sender = (_sender.Value ?? _scope).RunningSequence;
         SendSequence own = new(sender);
         try
         {
@@ -144,7 +144,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         CancellationToken cancellationToken)
     {
         bool hasFailed = true;
-        Interlocked.Increment(ref _joined);
+        Interlocked.Increment(ref _joinedCount);
         _joinedAround.Value++;
         try
         {
@@ -153,7 +153,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             // A failure in a result type prevents the sender's commit only if the command changed data.
             bool compares = SavesNested || ResultType.For<TResponse>.Type is not null;
             EntryValueSnapshot[]? before = compares && IsAlone && shared.Inspector.UsesContext(requestType)
-                ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
+                ? await outer.NestedSaver.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
                 : null;
             await KeyLock.TakeAsync(outer, shared.Commands, requestType, cancellationToken).ConfigureAwait(false);
             int saved = outer.Secondaries.Saves.Count;
@@ -163,7 +163,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             {
                 // A sender has always been able to go on after a failure in a result type, so only changes count.
                 hasFailed = !result.IsSuccess || (before is not null
-                    && (outer.Secondaries.Saves.Count > saved || outer.Nested.FindChangedSince(before).Length > 0));
+                    && (outer.Secondaries.Saves.Count > saved
+                        || outer.NestedSaver.FindChangedSince(before).Length > 0));
                 return result;
             }
 
@@ -172,7 +173,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             outer.RecordSuccess(requestType, cancellationToken);
             if (before is not null && SavesNested)
             {
-                await outer.Nested.EndAsync(requestType, result.Value, before, savesNow: false, cancellationToken)
+                await outer.NestedSaver.EndAsync(requestType, result.Value, before, savesNow: false, cancellationToken)
                     .ConfigureAwait(false);
             }
 
@@ -180,7 +181,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         }
         finally
         {
-            Interlocked.Decrement(ref _joined);
+            Interlocked.Decrement(ref _joinedCount);
             if (hasFailed)
                 outer.RecordFailure(requestType);
         }
@@ -194,9 +195,9 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         CancellationToken cancellationToken)
     {
         EntryValueSnapshot[]? before = SavesNested && shared.Inspector.UsesContext(requestType)
-            ? await outer.Nested.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
+            ? await outer.NestedSaver.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
-        _sender.Value!.Before = before ?? [];
+        _sender.Value!.UnsavedAtStart = before ?? [];
         (int replies, int conflicts) = (outer.Replies.Count, _contexts.ConflictCount);
         CatgaResult<TResponse> result = await new UnitOfWorkCheckpoint(outer, requestType, attempt: null).RunAsync(
             async token =>
@@ -220,7 +221,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         if (before is not null)
         {
             bool savesNow = before.Length == 0 || outer.Replies.Count > replies;
-            await outer.Nested.EndAsync(requestType, result.Value, before, savesNow, cancellationToken)
+            await outer.NestedSaver.EndAsync(requestType, result.Value, before, savesNow, cancellationToken)
                 .ConfigureAwait(false);
         }
 
@@ -235,26 +236,26 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         private readonly Lock _lock = new();
-        private Task _sent = Task.CompletedTask;
+        private Task _lastSend = Task.CompletedTask;
 
         /// <summary>The entities from before the last attempt of the handler, if it was undone.</summary>
         internal CallerEntitySnapshot? Undone { get; set; }
 
         /// <summary>The entries that were unsaved when the nested command began.</summary>
-        internal EntryValueSnapshot[] Before { get; set; } = [];
+        internal EntryValueSnapshot[] UnsavedAtStart { get; set; } = [];
 
-        internal IEnumerable<EntryValueSnapshot> Unsaved => Before.Concat(outer?.Unsaved ?? []);
+        internal IEnumerable<EntryValueSnapshot> Unsaved => UnsavedAtStart.Concat(outer?.Unsaved ?? []);
 
         /// <summary>Work that a handler has left running belongs to the sender of that handler.</summary>
-        internal SendSequence Running => Task.IsCompleted ? outer!.Running : this;
+        internal SendSequence RunningSequence => Task.IsCompleted ? outer!.RunningSequence : this;
 
         /// <summary>Queues a command. The returned task completes when the earlier commands have ended.</summary>
         internal Task Follow(SendSequence next)
         {
             lock (_lock)
             {
-                Task before = _sent;
-                _sent = before.IsCompleted ? next.Task : Task.WhenAll(before, next.Task);
+                Task before = _lastSend;
+                _lastSend = before.IsCompleted ? next.Task : Task.WhenAll(before, next.Task);
                 return before;
             }
         }

@@ -55,7 +55,7 @@ internal sealed class UnitOfWork(
 
     internal TransactionReplies Replies { get; } = new(boundary.Context, shared);
 
-    internal NestedCommandChangeSaver Nested => field ??= new(this, shared);
+    internal NestedCommandChangeSaver NestedSaver => field ??= new(this, shared);
 
     /// <summary>The actions that the handlers have passed to <see cref="IAfterCommit"/>.</summary>
     internal List<Func<Task>> Actions { get; } = [];
@@ -168,7 +168,7 @@ internal sealed class UnitOfWork(
     internal void NotifyEnded(bool isCommitted)
     {
         if (IsEnlisted && _onEnded is { } wake)
-            shared.Callers.AfterEnd(Context, services, () => wake(false));
+            shared.Callers.WakeAfterEnd(Context, services, () => wake(false));
         else
             _onEnded?.Invoke(isCommitted);
     }
@@ -265,7 +265,7 @@ internal sealed class UnitOfWork(
         if (!isUndone)
             return;
 
-        Nested.Forget();
+        NestedSaver.Forget();
         Messages.DiscardAfter(saved.Messages);
         Replies.DiscardAfter(saved.Replies);
         Actions.RemoveRange(saved.Actions, Actions.Count - saved.Actions);

@@ -31,8 +31,8 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
             await work.RequireAsync(cancellationToken).ConfigureAwait(false);
         foreach (DbContext context in work.Secondaries.Members)
             Entities.Keep(context);
-        work.Secondaries.Joined += Entities.Keep;
-        OnUndone += work.Scope.Detached?.CreateSavepoint();
+        work.Secondaries.OnContextJoined += Entities.Keep;
+        OnUndone += work.Scope.DetachedEntities?.CreateSavepoint();
         UnitOfWork.CheckpointState saved = work.Enter(request, IsAttempt);
         _number = work.SavepointNumbers.Take();
         (bool hasFailed, Exception? failure) = (false, null);
@@ -70,7 +70,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
         finally
         {
             Entities.Dispose();
-            work.Secondaries.Joined -= Entities.Keep;
+            work.Secondaries.OnContextJoined -= Entities.Keep;
             bool isUndone = hasFailed && CanUndo();
             work.Leave(saved, isUndone, IsAttempt);
             if (isUndone)
@@ -99,7 +99,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
             return false;
         }
 
-        if ((_savepoint is not null || !work.Boundary.HasBegun) && attempt is not { Overlaps: true })
+        if ((_savepoint is not null || !work.Boundary.HasBegun) && attempt is not { HasOverlapped: true })
             return true;
 
         work.RecordKeptAttempt(request);

@@ -187,7 +187,7 @@ internal sealed class AddMediatRConverter(
             return;
         }
 
-        string?[] scanned = _assemblies.Of(setup);
+        string?[] scanned = _assemblies.ListAssemblies(setup);
         _processorTypes.AddRange(file.Project.Solution.Types.Where(type => ProcessorConverter.HasBehavior(type)
             && scanned.Any(name => name is null || name == type.ContainingAssembly.Name)));
         _processors.AddRange(

@@ -4,7 +4,7 @@ namespace Catga.FromMediatR.Conversion;
 internal sealed class AssemblyScanComparison(SolutionFacts solution)
 {
     /// <summary>Returns the names of the scanned assemblies, with null for one that is not constant.</summary>
-    internal string?[] Of(IInvocationOperation setup) =>
+    internal string?[] ListAssemblies(IInvocationOperation setup) =>
     [
         .. setup.DescendantsAndSelf().OfType<IInvocationOperation>()
             .Where(call => call == setup || IsScan(call.TargetMethod))
@@ -22,12 +22,12 @@ internal sealed class AssemblyScanComparison(SolutionFacts solution)
     internal IEnumerable<string> Compare(IInvocationOperation setup)
     {
         Compilation project = setup.SemanticModel!.Compilation;
-        string?[] own = Of(setup);
+        string?[] own = ListAssemblies(setup);
         string?[] others =
         [
             .. solution.CallsBeside(setup.Syntax, "AddMediatR")
                 .Where(other => other.TargetMethod.Is("AddMediatR") && solution.IsReachable(other.Syntax, project))
-                .SelectMany(Of),
+                .SelectMany(ListAssemblies),
         ];
         if (own.Contains(null, StringComparer.Ordinal))
         {
@@ -48,7 +48,7 @@ internal sealed class AssemblyScanComparison(SolutionFacts solution)
 
         string?[] scanned = [.. own, .. others];
         foreach (string name in AssembliesWith(kind => kind is not (HandlerKind.Behavior or HandlerKind.StreamBehavior))
-            .Where(name => SolutionFacts.Sees(project, name) && solution.HasProject(name))
+            .Where(name => SolutionFacts.SeesAssembly(project, name) && solution.HasProject(name))
             .Where(name => scanned.All(each => each is not null && each != name)))
         {
             yield return $"AddCatga() also registers the handlers in {name}, which MediatR did not scan. Mark those "

@@ -48,17 +48,17 @@ internal static class AsyncBoundaryBehaviorWriter
         if (!file.BoundaryOwners.Add(owner))
             return;
 
-        file.Named("System.Threading", "CancellationToken", call);
-        file.Named("System.Threading.Tasks", "ValueTask", call);
+        file.ImportType("System.Threading", "CancellationToken", call);
+        file.ImportType("System.Threading.Tasks", "ValueTask", call);
         if (owner is null)
         {
             string code = string.Join(file.NewLine, Lines).Replace("private ", "file ").Replace("\t", "    ");
-            file.Edits.Before(file.Text.Length, file.NewLine + code + file.NewLine);
+            file.Edits.InsertBefore(file.Text.Length, file.NewLine + code + file.NewLine);
         }
         else
         {
             int end = owner.CloseBraceToken.GetPreviousToken().FullSpan.End;
-            file.Edits.Before(end, file.Indent(owner.SpanStart, Lines) + file.NewLine);
+            file.Edits.InsertBefore(end, file.Indent(owner.SpanStart, Lines) + file.NewLine);
         }
     }
 

@@ -17,8 +17,8 @@ internal static class CallConverter
         if (method.ContainingType.IsNext())
         {
             // The Func that replaces the delegate has no optional parameter.
-            if (method.Parameters.Length > arguments.Count && !file.Done.Contains(call.Expression))
-                file.Edits.Before(call.ArgumentList.CloseParenToken.SpanStart, "default");
+            if (method.Parameters.Length > arguments.Count && !file.ConvertedNodes.Contains(call.Expression))
+                file.Edits.InsertBefore(call.ArgumentList.CloseParenToken.SpanStart, "default");
             return;
         }
 
@@ -29,7 +29,7 @@ internal static class CallConverter
 
         if (method.Name != "Publish" && isOfMediator && !method.IsGenericMethod)
         {
-            file.Renamed.Add(name);
+            file.RenamedCalls.Add(name);
             file.Flag(name, $"Cast the request to its interface, and call {NewNameOf(method)}.");
             return;
         }
@@ -37,7 +37,7 @@ internal static class CallConverter
         if (IsInExpressionTree(file, call) && MockConverter.FindSetup(file, call) is null)
         {
             // The call stays as it is, so that the build fails until the user has changed it.
-            file.Renamed.Add(name);
+            file.RenamedCalls.Add(name);
             file.Flag(name, "This call is in an expression tree, which a library such as Hangfire reads instead of "
                 + $"running it. Call {NewNameOf(method)} in your own method, and call that method here.");
             return;
@@ -46,7 +46,7 @@ internal static class CallConverter
         bool isEvent = method.Name == "Publish" || kind == HandlerKind.Notification;
         ITypeSymbol? response = MediatRSymbols.ResponseOf(method);
         file.Edits.Replace(response is null && !isEvent ? name.Span : name.Identifier.Span, NewNameOf(method));
-        file.Renamed.Add(name);
+        file.RenamedCalls.Add(name);
         if (!MockConverter.TryConvert(file, call, method, isEvent) && method.ReturnType.Name == "Task")
             KeepTask(file, call, response, isEvent);
         if (method.Name == "Publish" && !method.IsGenericMethod)
@@ -84,9 +84,9 @@ internal static class CallConverter
     private static void KeepTask(
         FileConversion file, InvocationExpressionSyntax call, ITypeSymbol? response, bool isEvent)
     {
-        file.Edits.After(call.Span.End, isEvent
+        file.Edits.InsertAfter(call.Span.End, isEvent
             ? call.IsAwaited() ? "" : ".AsTask()"
-            : file.OfCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
+            : file.UsingCatga(response is null ? ".ThrowIfFailedAsync()" : ".GetValueOrThrowAsync()"));
     }
 
     private static void CastEvent(FileConversion file, InvocationExpressionSyntax call, ExpressionSyntax notification)
@@ -101,7 +101,7 @@ internal static class CallConverter
         }
 
         bool isTight = ResponseExpressionConverter.IsPrimary(notification);
-        file.Edits.Wrap(notification, file.OfCatga("(INotification)") + (isTight ? "" : "("), isTight ? "" : ")");
+        file.Edits.Wrap(notification, file.UsingCatga("(INotification)") + (isTight ? "" : "("), isTight ? "" : ")");
     }
 
     // A test calls a behavior with a delegate in place of the handler.

@@ -7,11 +7,12 @@ internal static class ConversionPlanner
     {
         FileConversion file = new(model, project);
         var root = (CompilationUnitSyntax)model.SyntaxTree.GetRoot(cancellationToken);
-        foreach (SyntaxNode node in root.DescendantNodes(each => !file.Done.Contains(each), descendIntoTrivia: true))
+        foreach (SyntaxNode node in root.DescendantNodes(
+            each => !file.ConvertedNodes.Contains(each), descendIntoTrivia: true))
         {
             switch (node)
             {
-                case var _ when file.Done.Contains(node):
+                case var _ when file.ConvertedNodes.Contains(node):
                     break;
                 case TypeDeclarationSyntax type:
                     TypeDeclarationConverter.Convert(file, type);

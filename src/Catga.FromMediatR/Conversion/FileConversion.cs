@@ -14,16 +14,16 @@ internal sealed class FileConversion(SemanticModel model, ProjectFacts project)
 
     internal TextEdits Edits { get; } = new();
 
-    internal List<(SyntaxNode Place, string Advice)> LeftOver { get; } = [];
+    internal List<(SyntaxNode Place, string Advice)> ManualSteps { get; } = [];
 
     /// <summary>The namespaces that the new code needs.</summary>
     internal SortedSet<string> Imports { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The nodes that were already converted as part of an enclosing node.</summary>
-    internal HashSet<SyntaxNode> Done { get; } = [];
+    internal HashSet<SyntaxNode> ConvertedNodes { get; } = [];
 
     /// <summary>The names of called methods that are already converted. Their type arguments are not.</summary>
-    internal HashSet<SyntaxNode> Renamed { get; } = [];
+    internal HashSet<SyntaxNode> RenamedCalls { get; } = [];
 
     /// <summary>The classes given an <see cref="AsyncBoundaryBehaviorWriter"/>. Null stands for the file.</summary>
     internal HashSet<SyntaxNode?> BoundaryOwners { get; } = [];
@@ -61,14 +61,14 @@ internal sealed class FileConversion(SemanticModel model, ProjectFacts project)
             : Break(position, 1 + line.Count(letter => letter == '\t')) + line.TrimStart('\t')));
 
     /// <summary>Returns code that uses Catga, and imports the Catga namespace into the file.</summary>
-    internal string OfCatga(string code)
+    internal string UsingCatga(string code)
     {
         Imports.Add("Catga");
         return code;
     }
 
     /// <summary>Returns the name of a type, and imports its namespace if it is not in scope there.</summary>
-    internal string Named(string space, string type, SyntaxNode place)
+    internal string ImportType(string space, string type, SyntaxNode place)
     {
         if (!model.LookupNamespacesAndTypes(place.SpanStart, name: type)
             .Any(symbol => symbol.ContainingNamespace.ToDisplayString() == space))
@@ -81,27 +81,27 @@ internal sealed class FileConversion(SemanticModel model, ProjectFacts project)
 
     internal string Unit(SyntaxNode place) =>
         model.LookupNamespacesAndTypes(place.SpanStart, name: "Unit").All(MediatRSymbols.IsOfMediatR)
-            ? OfCatga("Unit")
+            ? UsingCatga("Unit")
             : "Catga.Unit";
 
     internal string Display(ITypeSymbol type, SyntaxNode place) =>
         type.Is("Unit") ? Unit(place) : type.ToMinimalDisplayString(model, place.SpanStart);
 
     internal string Lifetime(string name, SyntaxNode place) =>
-        $"{Named("Microsoft.Extensions.DependencyInjection", "ServiceLifetime", place)}.{name}";
+        $"{ImportType("Microsoft.Extensions.DependencyInjection", "ServiceLifetime", place)}.{name}";
 
     /// <summary>Flags a location. The warning above it stays until the user removes it.</summary>
     internal void Flag(SyntaxNode place, string advice)
     {
         TextLine line = Text.Lines.GetLineFromPosition(place.SpanStart);
-        if (LeftOver.Exists(other => other.Advice == advice && line.Span.Contains(other.Place.SpanStart)))
+        if (ManualSteps.Exists(other => other.Advice == advice && line.Span.Contains(other.Place.SpanStart)))
             return;
 
-        LeftOver.Add((place, advice));
+        ManualSteps.Add((place, advice));
         string warning = Warning(advice);
         IEnumerable<string> above = Text.Lines.Take(line.LineNumber).Reverse().Select(each => each.ToString())
             .TakeWhile(each => each.StartsWith("#warning", StringComparison.Ordinal));
         if (!IsRazor && !above.Contains(warning, StringComparer.Ordinal))
-            Edits.After(line.Start, warning + NewLine);
+            Edits.InsertAfter(line.Start, warning + NewLine);
     }
 }

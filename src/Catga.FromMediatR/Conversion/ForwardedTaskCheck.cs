@@ -32,14 +32,14 @@ internal static class ForwardedTaskCheck
     private static bool ReturnsOtherTask(SolutionFacts solution, IMethodSymbol method, HashSet<SyntaxNode> visited) =>
         solution.TargetsOf(method) is not [_, ..] targets || targets.Any(target => !target.HasAsyncBody()
             && (target.DeclaringSyntaxReferences.IsEmpty || BodiesOf(solution, target, visited)
-                .SelectMany(ReturnedBy).Any(task => IsOtherTask(solution, task, visited))));
+                .SelectMany(ReturnedValues).Any(task => IsOtherTask(solution, task, visited))));
 
-    private static IEnumerable<IOperation> ReturnedBy(IOperation code) =>
+    private static IEnumerable<IOperation> ReturnedValues(IOperation code) =>
         code.ChildOperations.SelectMany(each => each switch
         {
             IAnonymousFunctionOperation or ILocalFunctionOperation => [],
             IReturnOperation { ReturnedValue: { } value } => [value],
-            _ => ReturnedBy(each),
+            _ => ReturnedValues(each),
         });
 
     private static bool IsOtherTask(SolutionFacts solution, IOperation task, HashSet<SyntaxNode> visited) => task switch

@@ -23,11 +23,11 @@ internal static class HandleMethodConverter
         }
 
         bool isBehavior = kind is HandlerKind.Behavior or HandlerKind.StreamBehavior;
-        file.Edits.Replace(declaration.Identifier.Span, file.OfCatga("HandleAsync") + (isBehavior ? "<TNext>" : ""));
+        file.Edits.Replace(declaration.Identifier.Span, file.UsingCatga("HandleAsync") + (isBehavior ? "<TNext>" : ""));
 
         // In Catga, the interface for requests without a response inherits its method.
         if (kind == HandlerKind.VoidRequest && declaration.ExplicitInterfaceSpecifier?.Name is { } contract)
-            file.Edits.Before(contract.Span.End - 1, $", {file.Unit(contract)}");
+            file.Edits.InsertBefore(contract.Span.End - 1, $", {file.Unit(contract)}");
 
         NextDelegateConverter? next = isBehavior ? new(file, declaration, method) : null;
         if (kind is HandlerKind.Stream or HandlerKind.StreamBehavior)
@@ -57,7 +57,7 @@ internal static class HandleMethodConverter
             if (call.Key.ChildNodes().OfType<ArgumentListSyntax>().FirstOrDefault() is { } list)
             {
                 string comma = list.Arguments.Count > 0 ? ", " : "";
-                file.Edits.Before(list.CloseParenToken.SpanStart, comma + string.Join(", ", call));
+                file.Edits.InsertBefore(list.CloseParenToken.SpanStart, comma + string.Join(", ", call));
             }
             else
             {
@@ -72,7 +72,7 @@ internal static class HandleMethodConverter
         if (type.DescendantNodesAndSelf().OfType<TypeArgumentListSyntax>().FirstOrDefault() is { } response)
         {
             file.Edits.Replace(type.SpanStart, response.SpanStart, "ValueTask<CatgaResult");
-            file.Edits.After(type.Span.End, ">");
+            file.Edits.InsertAfter(type.Span.End, ">");
         }
         else
         {

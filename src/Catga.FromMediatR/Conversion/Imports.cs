@@ -40,7 +40,7 @@ internal static class Imports
         UsingDirectiveSyntax[] local = Array.FindAll(all, each => each.GlobalKeyword.RawKind == 0);
         added.UnionWith(file.Imports.Select(space => Add(file, root, local, space)));
         if (local.Length == 0 && file.Imports.Count > 0)
-            file.Edits.Before(StartOfCode(root), file.NewLine);
+            file.Edits.InsertBefore(StartOfCode(root), file.NewLine);
 
         foreach (UsingDirectiveSyntax directive in old)
             Remove(file, directive, old, added);
@@ -73,7 +73,7 @@ internal static class Imports
     private static void Qualify(FileConversion file)
     {
         foreach ((SimpleNameSyntax name, INamedTypeSymbol type) in file.Project.FindClashes(file.Model))
-            file.Edits.Before(name.SpanStart, $"{type.ContainingNamespace.ToDisplayString()}.");
+            file.Edits.InsertBefore(name.SpanStart, $"{type.ContainingNamespace.ToDisplayString()}.");
     }
 
     // Returns the position of the new line.
@@ -86,7 +86,7 @@ internal static class Imports
                 : isSystem));
         if (others.Length == 0)
         {
-            file.Edits.Before(StartOfCode(root), $"using {space};{file.NewLine}");
+            file.Edits.InsertBefore(StartOfCode(root), $"using {space};{file.NewLine}");
             return StartOfCode(root);
         }
 
@@ -95,7 +95,7 @@ internal static class Imports
         string global = others[0].GlobalKeyword.RawKind > 0 ? "global " : "";
         int position = next is null ? line.EndIncludingLineBreak : line.Start;
         string end = position == line.End ? file.NewLine : "";
-        file.Edits.Before(position, $"{end}{indent}{global}using {space};{file.NewLine}");
+        file.Edits.InsertBefore(position, $"{end}{indent}{global}using {space};{file.NewLine}");
         return position;
     }
 

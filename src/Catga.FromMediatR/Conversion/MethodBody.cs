@@ -5,14 +5,14 @@ internal sealed class MethodBody(FileConversion file, MethodDeclarationSyntax de
 {
     internal ReturnStatementSyntax[] Statements { get; } = [.. ReturnsOf(declaration.Body)];
 
-    internal ExpressionSyntax[] Returned =>
+    internal ExpressionSyntax[] ReturnedValues =>
     [
         .. Statements.Select(statement => statement.Expression).Append(declaration.ExpressionBody?.Expression)
             .OfType<ExpressionSyntax>(),
     ];
 
     /// <summary>The returned expressions, with each conditional expression split into its branches.</summary>
-    internal ExpressionSyntax[] Choices => [.. Returned.SelectMany(ChoicesOf)];
+    internal ExpressionSyntax[] Choices => [.. ReturnedValues.SelectMany(ChoicesOf)];
 
     internal static IEnumerable<ReturnStatementSyntax> ReturnsOf(BlockSyntax? body) =>
         body?.DescendantNodes(node => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax))
@@ -36,7 +36,7 @@ internal sealed class MethodBody(FileConversion file, MethodDeclarationSyntax de
         {
             SyntaxToken last = declaration.Body!.CloseBraceToken.GetPreviousToken();
             bool needsGap = last.IsKind(SyntaxKind.CloseBraceToken) && lines[0].Length > 0;
-            file.Edits.Before(file.EndOfLine(last), (needsGap ? file.NewLine : "") + code);
+            file.Edits.InsertBefore(file.EndOfLine(last), (needsGap ? file.NewLine : "") + code);
             return;
         }
 
@@ -44,8 +44,8 @@ internal sealed class MethodBody(FileConversion file, MethodDeclarationSyntax de
         var gap = TextSpan.FromBounds(declaration.ParameterList.Span.End, arrow.Expression.SpanStart);
         bool hasComment = file.Text.ToString(gap).Trim() != "=>";
         file.Edits.Replace(hasComment ? arrow.ArrowToken.Span : gap, hasComment ? "{" : $"{outer}{{{inner}");
-        file.Edits.Before(arrow.Expression.SpanStart, isReturned ? "return " : "");
-        file.Edits.After(declaration.Span.End, $"{code}{outer}}}");
+        file.Edits.InsertBefore(arrow.Expression.SpanStart, isReturned ? "return " : "");
+        file.Edits.InsertAfter(declaration.Span.End, $"{code}{outer}}}");
     }
 
     private static IEnumerable<ExpressionSyntax> ChoicesOf(ExpressionSyntax value) =>

@@ -32,7 +32,7 @@ internal static class MockCallbackConverter
 
         TypeSyntax?[] types = [(call.NameOf() as GenericNameSyntax)?.TypeArgumentList.Arguments[0], first.Type];
         foreach (TypeSyntax type in types.OfType<TypeSyntax>())
-            file.Edits.Replace(type.Span, file.OfCatga($"IRequest<{file.Unit(type)}>"));
+            file.Edits.Replace(type.Span, file.UsingCatga($"IRequest<{file.Unit(type)}>"));
 
         foreach (IdentifierNameSyntax use in lambda.Body.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
             .Where(name => SymbolEqualityComparer.Default.Equals(file.SymbolOf(name), parameter)))

@@ -68,7 +68,7 @@ internal static class MockConverter
             && (response is null || response.Is("Unit")))
         {
             InvocationExpressionSyntax last = chain.TakeWhile(IsAnswer).LastOrDefault() ?? setup;
-            file.Edits.After(last.Span.End, $".ReturnsAsync({Success(file)})");
+            file.Edits.InsertAfter(last.Span.End, $".ReturnsAsync({Success(file)})");
         }
         else if (!isEvent && !IsDenied(file, setup, chain) && !HasSetup(file, call)
             && !MockDefaultWriter.TryAdd(file, setup, response))
@@ -82,7 +82,7 @@ internal static class MockConverter
     private static string AdviceForAnswer(bool isEvent) =>
         $"Change this mock to return a {(isEvent ? "ValueTask" : "CatgaResult")}.";
 
-    private static string Success(FileConversion file) => file.OfCatga("CatgaResult.Success()");
+    private static string Success(FileConversion file) => file.UsingCatga("CatgaResult.Success()");
 
     private static bool IsOfLibrary(FileConversion file, SyntaxNode? call) =>
         call is not null && file.SymbolOf(call)?.ContainingAssembly?.Name is "Moq" or "NSubstitute" or "FakeItEasy";
@@ -170,7 +170,7 @@ internal static class MockConverter
         if (ResponseExpressionConverter.IsCompleted(file, answer)
             || (response is null && value is not null && file.SymbolOf(value).Is("Value")))
         {
-            string task = file.Named("System.Threading.Tasks", "ValueTask", answer);
+            string task = file.ImportType("System.Threading.Tasks", "ValueTask", answer);
             file.Edits.Replace(answer.Span, isEvent ? $"{task}.CompletedTask" : $"{task}.FromResult({Success(file)})");
             return true;
         }

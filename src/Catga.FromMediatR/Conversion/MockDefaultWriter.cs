@@ -45,13 +45,13 @@ internal static class MockDefaultWriter
         {
             if (calls.Key is StatementSyntax statement)
             {
-                file.Edits.Before(
+                file.Edits.InsertBefore(
                     file.EndOfLine(statement.GetLastToken()),
                     string.Concat(calls.Select(call => file.Break(statement.SpanStart) + call)));
             }
             else if (calls.Key is ConstructorDeclarationSyntax constructor)
             {
-                file.Edits.Before(
+                file.Edits.InsertBefore(
                     file.EndOfLine(constructor.Body!.OpenBraceToken), file.Indent(constructor.SpanStart, calls));
             }
             else
@@ -59,7 +59,7 @@ internal static class MockDefaultWriter
                 var type = (ClassDeclarationSyntax)calls.Key;
                 string access = type.Modifiers.Any(SyntaxKind.AbstractKeyword) ? "protected" : "public";
                 string[] lines = ["", $"{access} {type.Identifier}()", "{", .. calls.Select(call => "\t" + call), "}"];
-                file.Edits.Before(
+                file.Edits.InsertBefore(
                     file.EndOfLine(type.Members.OfType<FieldDeclarationSyntax>().Last().SemicolonToken),
                     file.Indent(type.SpanStart, lines));
             }
@@ -84,8 +84,8 @@ internal static class MockDefaultWriter
             ? "default!"
             : "default";
         string success = isUnit ? "Success()" : $"Success<{file.Display(response!, creation)}>({value})";
-        string task = $"{file.Named("System.Threading.Tasks", "ValueTask", creation)}.FromResult";
-        file.MockDefaults.Add((place, file.OfCatga($"{name}.SetReturnsDefault({task}(CatgaResult.{success}));")));
+        string task = $"{file.ImportType("System.Threading.Tasks", "ValueTask", creation)}.FromResult";
+        file.MockDefaults.Add((place, file.UsingCatga($"{name}.SetReturnsDefault({task}(CatgaResult.{success}));")));
         return true;
     }
 

@@ -6,14 +6,14 @@ internal sealed class NextDelegateConverter(
 {
     private readonly IParameterSymbol _next = method.Parameters.First(each => each.Type.IsNext());
     private readonly IParameterSymbol _token = method.Parameters.Skip(1).First(each => !each.Type.IsNext());
-    private readonly HashSet<SyntaxNode> _passedOn = [];
+    private readonly HashSet<SyntaxNode> _passedOnNodes = [];
 
     private string Request => Declared(method.Parameters[0]).Identifier.Text;
 
     private string Token => Declared(_token).Identifier.Text;
 
     /// <summary>Whether an expression calls the rest of the chain, whose result the behavior then returns.</summary>
-    internal bool PassesOn(ExpressionSyntax expression) => IsCall(expression) && _passedOn.Add(expression);
+    internal bool PassesOn(ExpressionSyntax expression) => IsCall(expression) && _passedOnNodes.Add(expression);
 
     internal bool IsCall(ExpressionSyntax expression) =>
         expression is InvocationExpressionSyntax { Expression: IdentifierNameSyntax name } && IsNext(name);
@@ -22,7 +22,7 @@ internal sealed class NextDelegateConverter(
     {
         bool isStream = kind == HandlerKind.StreamBehavior;
         (ParameterSyntax next, ParameterSyntax token) = (Declared(_next), Declared(_token));
-        file.Done.Add(next);
+        file.ConvertedNodes.Add(next);
         DocumentTypeParameter();
 
         // Before version 11, the token came first.
@@ -35,7 +35,8 @@ internal sealed class NextDelegateConverter(
             string types = $"{Declared(method.Parameters[0]).Type}, "
                 + file.Display(MediatRSymbols.ResponseOf(method)!, declaration);
             string constraint = $"where TNext : struct, {(isStream ? "IStreamNext" : "INext")}<{types}>";
-            file.Edits.After(declaration.ParameterList.Span.End, file.Break(declaration.SpanStart, 1) + constraint);
+            file.Edits.InsertAfter(
+                declaration.ParameterList.Span.End, file.Break(declaration.SpanStart, 1) + constraint);
         }
 
         foreach (IdentifierNameSyntax use in declaration.DescendantNodes().OfType<IdentifierNameSyntax>().Where(IsNext))
@@ -52,7 +53,7 @@ internal sealed class NextDelegateConverter(
         ];
         if (Array.Find(elements, each => each.StartTag.Name.ToString() == "summary") is { } summary)
         {
-            file.Edits.After(summary.Span.End, file.Break(declaration.SpanStart)
+            file.Edits.InsertAfter(summary.Span.End, file.Break(declaration.SpanStart)
                 + "/// <typeparam name=\"TNext\">The type of the next step in the pipeline.</typeparam>");
         }
     }
@@ -91,7 +92,7 @@ internal sealed class NextDelegateConverter(
             return;
         }
 
-        file.Done.Add(call.Expression);
+        file.ConvertedNodes.Add(call.Expression);
         ArgumentListSyntax arguments = call.ArgumentList;
         file.Edits.Replace(
             use.Span.End,
@@ -99,7 +100,7 @@ internal sealed class NextDelegateConverter(
             $".{invoke}({Request}, {(arguments.Arguments.Count == 0 ? Token : "")}");
         if (arguments.Arguments is [{ NameColon: { } label } argument])
             file.Edits.Replace(label.SpanStart, argument.Expression.SpanStart, "");
-        file.Edits.After(call.Span.End, _passedOn.Contains(call) ? "" : unwrap);
+        file.Edits.InsertAfter(call.Span.End, _passedOnNodes.Contains(call) ? "" : unwrap);
     }
 
     private bool IsNext(IdentifierNameSyntax name) =>

@@ -23,7 +23,7 @@ internal static class ProcessorConverter
             return;
         }
 
-        file.Done.Add(listed);
+        file.ConvertedNodes.Add(listed);
         foreach (MethodDeclarationSyntax method in declaration.Members.OfType<MethodDeclarationSyntax>())
             ReplaceInheritedDocumentation(file, method);
 
@@ -50,7 +50,7 @@ internal static class ProcessorConverter
                 "",
                 "return result;");
         int end = declaration.CloseBraceToken.GetPreviousToken().FullSpan.End;
-        file.Edits.Before(end, file.OfCatga(file.Indent(declaration.SpanStart, lines)) + file.NewLine);
+        file.Edits.InsertBefore(end, file.UsingCatga(file.Indent(declaration.SpanStart, lines)) + file.NewLine);
     }
 
     internal static bool IsContract(ISymbol? type) => type.Is(Before) || type.Is(After);

@@ -23,7 +23,7 @@ internal static class RazorFileConverter
         TextEdits edits = new();
         List<(int Position, string Advice)> warnings =
         [
-            .. from each in file.LeftOver
+            .. from each in file.ManualSteps
                let position = FindToken(file, source, each.Place.GetFirstToken(includeDirectives: true))
                where position is not null
                select (position.Value, each.Advice),
@@ -51,7 +51,7 @@ internal static class RazorFileConverter
             ? source.Lines[0].EndIncludingLineBreak
             : 0;
         foreach (string space in file.Imports)
-            edits.Before(top, $"@using {space}{newLine}");
+            edits.InsertBefore(top, $"@using {space}{newLine}");
         return AppendWarnings(source, edits.ToChanges(), warnings, newLine);
     }
 

@@ -3,7 +3,7 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>Converts the names of MediatR that no other conversion has dealt with.</summary>
 internal static class RemainingTypeNameConverter
 {
-    private static readonly HashSet<string> Shared = new(StringComparer.Ordinal)
+    private static readonly HashSet<string> SharedNames = new(StringComparer.Ordinal)
     {
         "IMediator", "ISender", "IPublisher", "IRequest", "IRequestHandler", "INotification", "INotificationHandler",
         "IStreamRequest", "IStreamRequestHandler", "IPipelineBehavior", "IStreamPipelineBehavior", "Unit",
@@ -11,7 +11,7 @@ internal static class RemainingTypeNameConverter
 
     internal static void Convert(FileConversion file, SimpleNameSyntax name)
     {
-        if (name.IsVar || file.Renamed.Contains(name)
+        if (name.IsVar || file.RenamedCalls.Contains(name)
             || name.FirstAncestorOrSelf<UsingDirectiveSyntax>() is { Alias: null })
             return;
 
@@ -44,7 +44,7 @@ internal static class RemainingTypeNameConverter
         int end = branch.GetRelatedDirectives().Find(each => each.SpanStart > branch.SpanStart)?.SpanStart
             ?? file.Text.Length;
         if (SyntaxFactory.ParseTokens(file.Text.ToString(TextSpan.FromBounds(branch.Span.End, end))).Any(token =>
-            Shared.Contains(token.Text) || token.Text is "MediatR" or "AddMediatR" or "Send" or "Publish"))
+            SharedNames.Contains(token.Text) || token.Text is "MediatR" or "AddMediatR" or "Send" or "Publish"))
         {
             file.Flag(branch, "The converter skipped this conditional code. If it uses MediatR, convert it manually.");
         }
@@ -63,8 +63,9 @@ internal static class RemainingTypeNameConverter
     };
 
     /// <summary>The delegate of a behavior, as a test declares it.</summary>
-    internal static string FuncOf(FileConversion file, SyntaxNode place) => $"{file.Named("System", "Func", place)}<"
-        + (file.Project.NextTakesToken ? $"{file.Named("System.Threading", "CancellationToken", place)}, " : "");
+    internal static string FuncOf(FileConversion file, SyntaxNode place) =>
+        $"{file.ImportType("System", "Func", place)}<"
+        + (file.Project.NextTakesToken ? $"{file.ImportType("System.Threading", "CancellationToken", place)}, " : "");
 
     private static bool IsInNameOf(SyntaxNode name) =>
         name.FirstAncestorOrSelf<InvocationExpressionSyntax>()?.Expression.ToString() == "nameof";
@@ -123,7 +124,7 @@ internal static class RemainingTypeNameConverter
     private static void ConvertType(FileConversion file, SimpleNameSyntax name, INamedTypeSymbol type)
     {
         int start = name.IsQualified() ? name.Parent!.SpanStart : name.SpanStart;
-        if (Shared.Contains(type.Name))
+        if (SharedNames.Contains(type.Name))
         {
             if (name.IsQualified())
                 file.Edits.Replace(start, name.SpanStart, "Catga.");
@@ -134,7 +135,7 @@ internal static class RemainingTypeNameConverter
         else if (type.Name == "RequestHandlerDelegate" && name is GenericNameSyntax { TypeArgumentList: var response })
         {
             file.Edits.Replace(start, response.LessThanToken.Span.End, $"{FuncOf(file, name)}Task<");
-            file.Edits.After(name.Span.End, ">");
+            file.Edits.InsertAfter(name.Span.End, ">");
         }
         else if (type.Name == "IBaseRequest"
             && name.Parent?.Parent is TypeParameterConstraintClauseSyntax { Constraints: [var first, ..] }
@@ -146,7 +147,7 @@ internal static class RemainingTypeNameConverter
         {
             // With its namespace, the type still compiles, and is reported until the user removes it.
             if (!name.IsQualified())
-                file.Edits.Before(start, $"{type.ContainingNamespace.ToDisplayString()}.");
+                file.Edits.InsertBefore(start, $"{type.ContainingNamespace.ToDisplayString()}.");
             file.Flag(name, AdviceFor(type.Name));
         }
     }

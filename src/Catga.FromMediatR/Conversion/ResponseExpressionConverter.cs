@@ -17,12 +17,12 @@ internal static class ResponseExpressionConverter
         if (type is IDynamicTypeSymbol)
         {
             (string open, string close) = value is CastExpressionSyntax || IsPrimary(value) ? ("", "") : ("(", ")");
-            file.Edits.Wrap(value, file.OfCatga($"CatgaResult.Success(({name}){open}"), $"{close})");
+            file.Edits.Wrap(value, file.UsingCatga($"CatgaResult.Success(({name}){open}"), $"{close})");
         }
         else if (isForced || !IsPlain(type) || !IsPlain(response) || HasNoOwnType(core)
             || file.Model.ClassifyConversion(core, response) is not { IsImplicit: true, IsUserDefined: false })
         {
-            file.Edits.Wrap(value, file.OfCatga($"CatgaResult.Success<{name}>("), ")");
+            file.Edits.Wrap(value, file.UsingCatga($"CatgaResult.Success<{name}>("), ")");
         }
     }
 

@@ -17,13 +17,14 @@ internal sealed class ReturnConverter(
     private bool ForwardsTask => !method.IsAsync && _response is not null && !_body.Choices.All(IsReady);
 
     private bool CanAwait => kind == HandlerKind.Request && !_body.Statements.Any(MediatRSymbols.IsProtected)
-        && _body.Returned.All(task => task is not SwitchExpressionSyntax && file.Model.GetOperation(task)?.Type is { })
+        && _body.ReturnedValues.All(
+            task => task is not SwitchExpressionSyntax && file.Model.GetOperation(task)?.Type is { })
         && !SynchronousCode.IsObservable(file.Project.Solution, method);
 
     private string Nothing => $"{file.Unit(declaration)}.Value";
 
     private bool DoesNothing => declaration.Body?.Statements.Count is null or 1
-        && _body.Returned is [var one] && ResponseExpressionConverter.IsCompleted(file, one);
+        && _body.ReturnedValues is [var one] && ResponseExpressionConverter.IsCompleted(file, one);
 
     internal void Convert()
     {
@@ -44,7 +45,7 @@ internal sealed class ReturnConverter(
         }
         else if (_response is not null)
         {
-            foreach (ExpressionSyntax value in _body.Returned)
+            foreach (ExpressionSyntax value in _body.ReturnedValues)
             {
                 if (value is not AwaitExpressionSyntax awaited || next?.PassesOn(awaited.Expression) != true)
                     ResponseExpressionConverter.ToResult(file, value, _response);
@@ -59,8 +60,8 @@ internal sealed class ReturnConverter(
 
     private void AwaitTasks()
     {
-        file.Edits.Before(declaration.ReturnType.SpanStart, "async ");
-        foreach (ExpressionSyntax task in _body.Returned)
+        file.Edits.InsertBefore(declaration.ReturnType.SpanStart, "async ");
+        foreach (ExpressionSyntax task in _body.ReturnedValues)
         {
             if (ResponseExpressionConverter.ResultOf(file, task) is { } value)
             {
@@ -74,7 +75,7 @@ internal sealed class ReturnConverter(
                 file.Edits.Wrap(task, $"CatgaResult.Success<{file.Display(_response!, task)}>(", ")");
 
             // The task did not resume on the caller's synchronization context, which a caller may block.
-            file.Edits.After(task.Span.End, ".ConfigureAwait(false)");
+            file.Edits.InsertAfter(task.Span.End, ".ConfigureAwait(false)");
             Await(task);
         }
     }
@@ -134,7 +135,7 @@ internal sealed class ReturnConverter(
     private void ReturnNothing()
     {
         if (!method.IsAsync)
-            file.Edits.Before(declaration.ReturnType.SpanStart, "async ");
+            file.Edits.InsertBefore(declaration.ReturnType.SpanStart, "async ");
         foreach (ReturnStatementSyntax statement in _body.Statements)
             ReturnNothing(statement);
 
@@ -154,7 +155,7 @@ internal sealed class ReturnConverter(
     {
         if (statement.Expression is not { } task)
         {
-            file.Edits.Before(statement.SemicolonToken.SpanStart, $" {Nothing}");
+            file.Edits.InsertBefore(statement.SemicolonToken.SpanStart, $" {Nothing}");
         }
         else if (ResponseExpressionConverter.IsCompleted(file, task))
         {
@@ -170,7 +171,7 @@ internal sealed class ReturnConverter(
 
             bool isInBlock = statement.Parent is BlockSyntax or SwitchSectionSyntax;
             file.Edits.Replace(statement.SpanStart, task.SpanStart, isInBlock ? "" : "{ ");
-            file.Edits.After(
+            file.Edits.InsertAfter(
                 statement.Span.End,
                 isInBlock ? $"{file.Break(statement.SpanStart)}return {Nothing};" : $" return {Nothing}; }}");
             Await(task);

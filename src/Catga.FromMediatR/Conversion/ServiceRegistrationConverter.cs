@@ -72,8 +72,8 @@ internal static class ServiceRegistrationConverter
     internal static void Replace(FileConversion file, InvocationExpressionSyntax call, string text)
     {
         SimpleNameSyntax name = call.NameOf()!;
-        file.Done.UnionWith([name, call.ArgumentList]);
-        file.Edits.Replace(name.SpanStart, call.Span.End, file.OfCatga(text));
+        file.ConvertedNodes.UnionWith([name, call.ArgumentList]);
+        file.Edits.Replace(name.SpanStart, call.Span.End, file.UsingCatga(text));
     }
 
     private static bool IsCalled(INamedTypeSymbol type) => type.TypeKind == TypeKind.Class

@@ -8,7 +8,7 @@ internal sealed class SolutionFacts
     private readonly Lazy<ILookup<string, INamedTypeSymbol>> _handlers;
     private readonly Lazy<ILookup<string?, InvocationExpressionSyntax>> _calls;
     private readonly Lazy<ILookup<string, INamedTypeSymbol>> _derivedTypes;
-    private readonly Lazy<ITypeSymbol?[]> _notAwaited;
+    private readonly Lazy<ITypeSymbol?[]> _notAwaitedTypes;
 
     internal SolutionFacts(IEnumerable<Compilation> projects, bool isComplete)
     {
@@ -38,7 +38,7 @@ internal sealed class SolutionFacts
             from name in MediatRSymbols.BasesOf(type).Select(each => each.Name).Distinct(StringComparer.Ordinal)
             select (Base: name, Type: type))
             .ToLookup(each => each.Base, each => each.Type, StringComparer.Ordinal));
-        _notAwaited = new(() => [.. FindRequestsNotAwaited()]);
+        _notAwaitedTypes = new(() => [.. FindRequestsNotAwaited()]);
     }
 
     /// <summary>Whether these are all projects of the solution.</summary>
@@ -55,7 +55,7 @@ internal sealed class SolutionFacts
         project.SourceModule.ReferencedAssemblySymbols.Where(MediatRSymbols.UsesMediatR);
 
     /// <summary>Whether a project is the assembly with this name, or references it.</summary>
-    internal static bool Sees(Compilation project, string assembly) =>
+    internal static bool SeesAssembly(Compilation project, string assembly) =>
         project.Assembly.Name == assembly || project.ReferencedAssemblyNames.Any(each => each.Name == assembly);
 
     /// <summary>Lists the classes that handle exactly this message type.</summary>
@@ -88,7 +88,7 @@ internal sealed class SolutionFacts
     }
 
     /// <summary>Whether every caller and behavior that can get this request awaits its task immediately.</summary>
-    internal bool IsAlwaysAwaited(ITypeSymbol request) => !_notAwaited.Value.Any(sent =>
+    internal bool IsAlwaysAwaited(ITypeSymbol request) => !_notAwaitedTypes.Value.Any(sent =>
         sent is not INamedTypeSymbol named || request is not INamedTypeSymbol || sent.Name == request.Name
         || request.IsDerivedFrom(sent) || sent.IsDerivedFrom(request)
         || named.TypeArguments.Any(each => each is ITypeParameterSymbol));
@@ -110,7 +110,7 @@ internal sealed class SolutionFacts
 
     /// <summary>Returns false if a call is in a method that neither a project nor its related projects call.</summary>
     internal bool IsReachable(SyntaxNode call, Compilation project) => CallersOf(call)?.Select(ProjectOf).Any(caller =>
-        Sees(project, caller!.Assembly.Name) || Sees(caller, project.Assembly.Name)) != false;
+        SeesAssembly(project, caller!.Assembly.Name) || SeesAssembly(caller, project.Assembly.Name)) != false;
 
     private static bool IsAwaitedOrReturned(SyntaxNode? node) => node is InvocationExpressionSyntax call
         && (call.IsAwaited()
@@ -160,7 +160,7 @@ internal sealed class SolutionFacts
         (other.Span != call.Span || other.SyntaxTree.FilePath != call.SyntaxTree.FilePath)
         && (OwnerOf(call) is not { } owner || OwnerOf(other) is not { } otherOwner || owner == otherOwner)
         && ProjectOf(call)?.Assembly.Name is { } one && ProjectOf(other)?.Assembly.Name is { } two
-        && Array.Exists(_projects, host => Sees(host, one) && Sees(host, two));
+        && Array.Exists(_projects, host => SeesAssembly(host, one) && SeesAssembly(host, two));
 
     private Compilation? ProjectOf(SyntaxNode node) =>
         Array.Find(_projects, project => project.ContainsSyntaxTree(node.SyntaxTree));

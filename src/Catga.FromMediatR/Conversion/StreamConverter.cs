@@ -19,7 +19,7 @@ internal static class StreamConverter
 
         string function = body.FindFreeName("EnumerateAsync");
         string type = $"IAsyncEnumerable<{file.Display(MediatRSymbols.ResponseOf(method)!, declaration)}>";
-        file.Named("System.Runtime.CompilerServices", "EnumeratorCancellationAttribute", declaration);
+        file.ImportType("System.Runtime.CompilerServices", "EnumeratorCancellationAttribute", declaration);
         body.Append(
             isReturned: true,
             "",

@@ -21,7 +21,7 @@ internal sealed class SynchronousCode
     }
 
     internal static bool IsObservable(SolutionFacts solution, IMethodSymbol handle) =>
-        !solution.IsComplete || new SynchronousCode(solution).OfCall(handle) switch
+        !solution.IsComplete || new SynchronousCode(solution).EffectOfCall(handle) switch
         {
             Effect.None => false,
             Effect.Throws => !solution.IsAlwaysAwaited(handle.Parameters[0].Type),
@@ -44,7 +44,7 @@ internal sealed class SynchronousCode
             _ => false,
         };
 
-    private Effect OfCall(IMethodSymbol? method) => method switch
+    private Effect EffectOfCall(IMethodSymbol? method) => method switch
     {
         null or { Name: "FromResult" or "get_CompletedTask", ContainingType.Name: "Task" } => Effect.None,
         { MethodKind: MethodKind.Constructor, ContainingType.SpecialType: SpecialType.System_Object } => Effect.None,
@@ -52,10 +52,12 @@ internal sealed class SynchronousCode
         // The rest of the pipeline is examined separately.
         _ when method.ContainingType.IsNext() || method.ContainingType.Is("Unit") => Effect.None,
         _ when IsComputation(method) => Effect.Throws,
-        _ => _solution.TargetsOf(method) is [_, ..] targets ? Worst(targets.Select(OfBody)) : Effect.SetsAsyncLocal,
+        _ => _solution.TargetsOf(method) is [_, ..] targets
+            ? Worst(targets.Select(EffectOfBody))
+            : Effect.SetsAsyncLocal,
     };
 
-    private Effect OfBody(IMethodSymbol method)
+    private Effect EffectOfBody(IMethodSymbol method)
     {
         if (method.HasAsyncBody() || !_visited.Add(method.OriginalDefinition))
             return Effect.None;
@@ -69,43 +71,44 @@ internal sealed class SynchronousCode
         IEnumerable<SyntaxNode> code =
             (method.PartialImplementationPart ?? method).DeclaringSyntaxReferences.Select(each => each.GetSyntax());
         if (method.MethodKind != MethodKind.Constructor)
-            return Worst(code.Select(OfCode));
+            return Worst(code.Select(EffectOfCode));
 
         IEnumerable<SyntaxNode> initializers = method.ContainingType.GetMembers()
             .Where(member => member is IFieldSymbol or IPropertySymbol && !member.IsStatic)
             .SelectMany(member => member.DeclaringSyntaxReferences)
             .SelectMany(each => each.GetSyntax().ChildNodes().OfType<EqualsValueClauseSyntax>());
-        return Worst(code.Concat(initializers).Select(OfCode)
-            .Concat(method.ContainingType.BaseType?.InstanceConstructors.Select(OfCall) ?? []));
+        return Worst(code.Concat(initializers).Select(EffectOfCode)
+            .Concat(method.ContainingType.BaseType?.InstanceConstructors.Select(EffectOfCall) ?? []));
     }
 
     // An automatic property has no operation.
-    private Effect OfCode(SyntaxNode code) => _solution.FindOperation(code) is { } body ? Of(body) : Effect.None;
+    private Effect EffectOfCode(SyntaxNode code) =>
+        _solution.FindOperation(code) is { } body ? EffectOf(body) : Effect.None;
 
-    private Effect Of(IOperation operation) => operation switch
+    private Effect EffectOf(IOperation operation) => operation switch
     {
         IAnonymousFunctionOperation { Symbol.IsAsync: true } or ILocalFunctionOperation { Symbol.IsAsync: true }
             or IConversionOperation { Type.Name: "Expression" } or INameOfOperation => Effect.None,
-        _ => Worst(operation.ChildOperations.Select(Of).Append(OfStep(operation))),
+        _ => Worst(operation.ChildOperations.Select(EffectOf).Append(EffectOfStep(operation))),
     };
 
-    private Effect OfStep(IOperation operation) => operation switch
+    private Effect EffectOfStep(IOperation operation) => operation switch
     {
-        IInvocationOperation call => OfCall(call.TargetMethod),
-        IMethodReferenceOperation group => OfCall(group.Method),
-        IObjectCreationOperation creation => OfCall(creation.Constructor),
+        IInvocationOperation call => EffectOfCall(call.TargetMethod),
+        IMethodReferenceOperation group => EffectOfCall(group.Method),
+        IObjectCreationOperation creation => EffectOfCall(creation.Constructor),
         IPropertyReferenceOperation { Property: var property } => Worst(
         [
-            OfCall(property.GetMethod),
+            EffectOfCall(property.GetMethod),
             operation.Parent is IAssignmentOperation or IIncrementOrDecrementOperation or ITupleOperation
-                ? OfCall(property.SetMethod)
+                ? EffectOfCall(property.SetMethod)
                 : Effect.None,
         ]),
-        IConversionOperation { OperatorMethod: { } method } => OfCall(method),
-        IBinaryOperation { OperatorMethod: { } method } => OfCall(method),
-        IUnaryOperation { OperatorMethod: { } method } => OfCall(method),
-        ICompoundAssignmentOperation { OperatorMethod: { } method } => OfCall(method),
-        IIncrementOrDecrementOperation { OperatorMethod: { } method } => OfCall(method),
+        IConversionOperation { OperatorMethod: { } method } => EffectOfCall(method),
+        IBinaryOperation { OperatorMethod: { } method } => EffectOfCall(method),
+        IUnaryOperation { OperatorMethod: { } method } => EffectOfCall(method),
+        ICompoundAssignmentOperation { OperatorMethod: { } method } => EffectOfCall(method),
+        IIncrementOrDecrementOperation { OperatorMethod: { } method } => EffectOfCall(method),
         IArgumentOperation { Value: { Type.TypeKind: TypeKind.Delegate } and not IDelegateCreationOperation }
             or { Type.TypeKind: TypeKind.Dynamic } or IUsingOperation or IUsingDeclarationOperation
             or IEventAssignmentOperation or ITypeParameterObjectCreationOperation

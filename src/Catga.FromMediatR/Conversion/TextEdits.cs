@@ -6,14 +6,14 @@ internal sealed class TextEdits
 {
     private readonly List<(TextSpan Span, string Text, int Rank)> _edits = [];
 
-    internal void Before(int position, string text) => _edits.Add((new(position, 0), text, _edits.Count + 1));
+    internal void InsertBefore(int position, string text) => _edits.Add((new(position, 0), text, _edits.Count + 1));
 
-    internal void After(int position, string text) => _edits.Add((new(position, 0), text, -_edits.Count - 1));
+    internal void InsertAfter(int position, string text) => _edits.Add((new(position, 0), text, -_edits.Count - 1));
 
     internal void Wrap(SyntaxNode node, string start, string end)
     {
-        Before(node.SpanStart, start);
-        After(node.Span.End, end);
+        InsertBefore(node.SpanStart, start);
+        InsertAfter(node.Span.End, end);
     }
 
     /// <summary>Replaces a text, and drops all changes inside it.</summary>

@@ -25,9 +25,9 @@ internal static class TransientLifetimeWriter
     internal static void Add(FileConversion file, CompilationUnitSyntax root)
     {
         if (root.AttributeLists is [.., var last])
-            file.Edits.After(file.Text.Lines.GetLineFromPosition(last.Span.End).End, file.NewLine + Attribute);
+            file.Edits.InsertAfter(file.Text.Lines.GetLineFromPosition(last.Span.End).End, file.NewLine + Attribute);
         else
-            file.Edits.Before(Imports.StartOfCode(root), Attribute + file.NewLine + file.NewLine);
+            file.Edits.InsertBefore(Imports.StartOfCode(root), Attribute + file.NewLine + file.NewLine);
     }
 
     // Only a class without state or dependencies is unaffected by its lifetime. A processor's behavior has one.

@@ -17,10 +17,10 @@ internal sealed class HandlerRetirement(
     IHostEnvironment? environment = null) : IHandlerRetirement
 {
     private readonly string _application = environment?.ApplicationName ?? "";
-    private List<(string Entry, RecordedHandler Handler)> _retiring = [];
-    private (string Entry, RecordedHandler Handler)[] _abandoned = [];
+    private List<(string Entry, RecordedHandler Handler)> _retiringHandlers = [];
+    private (string Entry, RecordedHandler Handler)[] _abandonedHandlers = [];
 
-    public bool IsPending => _retiring.Count + _abandoned.Length > 0;
+    public bool IsPending => _retiringHandlers.Count + _abandonedHandlers.Length > 0;
 
     public (RecordedHandler[] Own, IEnumerable<RecordedHandler> Kept) Begin(
         HandlerList list, RecordedHandler[] own, RecordedHandler[] before, RecordedHandler[] gone)
@@ -31,9 +31,10 @@ internal sealed class HandlerRetirement(
             .. list.Handlers.Where(each => gone.Contains(each.Handler)
                 && !own.SelectMany(handler => handler.Replaces ?? []).Intersect(each.Handler.Handlers).Any()),
         ];
-        _retiring = store.WhyNoQueues is null ? [.. removed.Where(each => processes.Have(list, each.Handler))] : [];
-        _abandoned = store.WhyNoQueues is null ? [] : [.. FindAbandoned(list, removed).Distinct()];
-        return (own, _retiring.Concat(_abandoned).Select(each => each.Handler));
+        _retiringHandlers =
+            store.WhyNoQueues is null ? [.. removed.Where(each => processes.HasHandler(list, each.Handler))] : [];
+        _abandonedHandlers = store.WhyNoQueues is null ? [] : [.. FindAbandoned(list, removed).Distinct()];
+        return (own, _retiringHandlers.Concat(_abandonedHandlers).Select(each => each.Handler));
 
         string[]? FindReplaced(RecordedHandler handler) => Array.Find(before, handler.IsSameAs) is { } known
             ? known.Replaces
@@ -44,7 +45,8 @@ internal sealed class HandlerRetirement(
 
     public async Task RetireAsync(HandlerList list, CancellationToken cancellationToken)
     {
-        foreach ((string entry, RecordedHandler gone) in _retiring.FindAll(each => !processes.Have(list, each.Handler)))
+        foreach ((string entry, RecordedHandler gone)
+            in _retiringHandlers.FindAll(each => !processes.HasHandler(list, each.Handler)))
         {
             await directory.ChangeAsync([], [entry], cancellationToken).ConfigureAwait(false);
             ChangeRuns stop = new(new() { Name = gone.Name, State = JobRunState.Waiting }, RunAction.Stop);
@@ -54,16 +56,17 @@ internal sealed class HandlerRetirement(
                 JobLog.Retired(logger, gone.Name, count);
             }
 
-            _retiring.Remove((entry, gone));
+            _retiringHandlers.Remove((entry, gone));
         }
 
         (string Entry, RecordedHandler Handler)[] stopped = Array.FindAll(
-            _abandoned, each => each.Handler.Application == _application || !processes.Have(list, each.Handler));
+            _abandonedHandlers,
+            each => each.Handler.Application == _application || !processes.HasHandler(list, each.Handler));
         await directory.ChangeAsync([], [.. stopped.Select(each => each.Entry)], cancellationToken)
             .ConfigureAwait(false);
         foreach ((_, RecordedHandler other) in stopped.Where(each => each.Handler.Application != _application))
             JobLog.RetiredForOther(logger, other.Name, other.Application);
-        _abandoned = [];
+        _abandonedHandlers = [];
     }
 
     // Without queues, an event waits in the outbox for an absent handler, and blocks its key for all others. So a
@@ -75,7 +78,7 @@ internal sealed class HandlerRetirement(
         .. from own in removed
            from other in list.Handlers
            where other.Handler.Application != _application && own.Handler.IsSameAs(other.Handler)
-               && !processes.Have(list, other.Handler)
+               && !processes.HasHandler(list, other.Handler)
            from record in new[] { own, other }
            select record,
     ];

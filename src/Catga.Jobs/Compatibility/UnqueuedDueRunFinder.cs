@@ -56,7 +56,7 @@ internal sealed class UnqueuedDueRunFinder(
     {
         if (run.StartAt > pass.Now + DueJobPlanner.Lead)
         {
-            pass.Next = pass.Earlier(pass.Next, run.StartAt);
+            pass.NextCheckAt = pass.Earlier(pass.NextCheckAt, run.StartAt);
         }
         else if (handlers.Find(run.Message) is null)
         {
@@ -66,7 +66,7 @@ internal sealed class UnqueuedDueRunFinder(
                 JobLog.UnknownCommand(logger, run.Message);
             }
 
-            pass.Next = pass.Now;
+            pass.NextCheckAt = pass.Now;
         }
         else if (pass.BusyJobs.Contains(run.Job))
         {

@@ -29,7 +29,7 @@ internal sealed class UnqueuedRuns(
     private JobNode _node = JobNode.Alone;
 
     /// <summary>The runs whose process exited while they ran; null if they must be read from the store.</summary>
-    private List<JobRun>? _interrupted;
+    private List<JobRun>? _interruptedRuns;
 
     private DateTimeOffset? _nextOrphanCheck;
     private Guid _suspect;
@@ -44,7 +44,7 @@ internal sealed class UnqueuedRuns(
     // The outcomes must be stored before the leadership handover times out.
     public TimeSpan TimeToFinish => (_node.Leadership?.Work.TimeToFinish ?? TimeSpan.Zero) * 0.8;
 
-    public void Begin(JobNode node) => (_node, _interrupted) = (node, null);
+    public void Begin(JobNode node) => (_node, _interruptedRuns) = (node, null);
 
     public LeadershipTerm? FindLeadership(JobRun run) => _node.Leadership;
 
@@ -57,10 +57,10 @@ internal sealed class UnqueuedRuns(
         ScheduleOrphanCheck();
 
         // After an exception, runs can be stored as running that this process has not begun.
-        bool isWoken = Signal.TakeStoreChanged() | _interrupted is null;
-        List<JobRun> interrupted = _interrupted ?? await FindInterruptedAsync(
+        bool isWoken = Signal.TakeStoreChanged() | _interruptedRuns is null;
+        List<JobRun> interrupted = _interruptedRuns ?? await FindInterruptedAsync(
             [.. running, .. ended.Select(outcome => outcome.Run)], cancellationToken).ConfigureAwait(false);
-        _interrupted = null;
+        _interruptedRuns = null;
 
         UnqueuedSchedulingPass pass =
             new(_node, options.Value.MaxParallelRuns, running, JobPlanner.Round(clock.GetUtcNow()));
@@ -72,14 +72,14 @@ internal sealed class UnqueuedRuns(
         if (checksJobs || pass.Now >= _runs.Next || (_runs.HasToWait && ended.Count > 0))
         {
             await dueRuns.FindAsync(pass, checksJobs, cancellationToken).ConfigureAwait(false);
-            (_runs, _hasBacklog) = ((Limit(pass.Next, pass.Now), pass.HasToWait), pass.HasBacklog);
+            (_runs, _hasBacklog) = ((Limit(pass.NextCheckAt, pass.Now), pass.HasToWait), pass.HasBacklog);
             if (checksJobs)
                 _jobs = (Limit(pass.NextJob, pass.Now), pass.JobHasToWait);
         }
 
         IReadOnlyList<JobRun> saved =
             await writer.SaveAsync([.. endings, .. pass.Changes], cancellationToken).ConfigureAwait(false);
-        await completer.SaveAsync(RunCompleter.Unsaved(unsaved, saved), mustRead: true, cancellationToken)
+        await completer.SaveAsync(RunCompleter.UnsavedOutcomes(unsaved, saved), mustRead: true, cancellationToken)
             .ConfigureAwait(false);
         IReadOnlyList<JobRun> taken = await overlap
             .KeepAsync([.. saved.Where(run => run.State == JobRunState.Running)], cancellationToken)
@@ -90,7 +90,7 @@ internal sealed class UnqueuedRuns(
             .Except(saved.Select(run => run.Id)).Any();
         if (isOvertaken || hasRepeated)
             _runs.Next = _jobs.Next = pass.Now;
-        _interrupted = isOvertaken && hasRepeated ? null : interrupted;
+        _interruptedRuns = isOvertaken && hasRepeated ? null : interrupted;
         return new(taken, _runs.Next < _jobs.Next ? _runs.Next : _jobs.Next, _hasBacklog || interrupted.Count > 0);
     }
 
@@ -102,10 +102,10 @@ internal sealed class UnqueuedRuns(
     private void ScheduleOrphanCheck()
     {
         DateTimeOffset now = clock.GetUtcNow();
-        if (_interrupted is null && store is not CustomJobStoreAdapter)
+        if (_interruptedRuns is null && store is not CustomJobStoreAdapter)
             _nextOrphanCheck = now + OrphanInterval;
         else if (now >= _nextOrphanCheck)
-            (_interrupted, _nextOrphanCheck) = (null, chosen.AreStrict ? now + OrphanInterval : null);
+            (_interruptedRuns, _nextOrphanCheck) = (null, chosen.AreStrict ? now + OrphanInterval : null);
     }
 
     private async Task<List<JobRun>> FindInterruptedAsync(JobRun[] own, CancellationToken cancellationToken)

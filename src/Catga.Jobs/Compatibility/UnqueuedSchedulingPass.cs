@@ -19,7 +19,7 @@ internal sealed class UnqueuedSchedulingPass(
         new(running.Select(run => run.Job).Where(job => job.Length > 0), StringComparer.Ordinal);
 
     /// <summary>When to check the waiting runs again; null when nothing is planned.</summary>
-    internal DateTimeOffset? Next { get; set; }
+    internal DateTimeOffset? NextCheckAt { get; set; }
 
     /// <summary>Whether a run that is due has to wait for the end of another one.</summary>
     internal bool HasToWait { get; set; }
@@ -35,7 +35,7 @@ internal sealed class UnqueuedSchedulingPass(
             return true;
 
         (HasToWait, HasBacklog) = (true, HasBacklog || due <= Now);
-        Next = Earlier(Next, due);
+        NextCheckAt = Earlier(NextCheckAt, due);
         return false;
     }
 

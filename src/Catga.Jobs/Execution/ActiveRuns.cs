@@ -12,10 +12,10 @@ internal sealed class ActiveRuns
     private static readonly TimeSpan TimeToForget = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<ActiveRun, long> _all = new();
-    private readonly ChangeSignal _removed = new();
-    private readonly FailureStreaks _givenUp;
+    private readonly ChangeSignal _runRemoved = new();
+    private readonly FailureStreaks _givenUpStreaks;
     private ActiveRun? _suspect;
-    private long _added;
+    private long _addedCount;
     private int _hasUsedQueue;
     private volatile bool _isStopping;
 
@@ -23,7 +23,7 @@ internal sealed class ActiveRuns
     {
         JobOptions jobs = options.Value;
         Worker = Guid.NewGuid().ToString("N") + (jobs.DetachesTimerRuns ? DetachedTimerRuns.WorkerSuffix : "");
-        _givenUp = new(TimeToForget, clock);
+        _givenUpStreaks = new(TimeToForget, clock);
         monitor.ProblemSources.Enqueue(FindProblems);
         if (jobs.DetachesTimerRuns)
             monitor.ProblemSources.Enqueue(() => TimerOverlapDetector.FindProblems(All, jobs, clock.GetUtcNow()));
@@ -41,7 +41,7 @@ internal sealed class ActiveRuns
 
     internal void Add(ActiveRun active)
     {
-        _all[active] = Interlocked.Increment(ref _added);
+        _all[active] = Interlocked.Increment(ref _addedCount);
         if (active.Run.Queue is not null)
             Volatile.Write(ref _hasUsedQueue, 1);
     }
@@ -50,7 +50,7 @@ internal sealed class ActiveRuns
     {
         _all.TryRemove(active, out _);
         if (_isStopping)
-            _removed.Fire();
+            _runRemoved.Fire();
     }
 
     /// <summary>Admits a run that may crash the process, unless another such run is active in any queue.</summary>
@@ -75,21 +75,21 @@ internal sealed class ActiveRuns
     internal void GiveUp(ActiveRun[] runs)
     {
         foreach (string command in runs.Select(active => active.Run.Message).Distinct(StringComparer.Ordinal))
-            _givenUp.Extend(command);
+            _givenUpStreaks.Extend(command);
         Array.ForEach(runs, active => active.Cancel());
     }
 
     internal void RecordEnd(AttemptOutcome outcome)
     {
         if (outcome.End is not (AttemptOutcomeKind.Interrupted or AttemptOutcomeKind.Postponed))
-            _givenUp.End(outcome.Run.Message);
+            _givenUpStreaks.End(outcome.Run.Message);
     }
 
     /// <summary>Stops claiming runs, and completes when the outcomes of the active ones are stored.</summary>
     internal async Task DrainAsync(CancellationToken cancellationToken)
     {
         _isStopping = true;
-        for (Task removed = _removed.Next; !_all.IsEmpty; removed = _removed.Next)
+        for (Task removed = _runRemoved.Next; !_all.IsEmpty; removed = _runRemoved.Next)
             await removed.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -97,7 +97,7 @@ internal sealed class ActiveRuns
     [
         .. All.Where(active => active.IsEndRefused)
             .Select(active => $"The store rejects the result of a {active.Run.Message} run. See the log."),
-        .. _givenUp.Find(AttemptPolicy.MaxUnknownOutcomes, TimeSpan.Zero).Select(streak =>
+        .. _givenUpStreaks.Find(AttemptPolicy.MaxUnknownOutcomes, TimeSpan.Zero).Select(streak =>
             $"Runs of {streak.Name} keep starting without finishing: they were canceled {streak.Count} times in a row, "
             + "because this process could not store its heartbeat."),
     ];
@@ -107,17 +107,17 @@ internal sealed class ActiveRuns
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer.")]
 internal sealed class ActiveRun(JobRun run)
 {
-    private readonly CancellationTokenSource _cancelled = new();
+    private readonly CancellationTokenSource _cancellation = new();
 
     internal JobRun Run => run;
 
-    internal CancellationToken Cancelled => _cancelled.Token;
+    internal CancellationToken CancelToken => _cancellation.Token;
 
     /// <summary>Completes when the handler has ended.</summary>
     internal Task Execution { get; set; } = Task.CompletedTask;
 
     /// <summary>The token of the handler, which includes its time limit; null until it has begun.</summary>
-    internal CancellationToken? OfHandler { get; set; }
+    internal CancellationToken? HandlerToken { get; set; }
 
     internal RunProgress? Progress { get; set; }
 
@@ -126,7 +126,7 @@ internal sealed class ActiveRun(JobRun run)
 
     internal DateTimeOffset NextFiring { get; set; }
 
-    internal bool IsWorking => !Execution.IsCompleted && !_cancelled.IsCancellationRequested;
+    internal bool IsWorking => !Execution.IsCompleted && !_cancellation.IsCancellationRequested;
 
     /// <summary>How long the handler wants its queue to pause; null if it has not asked for a pause.</summary>
     internal TimeSpan? Hold { get; set; }
@@ -147,5 +147,5 @@ internal sealed class ActiveRun(JobRun run)
         Progress = new(Progress?.Percent ?? 0, "The handler hangs: it was canceled, but has not returned.");
 
     // The callbacks of a handler must not run on the thread of the heartbeat.
-    internal void Cancel() => _ = _cancelled.CancelAsync();
+    internal void Cancel() => _ = _cancellation.CancelAsync();
 }

@@ -11,25 +11,27 @@ internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns activeR
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(5);
 
-    private readonly List<PendingCompletion> _pending = [];
+    private readonly List<PendingCompletion> _completions = [];
 
-    internal int Count => _pending.Count;
+    internal int Count => _completions.Count;
 
-    internal IEnumerable<JobRun> Runs => _pending.Select(pending => pending.Active.Run);
+    internal IEnumerable<JobRun> Runs => _completions.Select(pending => pending.Active.Run);
 
-    internal DateTimeOffset Next => _pending.Count == 0 ? DateTimeOffset.MaxValue : _pending.Min(each => each.Next);
+    internal DateTimeOffset RetryAt =>
+        _completions.Count == 0 ? DateTimeOffset.MaxValue : _completions.Min(each => each.RetryAt);
 
     internal void Add(ActiveRun active, AttemptOutcome outcome)
     {
         active.WaitsForStore = true;
-        _pending.Add(new(active, outcome) { Next = clock.GetUtcNow() });
+        _completions.Add(new(active, outcome) { RetryAt = clock.GetUtcNow() });
     }
 
     /// <summary>Stores the outcomes whose backoff is over. Stops at a failure, because the store may be down.</summary>
     internal async Task SaveDueAsync(CancellationToken cancellationToken)
     {
         DateTimeOffset now = clock.GetUtcNow();
-        foreach (PendingCompletion pending in _pending.Where(each => each.Next <= now || each.Next > now + MaxBackoff)
+        foreach (PendingCompletion pending in _completions
+            .Where(each => each.RetryAt <= now || each.RetryAt > now + MaxBackoff)
             .OrderBy(pending => pending.Failures).ToArray())
         {
             if (!await TrySaveAsync(pending, cancellationToken).ConfigureAwait(false))
@@ -41,7 +43,7 @@ internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns activeR
     internal void Report()
     {
         foreach (PendingCompletion pending in
-            _pending.Where(pending => pending.Failures >= FailuresBeforeLogging && !pending.Active.IsEndRefused))
+            _completions.Where(pending => pending.Failures >= FailuresBeforeLogging && !pending.Active.IsEndRefused))
         {
             // The health check refers to the log, so the log comes first.
             JobLog.EndRefused(logger, pending.Failure!, pending.Active.Run.Message, pending.Active.Run.Id);
@@ -53,12 +55,12 @@ internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns activeR
     /// <returns>The last failure; null if all are stored.</returns>
     internal async Task<Exception?> SaveLastAsync(CancellationToken cancellationToken)
     {
-        foreach (PendingCompletion pending in _pending.OrderBy(pending => pending.Failures).ToArray())
+        foreach (PendingCompletion pending in _completions.OrderBy(pending => pending.Failures).ToArray())
             await TrySaveAsync(pending, cancellationToken).ConfigureAwait(false);
 
-        Exception? failure = _pending.LastOrDefault()?.Failure;
-        _pending.ForEach(pending => activeRuns.Remove(pending.Active));
-        _pending.Clear();
+        Exception? failure = _completions.LastOrDefault()?.Failure;
+        _completions.ForEach(pending => activeRuns.Remove(pending.Active));
+        _completions.Clear();
         return failure;
     }
 
@@ -70,12 +72,12 @@ internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns activeR
         }
         catch (Exception failure)
         {
-            (pending.Failure, pending.Next) =
-                (failure, clock.GetUtcNow() + ExponentialBackoff.After(++pending.Failures, InitialBackoff, MaxBackoff));
+            (pending.Failure, pending.RetryAt) =
+                (failure, clock.GetUtcNow() + ExponentialBackoff.Delay(++pending.Failures, InitialBackoff, MaxBackoff));
             return false;
         }
 
-        _pending.Remove(pending);
+        _completions.Remove(pending);
         activeRuns.Remove(pending.Active);
         source.Signal.SetStoreChanged();
         return true;
@@ -87,7 +89,7 @@ internal sealed class CompletionRetryQueue(IRunSource source, ActiveRuns activeR
 
         internal AttemptOutcome Outcome => outcome;
 
-        internal required DateTimeOffset Next { get; set; }
+        internal required DateTimeOffset RetryAt { get; set; }
 
         internal int Failures { get; set; }
 

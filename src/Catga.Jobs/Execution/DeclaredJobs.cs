@@ -18,7 +18,7 @@ internal sealed class DeclaredJobs
     private readonly Dictionary<string, JobRecord> _jobs = new(StringComparer.Ordinal);
 
     /// <summary>Each job, as it was when this process last saw its own schedule in the store.</summary>
-    private readonly ConcurrentDictionary<string, JobRecord> _inForce = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, JobRecord> _lastSeenWithOwnSchedule = new(StringComparer.Ordinal);
     private readonly JobDefaults _defaults;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
@@ -98,7 +98,7 @@ internal sealed class DeclaredJobs
         foreach (JobRecord job in changed.Where(IsRescheduled))
             JobLog.Rescheduled(_logger, job.Name, job.Schedule, stored[job.Name].Schedule, job.NextRun);
         foreach (JobRecord job in stored.Values.Concat(changed))
-            _inForce[job.Name] = job;
+            _lastSeenWithOwnSchedule[job.Name] = job;
         return true;
     }
 
@@ -106,7 +106,7 @@ internal sealed class DeclaredJobs
     private async Task<JobRecord> CatchUpAsync(IJobStore store, JobRecord job, CancellationToken cancellationToken)
     {
         if (!_defaults.EachProcessPlans || job.IsPaused
-            || _inForce.GetValueOrDefault(job.Name) is not { NextRun: { } due } before)
+            || _lastSeenWithOwnSchedule.GetValueOrDefault(job.Name) is not { NextRun: { } due } before)
         {
             return job;
         }

@@ -26,7 +26,7 @@ internal sealed class JobAttempt(
     BackgroundConnections? connections = null)
 {
     private const int MaxErrorLength = RunCommandSender.MaxErrorLength;
-    private const string NotRepeated =
+    private const string NotRepeatedMessage =
         "The only attempt was interrupted, and may have done its work. Check that, and retry or discard the run.";
 
     private static readonly TimeSpan TimeToIsolate = TimeSpan.FromMilliseconds(500);
@@ -42,7 +42,7 @@ internal sealed class JobAttempt(
         if (handlers.Find(run.Message) is not { } handler)
             return new(run, AttemptOutcomeKind.Interrupted);
         if (handler.BeginsOnce && run.Starts - run.Failures > 1)
-            return new(run, AttemptOutcomeKind.PermanentFailure, NotRepeated);
+            return new(run, AttemptOutcomeKind.PermanentFailure, NotRepeatedMessage);
 
         // 2. Isolate a run during which processes have crashed twice, because it may be the cause. A process runs one
         // such run at a time, and starts it after the others have been released, so that only that run fails.
@@ -52,19 +52,19 @@ internal sealed class JobAttempt(
 
         try
         {
-            await Task.Delay(isSuspect ? TimeToIsolate : TimeSpan.Zero, clock.Real(), active.Cancelled)
+            await Task.Delay(isSuspect ? TimeToIsolate : TimeSpan.Zero, clock.Real(), active.CancelToken)
                 .ConfigureAwait(false);
 
             // 3. Wait until the run is due.
-            await WaitForTimeAsync(run, active.Cancelled).ConfigureAwait(false);
+            await WaitForTimeAsync(run, active.CancelToken).ConfigureAwait(false);
 
             // 4. Wait for the replica's concurrency limit, a database connection, and the queue's rate limit.
             string origin = $"runs {run.Queue}";
-            using IDisposable? slot = await _replica.EnterAsync(origin, active.Cancelled).ConfigureAwait(false);
+            using IDisposable? slot = await _replica.EnterAsync(origin, active.CancelToken).ConfigureAwait(false);
             using IDisposable? connection = handler.Target.IsTransactional && connections is not null
-                ? await connections.EnterAsync(origin, active.Cancelled).ConfigureAwait(false)
+                ? await connections.EnterAsync(origin, active.CancelToken).ConfigureAwait(false)
                 : null;
-            await rates.SpaceStartAsync(run.Queue, active.Cancelled).ConfigureAwait(false);
+            await rates.SpaceStartAsync(run.Queue, active.CancelToken).ConfigureAwait(false);
             return activeRuns.IsStopping
                 ? new(run, AttemptOutcomeKind.Interrupted)
                 : await ExecuteAsync(active, handler, findLeadership(run)).ConfigureAwait(false);
@@ -104,8 +104,8 @@ internal sealed class JobAttempt(
         }
 
         // 7. Fail an interrupted run whose handler has started, and must not start again.
-        if (handler.BeginsOnce && outcome.End == AttemptOutcomeKind.Interrupted && active.OfHandler is not null)
-            outcome = new(run, AttemptOutcomeKind.PermanentFailure, NotRepeated);
+        if (handler.BeginsOnce && outcome.End == AttemptOutcomeKind.Interrupted && active.HandlerToken is not null)
+            outcome = new(run, AttemptOutcomeKind.PermanentFailure, NotRepeatedMessage);
 
         // 8. Hold the queue if the handler has requested that.
         if (active.Hold is { } hold)

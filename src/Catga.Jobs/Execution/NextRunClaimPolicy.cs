@@ -7,13 +7,13 @@ namespace Catga.Jobs.Execution;
 internal sealed class NextRunClaimPolicy(
     BackgroundHandlerRegistry handlers, ActiveRuns activeRuns, IOptions<JobOptions> options)
 {
-    private readonly ConcurrentDictionary<(string Queue, bool IsLeader), string[]> _accepted = new();
+    private readonly ConcurrentDictionary<(string Queue, bool IsLeader), string[]> _acceptedNames = new();
 
     /// <summary>Returns null if the key must take the usual path, which checks the limits for all replicas.</summary>
     internal NextRunClaimRequest? Offer(ActiveRun active, BackgroundHandlerDescriptor handler) =>
         active is { Run: { HoldsKey: true, Job: "", Queue: { } queue }, Hold: null } && !activeRuns.IsStopping
         && !options.Value.HasSharedLimit(queue)
-            ? new(_accepted.GetOrAdd((queue, handler.NeedsLeader), static (key, self) => self.List(key), this))
+            ? new(_acceptedNames.GetOrAdd((queue, handler.NeedsLeader), static (key, self) => self.List(key), this))
             : null;
 
     // The worker learns of the claim only when the previous attempt returns. If it has lost the run by then, only a

@@ -14,7 +14,7 @@ internal sealed class QueueRateLimiter(TimeSpan interval, TimeProvider clock)
     private static readonly TimeSpan MinCheckInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly int _mostAtOnce = int.Max(1, (int)(LargestShare / interval));
-    private readonly long _created = clock.GetTimestamp();
+    private readonly long _createdAt = clock.GetTimestamp();
     private readonly Lock _lock = new();
     private string? _stamp;
     private bool _isOwnStamp;
@@ -37,7 +37,7 @@ internal sealed class QueueRateLimiter(TimeSpan interval, TimeProvider clock)
         }
     }
 
-    private TimeSpan Now => clock.GetElapsedTime(_created);
+    private TimeSpan Now => clock.GetElapsedTime(_createdAt);
 
     /// <summary>Returns how many runs a claim that is based on this queue version may take.</summary>
     internal int CountPermits(CoordinationRecord queueVersion)
@@ -58,7 +58,7 @@ internal sealed class QueueRateLimiter(TimeSpan interval, TimeProvider clock)
         lock (_lock)
         {
             // At a high rate, the fractions of intervals add up.
-            TimeSpan time = clock.GetElapsedTime(_created, sent);
+            TimeSpan time = clock.GetElapsedTime(_createdAt, sent);
             TimeSpan paid = _since + (interval * count);
             bool keepsFraction = _stamp is not null && count < _mostAtOnce && paid <= time && time - paid < interval;
             (_stamp, _isOwnStamp, _since) = (queueVersion.Progress, true, keepsFraction ? paid : time);

@@ -43,7 +43,7 @@ internal sealed class RunCommandSender(
             },
             async (services, token) =>
             {
-                active.OfHandler = token;
+                active.HandlerToken = token;
                 using IDisposable watch = hung.Watch(target.HandlerType, run.Id, active.ShowHang, token);
                 command = commands.Read(run, target, content);
                 CatgaResult<object?> result = await target.SendAsync(services, command, token).ConfigureAwait(false);
@@ -52,7 +52,7 @@ internal sealed class RunCommandSender(
                     RequireFinished(active, target, isCommitting: false);
                 return result;
             },
-            active.Cancelled).ConfigureAwait(false);
+            active.CancelToken).ConfigureAwait(false);
         bool isHeld = active.Hold is not null
             && CurrentRun.IsHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
         if (outcome.Exception is { } failure && !isHeld)
@@ -70,7 +70,7 @@ internal sealed class RunCommandSender(
         bool isWithdrawn = outcome.End == CommandOutcomeKind.NothingDone
             && (run.Queue is not null || active.IsCommitting || leadership?.Ending.IsCancellationRequested == true);
         active.IsCommitting = false;
-        return isWithdrawn || active.Cancelled.IsCancellationRequested
+        return isWithdrawn || active.CancelToken.IsCancellationRequested
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptOutcomeKind.Interrupted)
             : isHeld && !outcome.IsCertain ? new(run, AttemptOutcomeKind.Failed)
@@ -85,8 +85,8 @@ internal sealed class RunCommandSender(
     private void RequireFinished(ActiveRun active, CommandTarget target, bool isCommitting)
     {
         // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
-        bool isStopped = active.Cancelled.IsCancellationRequested;
-        CancellationToken token = isStopped ? active.Cancelled : active.OfHandler!.Value;
+        bool isStopped = active.CancelToken.IsCancellationRequested;
+        CancellationToken token = isStopped ? active.CancelToken : active.HandlerToken!.Value;
         LateSuccess success = new(target.IsTransactional, isCommitting, isStopped);
         if (token.IsCancellationRequested && CancellationTokenUsage.MayRead(target)
             && !handlers.RedeliveryOf(active.Run, target).Accepts(success, defaults.RefusesLateSuccesses))

@@ -43,11 +43,11 @@ internal sealed class RunCompleter(
             if (mustRead)
                 ended = await ReadAgainAsync(ended, cancellationToken).ConfigureAwait(false);
             JobChanges[] changes = await PlanAsync(ended, cancellationToken).ConfigureAwait(false);
-            ended = Unsaved(ended, await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false));
+            ended = UnsavedOutcomes(ended, await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false));
         }
     }
 
-    internal static AttemptOutcome[] Unsaved(IEnumerable<AttemptOutcome> ended, IEnumerable<JobRun> saved) =>
+    internal static AttemptOutcome[] UnsavedOutcomes(IEnumerable<AttemptOutcome> ended, IEnumerable<JobRun> saved) =>
         [.. ended.ExceptBy(saved.Select(run => (run.Id, run.Version - 1)), each => (each.Run.Id, each.Run.Version))];
 
     internal static bool IsUnsaved(AttemptOutcome outcome) => outcome.End != AttemptOutcomeKind.Committed;

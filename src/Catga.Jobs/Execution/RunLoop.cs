@@ -20,9 +20,9 @@ internal sealed class RunLoop(
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(5);
 
-    private readonly HashSet<ActiveRun> _running = [];
+    private readonly HashSet<ActiveRun> _activeRuns = [];
     private readonly ConcurrentQueue<(ActiveRun Active, AttemptOutcome Outcome)> _justEnded = new();
-    private readonly List<(ActiveRun Active, AttemptOutcome Outcome)> _unsaved = [];
+    private readonly List<(ActiveRun Active, AttemptOutcome Outcome)> _unsavedOutcomes = [];
     private readonly CompletionRetryQueue _retryQueue = new(source, activeRuns, clock, logger);
 
     /// <summary>Runs until it is cancelled. It throws after a failure of the store if it has no runs.</summary>
@@ -40,14 +40,14 @@ internal sealed class RunLoop(
                     await RunIterationAsync(handlers, cancellationToken).ConfigureAwait(false);
                     failures = 0;
                 }
-                catch (Exception failure) when (_running.Count + _unsaved.Count + _retryQueue.Count > 0
+                catch (Exception failure) when (_activeRuns.Count + _unsavedOutcomes.Count + _retryQueue.Count > 0
                     && !cancellationToken.IsCancellationRequested)
                 {
-                    foreach ((ActiveRun active, AttemptOutcome outcome) in _unsaved.Where(IsUnsaved))
+                    foreach ((ActiveRun active, AttemptOutcome outcome) in _unsavedOutcomes.Where(IsUnsaved))
                         _retryQueue.Add(active, outcome);
-                    _unsaved.RemoveAll(IsUnsaved);
+                    _unsavedOutcomes.RemoveAll(IsUnsaved);
 
-                    TimeSpan pause = ExponentialBackoff.After(++failures, InitialBackoff, MaxBackoff);
+                    TimeSpan pause = ExponentialBackoff.Delay(++failures, InitialBackoff, MaxBackoff);
                     source.Progress.Fail(failure);
                     JobLog.StoreFailed(logger, failure, pause);
                     await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
@@ -70,7 +70,7 @@ internal sealed class RunLoop(
         Task change = source.Signal.Changed.Next;
         CancellationToken ofHandlers = handlers.Token;
         AttemptOutcome[] ended = TakeEnded(successor => Start(successor, ofHandlers));
-        JobRun[] others = [.. _running.Select(each => each.Run), .. _retryQueue.Runs];
+        JobRun[] others = [.. _activeRuns.Select(each => each.Run), .. _retryQueue.Runs];
         TakenRuns taken = new([], clock.GetUtcNow() + MaxBackoff);
         if (activeRuns.IsStopping)
             await source.EndAsync(ended, handlers.Token).ConfigureAwait(false);
@@ -88,7 +88,7 @@ internal sealed class RunLoop(
             source.Progress.RecordProgress();
 
         // Timers count whole milliseconds. Rounding up prevents a wake-up just before the time.
-        DateTimeOffset next = taken.Next < _retryQueue.Next ? taken.Next : _retryQueue.Next;
+        DateTimeOffset next = taken.Next < _retryQueue.RetryAt ? taken.Next : _retryQueue.RetryAt;
         double pause = Math.Ceiling((next - clock.GetUtcNow()).TotalMilliseconds);
         if (pause > 0)
         {
@@ -106,7 +106,7 @@ internal sealed class RunLoop(
         for (Task? limit = null; limit?.IsCompleted != true;)
         {
             Task change = source.Signal.Changed.Next;
-            if (_justEnded.IsEmpty || _justEnded.Count * 2 >= _running.Count
+            if (_justEnded.IsEmpty || _justEnded.Count * 2 >= _activeRuns.Count
                 || _justEnded.Any(static each => each.Outcome.Successor is not null))
             {
                 return;
@@ -121,7 +121,7 @@ internal sealed class RunLoop(
     {
         ActiveRun active = new(run);
         activeRuns.Add(active);
-        _running.Add(active);
+        _activeRuns.Add(active);
         active.Execution = Task.Run(() => AttemptAsync(active, cancellationToken), CancellationToken.None);
     }
 
@@ -139,13 +139,13 @@ internal sealed class RunLoop(
     {
         while (_justEnded.TryDequeue(out (ActiveRun Active, AttemptOutcome Outcome) ended))
         {
-            _running.Remove(ended.Active);
+            _activeRuns.Remove(ended.Active);
             activeRuns.RecordEnd(ended.Outcome);
             if (ended.Outcome.End == AttemptOutcomeKind.Committed)
                 history.RecordGrowth(ended.Active.Run);
             if (ended.Outcome.Successor is not { } successor)
             {
-                _unsaved.Add(ended);
+                _unsavedOutcomes.Add(ended);
                 continue;
             }
 
@@ -154,22 +154,22 @@ internal sealed class RunLoop(
             activeRuns.Remove(ended.Active);
         }
 
-        return [.. _unsaved.Select(each => each.Outcome)];
+        return [.. _unsavedOutcomes.Select(each => each.Outcome)];
     }
 
     private void ForgetSaved()
     {
-        _unsaved.ForEach(each => activeRuns.Remove(each.Active));
-        _unsaved.Clear();
+        _unsavedOutcomes.ForEach(each => activeRuns.Remove(each.Active));
+        _unsavedOutcomes.Clear();
     }
 
     // A hung handler must not keep this process from becoming the scheduler again. The next call still tracks it.
     private async Task WaitForHandlersAsync()
     {
         TimeSpan longest = activeRuns.IsStopping ? Timeout.InfiniteTimeSpan : source.TimeToFinish + TimeToCancel;
-        await Task.WhenAll(_running.Select(active => active.Execution)).WaitAsync(longest, clock.Real())
+        await Task.WhenAll(_activeRuns.Select(active => active.Execution)).WaitAsync(longest, clock.Real())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (ActiveRun hung in _running.Where(active => !active.Execution.IsCompleted))
+        foreach (ActiveRun hung in _activeRuns.Where(active => !active.Execution.IsCompleted))
         {
             hung.Cancel();
             activeRuns.Remove(hung);
@@ -183,7 +183,8 @@ internal sealed class RunLoop(
         try
         {
             AttemptOutcome[] ended =
-                TakeEnded(successor => _unsaved.Add((new(successor), new(successor, AttemptOutcomeKind.Interrupted))));
+                TakeEnded(successor =>
+                    _unsavedOutcomes.Add((new(successor), new(successor, AttemptOutcomeKind.Interrupted))));
             await source.EndAsync(ended, limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure)

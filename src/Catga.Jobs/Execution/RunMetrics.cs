@@ -19,7 +19,7 @@ internal static class RunMetrics
     private static readonly Histogram<double> WaitingTime = Meter.CreateHistogram(
         CatgaTelemetry.RunWaitingTime, "s", "How long due runs waited before they started.", tags: null, Buckets);
 
-    private static readonly Counter<long> GivenUp = Meter.CreateCounter<long>(
+    private static readonly Counter<long> GivenUpRuns = Meter.CreateCounter<long>(
         CatgaTelemetry.RunGivenUp, "{run}", "Runs that have failed permanently, or were skipped or missed.");
 
     internal static KeyValuePair<string, object?> QueueTag(string? queue) =>
@@ -45,7 +45,7 @@ internal static class RunMetrics
             _ => outcome.StackTrace is null ? "failure" : "exception",
         }));
 
-    internal static void RecordGivenUp(JobRun run) => GivenUp.Add(
+    internal static void RecordGivenUp(JobRun run) => GivenUpRuns.Add(
         1,
         QueueTag(run.Queue),
         new(CatgaTelemetry.RequestName, run.Message),

@@ -62,9 +62,9 @@ internal sealed class RunResultSerializer(
         _ when !run.HasEnded => new CatgaError(RunErrorCodes.Pending, $"The run {run.Id} has not ended yet."),
         (JobRunState.Succeeded, [Value, var json]) => CatgaResult<TResponse>.Success(
             (TResponse)JsonSerializer.Deserialize(json, options.Value.Json.GetTypeInfo(typeof(TResponse)))!),
-        (JobRunState.Succeeded, [Lost, var reason]) => NotKept(reason),
+        (JobRunState.Succeeded, [Lost, var reason]) => NotKeptError(reason),
         (JobRunState.Succeeded, _) =>
-            NotKept("Its handler lacks [Background(KeepsResult = true)], or ran on an older Catga release."),
+            NotKeptError("Its handler lacks [Background(KeepsResult = true)], or ran on an older Catga release."),
         (JobRunState.Failed, [Error, var json]) => JsonSerializer.Deserialize(json, ErrorJson.Default.CatgaError)!,
         (JobRunState.Failed, _) => new CatgaError(CatgaErrorCodes.HandlerFailed, run.Error ?? "The run failed."),
         (JobRunState.Cancelled, _) => new CatgaError(RunErrorCodes.Stopped, "The run was canceled or stopped."),
@@ -76,7 +76,7 @@ internal sealed class RunResultSerializer(
         ? JsonSerializer.Deserialize(json, ErrorJson.Default.CatgaError)
         : null;
 
-    private static CatgaError NotKept(string reason) =>
+    private static CatgaError NotKeptError(string reason) =>
         new(RunErrorCodes.ResultNotKept, $"The run succeeded, but its result was not stored. {reason}");
 
     private static string? Write(CatgaError error) =>

@@ -23,13 +23,13 @@ internal sealed class HandlerDirectory(
 
     private readonly Lock _lock = new();
     private readonly TimeProvider _real = clock.Real();
-    private (Task<HandlerList> List, long Began)? _reading;
+    private (Task<HandlerList> List, long Began)? _currentRead;
 
     internal bool IsUsed { get; } = store.Handlers is not null
         && (options.Value.RecordsHandlers ?? defaults.RecordsHandlers);
 
     /// <summary>The list that was read last, however old it is.</summary>
-    internal HandlerList Last { get; private set; } = new([]);
+    internal HandlerList LastList { get; private set; } = new([]);
 
     public async ValueTask<CatgaResult<IReadOnlyList<string>>> HandleAsync(
         ExchangeHandlers request, CancellationToken cancellationToken) => CatgaResult.Success(
@@ -41,14 +41,14 @@ internal sealed class HandlerDirectory(
     {
         lock (_lock)
         {
-            if (_reading is not { List: { IsFaulted: false, IsCanceled: false }, Began: var began }
+            if (_currentRead is not { List: { IsFaulted: false, IsCanceled: false }, Began: var began }
                 || _real.GetElapsedTime(began) >= Freshness)
             {
                 long now = _real.GetTimestamp();
-                _reading = (Task.Run(RefreshAsync, CancellationToken.None), now);
+                _currentRead = (Task.Run(RefreshAsync, CancellationToken.None), now);
             }
 
-            return _reading.Value.List.WaitAsync(cancellationToken);
+            return _currentRead.Value.List.WaitAsync(cancellationToken);
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class HandlerDirectory(
     /// <summary>Removes the records of a handler. Returns false if there are none.</summary>
     internal async Task<bool> RemoveAsync(string name, CancellationToken cancellationToken)
     {
-        HandlerList list = IsUsed ? await ExchangeAsync([], [], cancellationToken).ConfigureAwait(false) : Last;
+        HandlerList list = IsUsed ? await ExchangeAsync([], [], cancellationToken).ConfigureAwait(false) : LastList;
         string[] entries = [.. list.Handlers.Where(each => each.Handler.Name == name).Select(each => each.Entry)];
         await ChangeAsync([], entries, cancellationToken).ConfigureAwait(false);
         return entries.Length > 0;
@@ -81,8 +81,8 @@ internal sealed class HandlerDirectory(
                 ? store.Handlers!.ExchangeAsync(added, removed, limit.Token)
                 : access.AskThroughFailoverAsync(new ExchangeHandlers(added, removed), limit.Token))
                 .ConfigureAwait(false);
-            HandlerList last = Last;
-            return Last = last.Entries.SetEquals(entries) ? last : new(entries);
+            HandlerList last = LastList;
+            return LastList = last.Entries.SetEquals(entries) ? last : new(entries);
         }
         catch (OperationCanceledException late) when (limit.HasPassed)
         {
@@ -91,7 +91,7 @@ internal sealed class HandlerDirectory(
     }
 
     private Task<HandlerList> RefreshAsync() =>
-        ExchangeAsync(Last.Has(HasReaders) ? [] : [HasReaders], [], CancellationToken.None);
+        ExchangeAsync(LastList.Has(HasReaders) ? [] : [HasReaders], [], CancellationToken.None);
 }
 
 /// <summary>The entries of the directory: handlers as JSON, and a few flags.</summary>
@@ -110,7 +110,7 @@ internal sealed class HandlerList(IReadOnlyList<string> entries)
         .ToLookup(each => each.message, each => each.Handler, StringComparer.Ordinal);
 
     /// <summary>The queues that have had runs with keys, by the key of their handler's name.</summary>
-    private ILookup<string, string> Ordered => field ??= Entries.Select(entry => entry.Split(' '))
+    private ILookup<string, string> OrderedQueues => field ??= Entries.Select(entry => entry.Split(' '))
         .Where(words => words is ["ordered", _, _]).ToLookup(words => words[1], words => words[2]);
 
     internal static string Write(RecordedHandler handler) =>
@@ -121,7 +121,7 @@ internal sealed class HandlerList(IReadOnlyList<string> entries)
         $"ordered {IHandlerDescriptorStore.KeyOf(handler)} {queue}";
 
     internal IEnumerable<string> OrderedQueuesOf(string handler) =>
-        Ordered.Count == 0 ? [] : Ordered[IHandlerDescriptorStore.KeyOf(handler)];
+        OrderedQueues.Count == 0 ? [] : OrderedQueues[IHandlerDescriptorStore.KeyOf(handler)];
 
     internal bool Has(string entry) => Entries.Contains(entry);
 }

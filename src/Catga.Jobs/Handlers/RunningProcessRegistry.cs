@@ -33,7 +33,7 @@ internal sealed class RunningProcessRegistry(
             return await directory.ExchangeAsync([], [], cancellationToken).ConfigureAwait(false);
 
         string[] lease = [$"lease {_id} {Now + (long)Lease.TotalMilliseconds}"];
-        string[] former = [.. Find(directory.Last, "lease", id => id == _id).Except(lease)];
+        string[] former = [.. Find(directory.LastList, "lease", id => id == _id).Except(lease)];
         HandlerList list = await directory.ExchangeAsync(lease, former, cancellationToken).ConfigureAwait(false);
 
         string declaration = $"declares {_id} {string.Join(' ', digests)}";
@@ -48,11 +48,12 @@ internal sealed class RunningProcessRegistry(
     internal async Task LeaveAsync(CancellationToken cancellationToken)
     {
         // A renewal that was canceled by shutdown may have left a lease that only the next read shows.
-        for (HandlerList list = directory.Last; FindEntries(list, id => id == _id) is [_, ..] own;)
+        for (HandlerList list = directory.LastList; FindEntries(list, id => id == _id) is [_, ..] own;)
             list = await directory.ExchangeAsync([], own, cancellationToken).ConfigureAwait(false);
     }
 
-    internal bool Have(HandlerList list, RecordedHandler handler) => FindDigests(list).Contains(DigestOf(handler));
+    internal bool HasHandler(HandlerList list, RecordedHandler handler) =>
+        FindDigests(list).Contains(DigestOf(handler));
 
     /// <summary>Excludes the jobs that are declared by a process that started after this one.</summary>
     internal IEnumerable<string> ExceptThoseOfLater(HandlerList list, IEnumerable<string> jobs) =>
@@ -66,7 +67,7 @@ internal sealed class RunningProcessRegistry(
     {
         HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
         return list.Handlers.Select(each => each.Handler)
-            .FirstOrDefault(each => each.Name == handler && Have(list, each))?.Application;
+            .FirstOrDefault(each => each.Name == handler && HasHandler(list, each))?.Application;
     }
 
     private static long StartOf(string id) => long.Parse(id.Split('-')[0], CultureInfo.InvariantCulture);
@@ -82,7 +83,7 @@ internal sealed class RunningProcessRegistry(
         [.. Find(list, "declares", ofProcess), .. Find(list, "lease", ofProcess)];
 
     private Task<HandlerList> ReadAsync(CancellationToken cancellationToken) =>
-        IsUsed ? directory.ExchangeAsync([], [], cancellationToken) : Task.FromResult(directory.Last);
+        IsUsed ? directory.ExchangeAsync([], [], cancellationToken) : Task.FromResult(directory.LastList);
 
     private HashSet<string> FindRunning(HandlerList list) =>
     [

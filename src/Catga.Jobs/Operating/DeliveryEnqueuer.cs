@@ -35,7 +35,7 @@ internal sealed class DeliveryEnqueuer(
 
     public ValueTask<RecordedHandler[]> FindKnownAbsentAsync(
         MessageEnvelope envelope, Type? content, CancellationToken cancellationToken) =>
-        FindAbsentAsync(directory.Last, envelope, CommandContext.OutboxOrigin, content, cancellationToken);
+        FindAbsentAsync(directory.LastList, envelope, CommandContext.OutboxOrigin, content, cancellationToken);
 
     private async ValueTask<RecordedHandler[]> FindAbsentAsync(
         HandlerList list, MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken)
@@ -47,7 +47,7 @@ internal sealed class DeliveryEnqueuer(
         content = content == typeof(UnreadMessage) ? null : content;
         RecordedHandler[] recorded =
         [
-            .. content is null ? [] : list.ByMessage[MessageNames.RecordedOf(content)],
+            .. content is null ? [] : list.ByMessage[MessageNames.RecordedName(content)],
             .. list.ByMessage[envelope.Name],
         ];
         HashSet<string> served = [.. content is null ? [] : events.Of(content).SelectMany(each => each.HandlerNames)];
@@ -156,13 +156,13 @@ internal sealed class DeliveryEnqueuer(
         {
             return directory.IsUsed
                 ? await directory.ReadAsync(cancellationToken).ConfigureAwait(false)
-                : directory.Last;
+                : directory.LastList;
         }
         catch (Exception) when (!defaults.NeedsRecordsOfHandlers && origin != CommandContext.OutboxOrigin
             && !cancellationToken.IsCancellationRequested)
         {
             // With the version 1 defaults, an application can handle broker messages while its database is down.
-            return directory.Last;
+            return directory.LastList;
         }
     }
 }

@@ -36,7 +36,7 @@ internal sealed class HandlerRegistrationService(
 
     internal bool IsComplete { get; private set; }
 
-    private RecordedHandler[] Own => field ??= [.. handlers.All.Select(Describe).OfType<RecordedHandler>()];
+    private RecordedHandler[] OwnHandlers => field ??= [.. handlers.All.Select(Describe).OfType<RecordedHandler>()];
 
     // After a failure, the loop tries again and logs the reason.
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -71,12 +71,13 @@ internal sealed class HandlerRegistrationService(
             await RecordAsync(cancellationToken).ConfigureAwait(false);
 
         while (processes.IsUsed
-            ? Own.Length + jobs.Names.Count > 0 || _retirement?.IsPending == true
-            : _retirement is null && Own.Length > 0)
+            ? OwnHandlers.Length + jobs.Names.Count > 0 || _retirement?.IsPending == true
+            : _retirement is null && OwnHandlers.Length > 0)
         {
             TimeSpan pause = processes.IsUsed ? RunningProcessRegistry.RenewalInterval : CheckInterval;
             await Task.Delay(pause, clock.Real(), cancellationToken).ConfigureAwait(false);
-            HandlerList list = await processes.RenewAsync(Own, jobs.Names, cancellationToken).ConfigureAwait(false);
+            HandlerList list =
+                await processes.RenewAsync(OwnHandlers, jobs.Names, cancellationToken).ConfigureAwait(false);
             await (_retirement?.RetireAsync(list, cancellationToken) ?? RestoreAsync(list, cancellationToken))
                 .ConfigureAwait(false);
         }
@@ -91,22 +92,22 @@ internal sealed class HandlerRegistrationService(
                 .ConfigureAwait(false);
         }
 
-        RecordedHandler[] lost = [.. Own.Where(own => !list.Handlers.Any(each => own.IsSameAs(each.Handler)))];
+        RecordedHandler[] lost = [.. OwnHandlers.Where(own => !list.Handlers.Any(each => own.IsSameAs(each.Handler)))];
         await directory.ChangeAsync([.. lost.Select(HandlerList.Write)], [], cancellationToken).ConfigureAwait(false);
         Array.ForEach(lost, handler => JobLog.RetiredTooEarly(logger, handler.Name));
     }
 
     private async Task RecordAsync(CancellationToken cancellationToken)
     {
-        HandlerList list = await processes.RenewAsync(Own, jobs.Names, cancellationToken).ConfigureAwait(false);
+        HandlerList list = await processes.RenewAsync(OwnHandlers, jobs.Names, cancellationToken).ConfigureAwait(false);
         RecordedHandler[] before =
             [.. list.Handlers.Select(each => each.Handler).Where(each => each.Application == _application)];
-        RecordedHandler[] gone = Array.FindAll(before, old => !Own.Any(old.IsSameAs));
+        RecordedHandler[] gone = Array.FindAll(before, old => !OwnHandlers.Any(old.IsSameAs));
         if (_retirement is null && gone.Length > 0)
             JobLog.HandlersAreGone(logger, StartupReport.List(gone.Select(handler => handler.Name)));
 
         (RecordedHandler[] own, IEnumerable<RecordedHandler> kept) =
-            _retirement?.Begin(list, Own, before, gone) ?? (Own, gone);
+            _retirement?.Begin(list, OwnHandlers, before, gone) ?? (OwnHandlers, gone);
         string[] current = Array.ConvertAll(own, HandlerList.Write);
         IEnumerable<string> outdated = list.Handlers
             .Where(each => before.Contains(each.Handler) && !kept.Contains(each.Handler)).Select(each => each.Entry);

@@ -323,7 +323,7 @@ internal sealed class JobScheduler(
                         newRuns.CheckUnsaved(added, services);
 
                     // A transaction is checked against the leader's fence when it commits.
-                    return formerLeaders is { Applies: true } && !store.IsInTransaction
+                    return formerLeaders is { IsInLeaderTerm: true } && !store.IsInTransaction
                         && (added ?? (request as AddRun)?.Run ?? (request as ChangeTimer)?.Run) is { } run
                         ? CheckTermAndHandleAsync(handler, request, run, cancellationToken)
                         : handler.HandleAsync(request, cancellationToken);

@@ -15,7 +15,7 @@ internal sealed class PreStartupJobBuffer(
 {
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentQueue<ChangeJob> _waiting = new();
+    private readonly ConcurrentQueue<ChangeJob> _waitingChanges = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
 
@@ -25,12 +25,12 @@ internal sealed class PreStartupJobBuffer(
         lock (_lock)
         {
             if (host is not { ApplicationStarted.IsCancellationRequested: false } || !access.NeedsLeader
-                || (_waiting.IsEmpty && access.KnowsLeader))
+                || (_waitingChanges.IsEmpty && access.KnowsLeader))
             {
                 return false;
             }
 
-            _waiting.Enqueue(change);
+            _waitingChanges.Enqueue(change);
             return true;
         }
     }
@@ -46,20 +46,20 @@ internal sealed class PreStartupJobBuffer(
 
     private async Task SaveAsync(CancellationToken cancellationToken)
     {
-        while (Next() is { } change)
+        while (NextChange() is { } change)
         {
             CatgaResult<Unit> saved = await access.Sender.SendAsync(change, cancellationToken).ConfigureAwait(false);
             if (!TerminalErrors.IsTerminal(saved.Error))
                 throw new CatgaException(saved.Error!);
             if (saved.Error is { } refusal)
                 JobLog.NotSaved(logger, change.Name, refusal.Message);
-            _waiting.TryDequeue(out _);
+            _waitingChanges.TryDequeue(out _);
         }
     }
 
-    private ChangeJob? Next()
+    private ChangeJob? NextChange()
     {
         lock (_lock)
-            return _waiting.TryPeek(out ChangeJob? change) ? change : null;
+            return _waitingChanges.TryPeek(out ChangeJob? change) ? change : null;
     }
 }

@@ -18,13 +18,13 @@ internal sealed class QueuePauseHandler(
         if (store.WhyNoQueues is { } reason)
             return CatgaError.NotFound($"There is no queue {queue}. {reason}");
         if (!BackgroundHandlerRegistry.IsQueueName(queue))
-            return Unknown(queue);
+            return UnknownQueue(queue);
 
         for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts; attempt++)
         {
             CoordinationRecord record = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
             if (record.Version == 0 && !await ExistsAsync(queue, cancellationToken).ConfigureAwait(false))
-                return Unknown(queue);
+                return UnknownQueue(queue);
             if (IsDone(request, record))
                 return Unit.Value;
 
@@ -83,13 +83,13 @@ internal sealed class QueuePauseHandler(
             JobLog.QueueResumed(logger, caller, request.Queue);
     }
 
-    private CatgaError Unknown(string queue) =>
+    private CatgaError UnknownQueue(string queue) =>
         CatgaError.NotFound($"There is no queue \"{queue}\". This process has: {StartupReport.List(registry.Queues)}.");
 
     // The queue may be declared only in a worker process.
     private async Task<bool> ExistsAsync(string queue, CancellationToken cancellationToken) =>
         registry.Queues.Contains(queue, StringComparer.Ordinal)
-        || handlers.Last.Handlers.Any(each => each.Handler.Queue == queue)
+        || handlers.LastList.Handlers.Any(each => each.Handler.Queue == queue)
         || await RunReader.FindAsync(store, new() { Queue = queue, Max = 1 }, cancellationToken).ConfigureAwait(false)
             is [_, ..];
 }

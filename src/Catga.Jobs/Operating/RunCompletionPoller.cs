@@ -54,7 +54,7 @@ internal sealed class RunCompletionPoller(StoreAccessRouter access, RunReader re
             // A new caller ends a long backoff, but polls are never closer together than the initial delay.
             await Task.Delay(InitialBackoff, clock.Real()).ConfigureAwait(false);
             await added
-                .WaitAsync(ExponentialBackoff.After(polls, InitialBackoff, MaxBackoff) - InitialBackoff, clock.Real())
+                .WaitAsync(ExponentialBackoff.Delay(polls, InitialBackoff, MaxBackoff) - InitialBackoff, clock.Real())
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             (polls, added) = (added.IsCompleted ? 1 : polls, _added.Next);
 

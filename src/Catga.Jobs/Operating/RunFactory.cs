@@ -37,7 +37,7 @@ internal sealed class RunFactory(
     private static readonly TimeSpan MinStep = TimeSpan.FromMicroseconds(1);
 
     private readonly WarningDeduplicator _warnings = new();
-    private readonly ConcurrentDictionary<Type, bool> _checked = new();
+    private readonly ConcurrentDictionary<Type, bool> _checkedTypes = new();
     private readonly Lock _lock = new();
     private DateTimeOffset _lastStart;
 
@@ -45,7 +45,7 @@ internal sealed class RunFactory(
     internal IServiceProvider? ScopeOf(IServiceProvider services) => ReferenceEquals(services, root) ? null : services;
 
     internal (BackgroundHandlerDescriptor Handler, string Content) Write(object command) =>
-        (Find(command), Encoding.UTF8.GetString(serializer.Serialize(command)));
+        (FindHandler(command), Encoding.UTF8.GetString(serializer.Serialize(command)));
 
     // If the warning is an error, the type stays unchecked, so each call fails.
     private bool CheckMembers(Type command)
@@ -55,10 +55,10 @@ internal sealed class RunFactory(
         return true;
     }
 
-    private BackgroundHandlerDescriptor Find(object command)
+    private BackgroundHandlerDescriptor FindHandler(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        _ = _checked.GetOrAdd(command.GetType(), static (type, self) => self.CheckMembers(type), this);
+        _ = _checkedTypes.GetOrAdd(command.GetType(), static (type, self) => self.CheckMembers(type), this);
 
         return targets.Find(command.GetType()) is { } target && handlers.Find(target.Name) is { } handler
             ? handler
@@ -75,7 +75,7 @@ internal sealed class RunFactory(
     /// </summary>
     internal CatgaResult<JobRun> Create(object command, DateTimeOffset? time, Guid? id, IServiceProvider services)
     {
-        BackgroundHandlerDescriptor handler = Find(command);
+        BackgroundHandlerDescriptor handler = FindHandler(command);
         postponed.Run(command, handler.Target);
         bool isQueued = time is null || handler.IsQueued;
         int limit = options.Value.MaxCommandBytes;

@@ -18,7 +18,7 @@ internal static class MessageRunConverter
     internal static JobRun Write(ArrivedMessage arrived, string handler, DateTimeOffset now)
     {
         (MessageEnvelope envelope, MessageDelivery delivery, _) = arrived;
-        Dictionary<string, string> headers = WithoutOwn(envelope.Headers);
+        Dictionary<string, string> headers = WithoutOwnHeaders(envelope.Headers);
         (headers[JobRun.MessageIdHeader], headers[Name]) = (envelope.Id.ToString(), envelope.Name);
         headers[Origin] = delivery.Origin;
         if (envelope.Key is { } key)
@@ -49,9 +49,9 @@ internal static class MessageRunConverter
         ContentType = run.Headers.GetValueOrDefault(ContentType, MessageSerializer.ContentType),
         Key = run.Headers.GetValueOrDefault(Key),
         TraceParent = run.TraceParent,
-        Headers = WithoutOwn(run.Headers),
+        Headers = WithoutOwnHeaders(run.Headers),
     };
 
-    private static Dictionary<string, string> WithoutOwn(IReadOnlyDictionary<string, string> headers) =>
+    private static Dictionary<string, string> WithoutOwnHeaders(IReadOnlyDictionary<string, string> headers) =>
         headers.Where(header => !header.Key.StartsWith(Prefix, StringComparison.Ordinal)).ToDictionary();
 }

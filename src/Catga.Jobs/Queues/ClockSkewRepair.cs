@@ -16,14 +16,14 @@ internal sealed class ClockSkewRepair(IRunStore store, ILogger<ClockSkewRepair> 
 
     private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
 
-    private string? _after;
+    private string? _cursor;
 
     /// <summary>Checks the next page of jobs, and returns a problem description for those it cannot repair.</summary>
     internal async Task<string?> CheckAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         IReadOnlyList<JobRecord> jobs =
-            await store.ReadJobsAsync(_after, PageSize, cancellationToken).ConfigureAwait(false);
-        _after = jobs.Count == PageSize ? jobs[^1].Name : null;
+            await store.ReadJobsAsync(_cursor, PageSize, cancellationToken).ConfigureAwait(false);
+        _cursor = jobs.Count == PageSize ? jobs[^1].Name : null;
         List<string> standing = [];
         foreach (JobRecord job in jobs)
         {

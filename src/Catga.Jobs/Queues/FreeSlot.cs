@@ -7,11 +7,11 @@ namespace Catga.Jobs.Queues;
 internal sealed class FreeSlot(
     JobSignal signal, Func<JobRun, NewRunClaimRequest?> createRequest, CancellationToken cancellationToken) : IFreeSlot
 {
-    private readonly TaskCompletionSource<JobRun?> _stored = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<JobRun?> _storedRun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isGone;
 
     /// <summary>The run as it is stored, if a caller has used the slot; null if that caller does not know.</summary>
-    internal Task<JobRun?> Stored => _stored.Task;
+    internal Task<JobRun?> StoredRun => _storedRun.Task;
 
     public async Task<JobRun?> TryUseAsync(JobRun run, Func<NewRunClaimRequest, Task<JobRun?>> add)
     {
@@ -25,7 +25,7 @@ internal sealed class FreeSlot(
         }
         finally
         {
-            _stored.SetResult(stored);
+            _storedRun.SetResult(stored);
             signal.Changed.Fire();
         }
     }

@@ -102,7 +102,7 @@ internal sealed class Heartbeat(
         bool waitsForPooler = Connection is { WaitsForPooler: true };
         ActiveRun[] runs =
         [
-            .. activeRuns.All.Where(each => each.Run.Queue is not null && !each.Cancelled.IsCancellationRequested
+            .. activeRuns.All.Where(each => each.Run.Queue is not null && !each.CancelToken.IsCancellationRequested
                 && !(waitsForPooler && handlers.Find(each.Run.Message) is { Target.IsTransactional: true })),
         ];
         if (runs.Length > 0)

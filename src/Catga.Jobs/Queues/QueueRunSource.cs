@@ -121,10 +121,10 @@ internal sealed class QueueRunSource(
         JobRun? stored = null;
         if (_slot is { } slot && !slot.TryWithdraw())
         {
-            await ((Task)slot.Stored).WaitAsync(PollingInterval, clock.Real(), cancellationToken)
+            await ((Task)slot.StoredRun).WaitAsync(PollingInterval, clock.Real(), cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
-            stored = slot.Stored.IsCompleted ? await slot.Stored.ConfigureAwait(false) : null;
+            stored = slot.StoredRun.IsCompleted ? await slot.StoredRun.ConfigureAwait(false) : null;
             if (stored is null)
                 ExpectLostRun();
         }

@@ -23,8 +23,8 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns ac
     // If this process or the store was stalled, the other worker may have been unable to send a heartbeat too.
     private static readonly TimeSpan MaxStep = TimeSpan.FromSeconds(2);
 
-    private Dictionary<CoordinationRecord, TimeSpan> _watched = [];
-    private HashSet<CoordinationRecord> _seen = [];
+    private Dictionary<CoordinationRecord, TimeSpan> _watchedRecords = [];
+    private HashSet<CoordinationRecord> _seenRecords = [];
 
     /// <summary>Returns how long a worker may miss heartbeats before it loses its runs.</summary>
     internal static TimeSpan FindHeartbeatTimeout(IHeartbeatStore? heartbeats) =>
@@ -33,7 +33,7 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns ac
             : DefaultHeartbeatTimeout;
 
     /// <summary>Resets the measured times, because this process could not monitor the workers.</summary>
-    internal void Forget() => _watched = [];
+    internal void Forget() => _watchedRecords = [];
 
     /// <summary>Checks the heartbeats of the workers that have runs.</summary>
     /// <param name="elapsed">The time since the last check.</param>
@@ -51,8 +51,8 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns ac
                 ? []
                 : await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false);
         TimeSpan step = elapsed < MaxStep ? elapsed : MaxStep;
-        Dictionary<CoordinationRecord, TimeSpan> before = _watched;
-        _watched = [];
+        Dictionary<CoordinationRecord, TimeSpan> before = _watchedRecords;
+        _watchedRecords = [];
         foreach (IGrouping<string, RunClaim> worker in workers)
         {
             CoordinationRecord record =
@@ -61,7 +61,7 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns ac
             TimeSpan silence = TimeSpan.FromMilliseconds(record.SilentMilliseconds) + watched;
             if (watched == TimeSpan.Zero || silence < SuspicionThreshold)
             {
-                _watched[record] = watched;
+                _watchedRecords[record] = watched;
                 continue;
             }
 
@@ -72,7 +72,7 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns ac
             if (!await store.SaveAsync(new() { Coordination = record }, cancellationToken).ConfigureAwait(false))
                 continue;
 
-            _watched[record with { Version = record.Version + 1 }] = TimeSpan.Zero;
+            _watchedRecords[record with { Version = record.Version + 1 }] = TimeSpan.Zero;
             if (isOver)
                 await RescueAsync([.. worker], now, cancellationToken).ConfigureAwait(false);
         }
@@ -81,12 +81,15 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns ac
     /// <summary>Removes the heartbeats of idle workers that have not changed since the last call.</summary>
     internal async Task RemoveIdleWorkersAsync(CancellationToken cancellationToken)
     {
-        HashSet<CoordinationRecord> before = _seen;
+        HashSet<CoordinationRecord> before = _seenRecords;
         IReadOnlyList<CoordinationRecord> records =
             await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false);
-        _seen = [.. records.Where(CoordinationRecordExtensions.IsOfWorker)];
-        foreach (CoordinationRecord idle in _seen.Where(each => before.Contains(each) && !_watched.ContainsKey(each)))
+        _seenRecords = [.. records.Where(CoordinationRecordExtensions.IsOfWorker)];
+        foreach (CoordinationRecord idle
+            in _seenRecords.Where(each => before.Contains(each) && !_watchedRecords.ContainsKey(each)))
+        {
             await store.SaveAsync(new() { RemovedCoordination = idle }, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private async Task RescueAsync(RunClaim[] claims, DateTimeOffset now, CancellationToken cancellationToken)

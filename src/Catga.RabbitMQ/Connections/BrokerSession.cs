@@ -18,7 +18,7 @@ internal sealed class BrokerSession : IAsyncDisposable
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Publisher _publisher;
     private readonly Func<CancellationToken, Task<IConnection?>> _connect;
-    private IConnection? _receiving;
+    private IConnection? _receivingConnection;
 
     /// <summary>Begins a session on an open connection.</summary>
     /// <param name="connection">The connection for everything but receiving.</param>
@@ -40,12 +40,12 @@ internal sealed class BrokerSession : IAsyncDisposable
     /// <summary>Opens the connection on which nothing is published. If it ends, the session ends.</summary>
     internal async Task<IConnection> OpenForReceivingAsync(CancellationToken cancellationToken)
     {
-        _receiving = await _connect(cancellationToken).ConfigureAwait(false);
-        if (_receiving is null)
+        _receivingConnection = await _connect(cancellationToken).ConfigureAwait(false);
+        if (_receivingConnection is null)
             return Connection;
 
-        _receiving.ConnectionShutdownAsync += EndAsync;
-        return _receiving;
+        _receivingConnection.ConnectionShutdownAsync += EndAsync;
+        return _receivingConnection;
     }
 
     /// <summary>Runs an operation that the broker may reject on a channel, without ending the session.</summary>
@@ -106,8 +106,8 @@ internal sealed class BrokerSession : IAsyncDisposable
         await _publisher.CloseAsync().ConfigureAwait(false);
         try
         {
-            if (_receiving is not null)
-                await _receiving.DisposeAsync().ConfigureAwait(false);
+            if (_receivingConnection is not null)
+                await _receivingConnection.DisposeAsync().ConfigureAwait(false);
         }
         finally
         {

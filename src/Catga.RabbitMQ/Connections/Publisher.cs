@@ -28,9 +28,9 @@ internal sealed class Publisher(IConnection connection, Action<Exception> end, A
     private readonly Lock _sync = new();
     private readonly TaskCompletionSource _allConfirmed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IChannel? _channel;
-    private Task<IChannel>? _opening;
+    private Task<IChannel>? _channelTask;
     private volatile bool _isRefused;
-    private int _unconfirmed;
+    private int _unconfirmedCount;
     private bool _isClosed;
 
     internal async ValueTask PublishAsync(
@@ -71,7 +71,7 @@ internal sealed class Publisher(IConnection connection, Action<Exception> end, A
         lock (_sync)
         {
             _isClosed = true;
-            if (_unconfirmed == 0)
+            if (_unconfirmedCount == 0)
                 return;
         }
 
@@ -85,7 +85,7 @@ internal sealed class Publisher(IConnection connection, Action<Exception> end, A
         {
             if (_isClosed)
                 throw new AlreadyClosedException(new(ShutdownInitiator.Application, Constants.ReplySuccess, "Closing"));
-            _unconfirmed++;
+            _unconfirmedCount++;
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class Publisher(IConnection connection, Action<Exception> end, A
     {
         lock (_sync)
         {
-            if (--_unconfirmed == 0 && _isClosed)
+            if (--_unconfirmedCount == 0 && _isClosed)
                 _allConfirmed.TrySetResult();
         }
     }
@@ -104,7 +104,7 @@ internal sealed class Publisher(IConnection connection, Action<Exception> end, A
         {
             if (_channel is { IsOpen: true } open)
                 return Task.FromResult(open);
-            return _opening is { IsCompleted: false } ? _opening : _opening = OpenAsync();
+            return _channelTask is { IsCompleted: false } ? _channelTask : _channelTask = OpenAsync();
         }
     }
 

@@ -17,12 +17,12 @@ internal sealed class AcknowledgementBatcher(IChannel channel, int batchSize, Ac
 
     private readonly Lock _lock = new();
     private readonly SortedSet<ulong> _open = [];
-    private readonly List<ulong> _done = [];
-    private TaskCompletionSource _due = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task? _sending;
+    private readonly List<ulong> _doneTags = [];
+    private TaskCompletionSource _batchDue = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task? _sendTask;
 
     /// <summary>Completes when all deliveries that are done have been acknowledged.</summary>
-    internal Task Sent => Volatile.Read(ref _sending) ?? Task.CompletedTask;
+    internal Task AllAcknowledged => Volatile.Read(ref _sendTask) ?? Task.CompletedTask;
 
     /// <summary>Records a delivery. Must be called in the order of arrival.</summary>
     internal void Expect(ulong deliveryTag)
@@ -37,12 +37,12 @@ internal sealed class AcknowledgementBatcher(IChannel channel, int batchSize, Ac
         lock (_lock)
         {
             _open.Remove(deliveryTag);
-            _done.Add(deliveryTag);
+            _doneTags.Add(deliveryTag);
 
             // If another message crashes the process repeatedly, this one must not reach its delivery limit too.
-            if (isRedelivered || _done.Count >= batchSize || _open.Count == 0)
-                _due.TrySetResult();
-            _sending ??= Task.Run(SendAsync);
+            if (isRedelivered || _doneTags.Count >= batchSize || _open.Count == 0)
+                _batchDue.TrySetResult();
+            _sendTask ??= Task.Run(SendAsync);
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class AcknowledgementBatcher(IChannel channel, int batchSize, Ac
         {
             while (HasMore())
             {
-                await Task.WhenAny(_due.Task, Task.Delay(MaxWaitMilliseconds)).ConfigureAwait(false);
+                await Task.WhenAny(_batchDue.Task, Task.Delay(MaxWaitMilliseconds)).ConfigureAwait(false);
                 foreach ((ulong deliveryTag, bool coversEarlier) in Take())
                     await channel.BasicAckAsync(deliveryTag, coversEarlier).ConfigureAwait(false);
             }
@@ -68,9 +68,9 @@ internal sealed class AcknowledgementBatcher(IChannel channel, int batchSize, Ac
     {
         lock (_lock)
         {
-            if (_done.Count == 0)
-                _sending = null;
-            return _done.Count > 0;
+            if (_doneTags.Count == 0)
+                _sendTask = null;
+            return _doneTags.Count > 0;
         }
     }
 
@@ -78,15 +78,15 @@ internal sealed class AcknowledgementBatcher(IChannel channel, int batchSize, Ac
     {
         lock (_lock)
         {
-            _due = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _batchDue = new(TaskCreationOptions.RunContinuationsAsynchronously);
             ulong firstOpen = _open.Count == 0 ? ulong.MaxValue : _open.Min;
-            ulong last = _done.Where(deliveryTag => deliveryTag < firstOpen).DefaultIfEmpty().Max();
-            if (_done.RemoveAll(deliveryTag => deliveryTag <= last) > 0)
+            ulong last = _doneTags.Where(deliveryTag => deliveryTag < firstOpen).DefaultIfEmpty().Max();
+            if (_doneTags.RemoveAll(deliveryTag => deliveryTag <= last) > 0)
                 return [(last, true)];
 
             // A slow handler has the first delivery, and the others must not wait for it.
-            (ulong, bool)[] each = [.. _done.Select(deliveryTag => (deliveryTag, false))];
-            _done.Clear();
+            (ulong, bool)[] each = [.. _doneTags.Select(deliveryTag => (deliveryTag, false))];
+            _doneTags.Clear();
             return each;
         }
     }

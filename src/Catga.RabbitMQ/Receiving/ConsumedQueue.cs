@@ -48,7 +48,7 @@ internal sealed class ConsumedQueue : IDisposable
     internal int Limit => _limit;
 
     /// <summary>How many messages hold a concurrency slot.</summary>
-    internal int Running => _limit - _slots.CurrentCount;
+    internal int RunningCount => _limit - _slots.CurrentCount;
 
     /// <summary>Waits for a slot. Two semaphores keep a backlog in one queue from blocking the others.</summary>
     internal async Task EnterAsync(CancellationToken cancellationToken)

@@ -11,21 +11,21 @@ internal sealed class ConsumedQueueRegistry(
     : IDisposable
 {
     private readonly SemaphoreSlim _sharedSlots = new(options.Value.MaxParallelMessages);
-    private Dictionary<string, ConsumedQueue>? _byQueue;
+    private Dictionary<string, ConsumedQueue>? _queuesByName;
 
-    internal IEnumerable<ConsumedQueue> All => ByQueue.Values;
+    internal IEnumerable<ConsumedQueue> All => QueuesByName.Values;
 
-    private Dictionary<string, ConsumedQueue> ByQueue =>
-        _byQueue ?? LazyInitializer.EnsureInitialized(ref _byQueue, Create);
+    private Dictionary<string, ConsumedQueue> QueuesByName =>
+        _queuesByName ?? LazyInitializer.EnsureInitialized(ref _queuesByName, Create);
 
-    internal ConsumedQueue? Find(string queue) => ByQueue.GetValueOrDefault(queue);
+    internal ConsumedQueue? Find(string queue) => QueuesByName.GetValueOrDefault(queue);
 
     /// <summary>Applies a new name of the service's queue. No message may have arrived yet.</summary>
-    internal void Arrange() => _byQueue = Create();
+    internal void Arrange() => _queuesByName = Create();
 
     public void Dispose()
     {
-        foreach ((_, ConsumedQueue queue) in _byQueue ?? [])
+        foreach ((_, ConsumedQueue queue) in _queuesByName ?? [])
             queue.Dispose();
         _sharedSlots.Dispose();
     }

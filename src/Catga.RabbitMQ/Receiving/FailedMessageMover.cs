@@ -15,7 +15,7 @@ internal sealed class FailedMessageMover(QueueTopology queues, TimeProvider cloc
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly Lock _sync = new();
-    private int _waiting;
+    private int _waitingCount;
     private string? _lastProblem;
 
     /// <summary>Why a message cannot be moved; null while no move is blocked.</summary>
@@ -24,7 +24,7 @@ internal sealed class FailedMessageMover(QueueTopology queues, TimeProvider cloc
         get
         {
             lock (_sync)
-                return _waiting > 0 ? _lastProblem : null;
+                return _waitingCount > 0 ? _lastProblem : null;
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class FailedMessageMover(QueueTopology queues, TimeProvider cloc
         };
         lock (_sync)
         {
-            _waiting++;
+            _waitingCount++;
             if (problem != _lastProblem)
                 RabbitMqLog.NotMoved(logger, problem);
             _lastProblem = problem;
@@ -91,6 +91,6 @@ internal sealed class FailedMessageMover(QueueTopology queues, TimeProvider cloc
 
         await Task.WhenAny(session.Ended, Task.Delay(Pause, clock, cancellationToken)).ConfigureAwait(false);
         lock (_sync)
-            _waiting--;
+            _waitingCount--;
     }
 }

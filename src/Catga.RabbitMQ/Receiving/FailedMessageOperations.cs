@@ -11,8 +11,8 @@ internal sealed class FailedMessageOperations(
 {
     // While one caller holds messages, another one would not see them.
     private readonly SemaphoreSlim _mutex = new(1);
-    private IReadOnlyList<FailedDelivery> _known = [];
-    private (int Count, int Max) _knownFor;
+    private IReadOnlyList<FailedDelivery> _cachedFailures = [];
+    private (int Count, int Max) _cacheKey;
 
     public ValueTask<int> CountAsync(CancellationToken cancellationToken = default) =>
         RunExclusiveAsync(queue.CountAsync, cancellationToken);
@@ -26,13 +26,13 @@ internal sealed class FailedMessageOperations(
             async token =>
             {
                 int count = await queue.CountAsync(token).ConfigureAwait(false);
-                if (_knownFor.Count != count || _knownFor.Max < int.Min(max, count))
+                if (_cacheKey.Count != count || _cacheKey.Max < int.Min(max, count))
                 {
-                    _known = await ReadAsync(max, token).ConfigureAwait(false);
-                    _knownFor = (count, max);
+                    _cachedFailures = await ReadAsync(max, token).ConfigureAwait(false);
+                    _cacheKey = (count, max);
                 }
 
-                return _known.Count <= max ? _known : [.. _known.Take(max)];
+                return _cachedFailures.Count <= max ? _cachedFailures : [.. _cachedFailures.Take(max)];
             },
             cancellationToken);
     }
@@ -61,7 +61,7 @@ internal sealed class FailedMessageOperations(
     public async ValueTask<(int Waiting, int Retried)> CountWaitingAsync(CancellationToken cancellationToken)
     {
         _ = await connection.GetSessionAsync(cancellationToken).ConfigureAwait(false);
-        (int waiting, int delayed) = (0, retries.WaitingHere);
+        (int waiting, int delayed) = (0, retries.LocalCount);
         foreach (ConsumedQueue source in consumed.All)
             waiting += await queue.CountAsync(source.Queue, cancellationToken).ConfigureAwait(false);
         foreach (TimeSpan delay in queues.Delays)
@@ -103,7 +103,7 @@ internal sealed class FailedMessageOperations(
         RunExclusiveAsync(
             token =>
             {
-                (_known, _knownFor) = ([], default);
+                (_cachedFailures, _cacheKey) = ([], default);
                 int decided = 0;
                 return queue.OfferAsync(
                     message =>

@@ -143,7 +143,7 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
     private sealed class Round(
         int count, Func<FailedDelivery, FailureDecision> decide, CancellationToken cancellationToken)
     {
-        private readonly HashSet<Guid> _seen = [];
+        private readonly HashSet<Guid> _seenIds = [];
         private readonly bool _keepsOrder = count <= MaxInOrder;
         private bool _hasEnough;
 
@@ -164,7 +164,7 @@ internal sealed class FailedQueue(BrokerConnection connection, QueueTopology que
         {
             IsCancelled = cancellationToken.IsCancellationRequested;
             FailureDecision decision =
-                !IsCancelled && _seen.Add(message.FailureId) ? decide(message) : FailureDecision.Keep;
+                !IsCancelled && _seenIds.Add(message.FailureId) ? decide(message) : FailureDecision.Keep;
             _hasEnough = decision == FailureDecision.Stop;
             return decision;
         }

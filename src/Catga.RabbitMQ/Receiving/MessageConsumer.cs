@@ -23,7 +23,7 @@ internal sealed class MessageConsumer(
     private static readonly TimeSpan BindingInterval = TimeSpan.FromSeconds(30);
 
     // Deliveries must be taken one by one, or messages with the same key could change their order.
-    private static readonly CreateChannelOptions InOrder = new(
+    private static readonly CreateChannelOptions SerialDispatch = new(
         publisherConfirmationsEnabled: false,
         publisherConfirmationTrackingEnabled: false,
         consumerDispatchConcurrency: 1);
@@ -45,7 +45,8 @@ internal sealed class MessageConsumer(
             .ConfigureAwait(false);
         foreach (ConsumedQueue queue in consumed.All)
         {
-            IChannel channel = await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
+            IChannel channel =
+                await connection.CreateChannelAsync(SerialDispatch, cancellationToken).ConfigureAwait(false);
             Subscription first = await SubscribeAsync(session, channel, queue, cancellationToken).ConfigureAwait(false);
             _ = RenewAsync(session, connection, queue, first, cancellationToken);
         }
@@ -126,7 +127,7 @@ internal sealed class MessageConsumer(
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 cancellationToken.ThrowIfCancellationRequested();
                 IChannel channel =
-                    await connection.CreateChannelAsync(InOrder, cancellationToken).ConfigureAwait(false);
+                    await connection.CreateChannelAsync(SerialDispatch, cancellationToken).ConfigureAwait(false);
                 await current.CloseAsync(channel).ConfigureAwait(false);
                 current = await SubscribeAsync(session, channel, queue, cancellationToken).ConfigureAwait(false);
             }
@@ -237,7 +238,7 @@ internal sealed class MessageConsumer(
             {
                 subscription.Retire(
                     TimeSpan.FromTicks(long.Max((prefetch.MaxHoldTime - age).Ticks, 0)),
-                    () => prefetch.Reduce(arrived.ConsumedQueue.Running));
+                    () => prefetch.Reduce(arrived.ConsumedQueue.RunningCount));
             }
 
             return subscription.IsOpen;

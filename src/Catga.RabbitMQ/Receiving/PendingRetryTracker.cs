@@ -15,12 +15,12 @@ internal sealed class PendingRetryTracker(TimeProvider clock)
 
     private readonly Lock _lock = new();
     private readonly List<RetriedDelivery> _messages = [];
-    private int _waitingHere;
+    private int _localCount;
 
     /// <summary>How many messages wait in this process, where the broker does not count them.</summary>
-    internal int WaitingHere => Volatile.Read(ref _waitingHere);
+    internal int LocalCount => Volatile.Read(ref _localCount);
 
-    internal void CountWaitingHere(int change) => Interlocked.Add(ref _waitingHere, change);
+    internal void CountWaitingHere(int change) => Interlocked.Add(ref _localCount, change);
 
     internal void Add(ReceivedDelivery received, MessageEnvelope envelope, FailureHistory history, TimeSpan pause)
     {

@@ -22,7 +22,7 @@ internal sealed class SharedServiceNameResolver(
     QueueTopology queues,
     ConsumedQueueRegistry consumed,
     SiblingApplicationBindings siblings,
-    IEnumerable<ProcessRole> parts,
+    IEnumerable<ProcessPart> parts,
     IOptions<RabbitMqOptions> options,
     IHostEnvironment environment,
     IServiceProvider services,
@@ -72,7 +72,7 @@ internal sealed class SharedServiceNameResolver(
             consumed.Arrange();
         }
 
-        if (parts.Any(part => part.Kind == ProcessRoleKind.Relay))
+        if (parts.Any(part => part.Kind == ProcessPartKind.Relay))
             Sender = await shared.AgreeAsync("sender", _application, cancellationToken).ConfigureAwait(false) ?? Sender;
 
         SharedServiceMetadataEntry[] sources = await shared.ReplaceAsync(

@@ -14,7 +14,7 @@ internal sealed class SiblingApplicationBindings(
     private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(30);
 
     // Only what was found is cached, because an application can start at any time.
-    private readonly ConcurrentDictionary<string, (string Value, long Time)> _found = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (string Value, long Time)> _cache = new(StringComparer.Ordinal);
     private ISharedServiceMetadataStore? _records;
 
     /// <summary>Records the queues and messages of this application, before it binds them.</summary>
@@ -65,14 +65,14 @@ internal sealed class SiblingApplicationBindings(
     {
         if (_records is null)
             return null;
-        if (_found.TryGetValue(key, out (string Value, long Time) last) && clock.GetElapsedTime(last.Time) < CacheTime)
+        if (_cache.TryGetValue(key, out (string Value, long Time) last) && clock.GetElapsedTime(last.Time) < CacheTime)
             return last.Value;
 
         SharedServiceMetadataEntry[] entries =
             await _records.FindAsync(List, key, cancellationToken).ConfigureAwait(false);
         string? value = Array.Find(entries, entry => entry.Application != environment.ApplicationName)?.Value;
         if (value is not null)
-            _found[key] = (value, clock.GetTimestamp());
+            _cache[key] = (value, clock.GetTimestamp());
         return value;
     }
 }

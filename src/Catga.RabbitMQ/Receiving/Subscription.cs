@@ -21,7 +21,7 @@ internal sealed class Subscription
     private readonly TaskCompletionSource<TimeSpan> _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int _running;
+    private int _runningCount;
 
     /// <summary>
     /// Prepares a new channel. The session ends if the broker closes the channel. <paramref name="receive"/> gets each
@@ -78,7 +78,7 @@ internal sealed class Subscription
         lock (_lock)
         {
             bool isOpen = IsOpen;
-            _running += isOpen ? 1 : 0;
+            _runningCount += isOpen ? 1 : 0;
             return isOpen;
         }
     }
@@ -87,7 +87,7 @@ internal sealed class Subscription
     {
         lock (_lock)
         {
-            if (--_running == 0 && Retired.IsCompleted)
+            if (--_runningCount == 0 && Retired.IsCompleted)
                 _idle.TrySetResult();
         }
     }
@@ -104,7 +104,7 @@ internal sealed class Subscription
 
             first?.Invoke();
             _retired.SetResult(drainTimeout);
-            if (_running == 0)
+            if (_runningCount == 0)
                 _idle.TrySetResult();
         }
     }
@@ -113,7 +113,7 @@ internal sealed class Subscription
     internal async Task ConfirmAcknowledgementsAsync()
     {
         // Under load, further acknowledgements keep the sender busy. The broker responds to the request after them.
-        await AcknowledgementBatcher.Sent.WaitAsync(TimeToSend, TimeProvider.System)
+        await AcknowledgementBatcher.AllAcknowledged.WaitAsync(TimeToSend, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ = await _channel.ConsumerCountAsync(_queue.Queue).ConfigureAwait(false);
     }
@@ -126,7 +126,7 @@ internal sealed class Subscription
     /// </remarks>
     internal async Task FlushAsync()
     {
-        await AcknowledgementBatcher.Sent.ConfigureAwait(false);
+        await AcknowledgementBatcher.AllAcknowledged.ConfigureAwait(false);
         await ConsumeAsync(prefetch: 1, CancellationToken.None).ConfigureAwait(false);
     }
 
@@ -138,7 +138,7 @@ internal sealed class Subscription
     /// <param name="next">The channel that follows. Its consumer must not get later messages first.</param>
     internal async Task CloseAsync(IChannel next)
     {
-        await AcknowledgementBatcher.Sent.ConfigureAwait(false);
+        await AcknowledgementBatcher.AllAcknowledged.ConfigureAwait(false);
         uint consumers = await _channel.ConsumerCountAsync(_queue.Queue).ConfigureAwait(false);
         _closed.TrySetResult();
         await _channel.CloseAsync().ConfigureAwait(false);

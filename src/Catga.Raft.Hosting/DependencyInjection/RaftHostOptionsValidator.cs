@@ -20,13 +20,13 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
     {
         List<string> failures =
         [
-            .. Endpoints(options), .. Roles(options), .. Timeouts(options), .. Limits(options), .. Secrets(options),
-            .. Path(options),
+            .. CheckEndpoints(options), .. CheckRoles(options), .. CheckTimeouts(options), .. CheckLimits(options),
+            .. CheckSecrets(options), .. CheckPath(options),
         ];
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
     }
 
-    private IEnumerable<string> Endpoints(RaftHostOptions options)
+    private IEnumerable<string> CheckEndpoints(RaftHostOptions options)
     {
         if (options.LocalEndpoint is null)
             yield return Sentence(
@@ -52,7 +52,7 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
         }
     }
 
-    private IEnumerable<string> Roles(RaftHostOptions options)
+    private IEnumerable<string> CheckRoles(RaftHostOptions options)
     {
         if (options is { IsStandby: true, IsObserver: true })
         {
@@ -75,7 +75,7 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
         }
     }
 
-    private IEnumerable<string> Timeouts(RaftHostOptions options)
+    private IEnumerable<string> CheckTimeouts(RaftHostOptions options)
     {
         if (options.HeartbeatInterval <= TimeSpan.Zero)
             yield return Sentence(nameof(options.HeartbeatInterval), options.HeartbeatInterval, "more than zero");
@@ -88,7 +88,7 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
         }
     }
 
-    private IEnumerable<string> Limits(RaftHostOptions options)
+    private IEnumerable<string> CheckLimits(RaftHostOptions options)
     {
         if (options.SnapshotEveryEntries < 1)
             yield return Sentence(nameof(options.SnapshotEveryEntries), options.SnapshotEveryEntries, "at least 1");
@@ -102,7 +102,7 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
             yield return Sentence(nameof(options.MaxPendingProposals), options.MaxPendingProposals, "at least 1");
     }
 
-    private IEnumerable<string> Secrets(RaftHostOptions options)
+    private IEnumerable<string> CheckSecrets(RaftHostOptions options)
     {
         // The value is not part of the message, because the message is logged.
         string key = prefix + nameof(options.Secret);
@@ -117,7 +117,7 @@ internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions
         }
     }
 
-    private IEnumerable<string> Path(RaftHostOptions options)
+    private IEnumerable<string> CheckPath(RaftHostOptions options)
     {
         if (options.PersistentStatePath is not { } path)
             yield break;

@@ -14,7 +14,7 @@ internal sealed class ClusterFormationStateMachine(PeerHello self)
     private bool _hasFounded;
 
     /// <summary>An existing cluster that this node has discovered. The node waits until the leader adds it.</summary>
-    public Founding? Existing { get; private set; }
+    public Founding? ExistingCluster { get; private set; }
 
     /// <summary>True if the node has connected to all configured members.</summary>
     public bool HasConnectedToAll => View() is not null;
@@ -77,7 +77,7 @@ internal sealed class ClusterFormationStateMachine(PeerHello self)
             return [new FormationStep.Found(founding)];
         }
 
-        Existing = founding;
+        ExistingCluster = founding;
         return [];
     }
 

@@ -13,7 +13,7 @@ internal static class FolderName
     private const int MaxPlainLength = 80;
 
     /// <summary>Returns the full path of a node's folder.</summary>
-    public static string In(string statePath, NodeId node) => Path.GetFullPath(Path.Combine(statePath, Of(node)));
+    public static string PathIn(string statePath, NodeId node) => Path.GetFullPath(Path.Combine(statePath, Of(node)));
 
     public static string Of(NodeId node)
     {

@@ -63,7 +63,7 @@ internal static class FoundingRecordFactory
     /// Returns where the log of a member begins. A node that was not a founder with state begins with an empty log and
     /// without members, and gets both from the leader.
     /// </summary>
-    public static SnapshotPoint BeginningFor(MemberId self, Founding founding) =>
+    public static SnapshotPoint LogStartFor(MemberId self, Founding founding) =>
         founding.Start.Configuration.IsVoter(self)
             ? founding.Start
             : new SnapshotPoint(LogIndex.Zero, Term.Zero, ClusterConfiguration.Empty);

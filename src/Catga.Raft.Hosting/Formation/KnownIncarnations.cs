@@ -10,7 +10,7 @@ internal sealed class KnownIncarnations
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<NodeId, (MemberId Member, Uri Endpoint)> _newest = [];
-    private readonly HashSet<MemberId> _ended = [];
+    private readonly HashSet<MemberId> _endedMembers = [];
 
     /// <summary>Checks a node that has been authenticated, and records it.</summary>
     /// <returns>Null if the node can connect; otherwise the reason why it cannot.</returns>
@@ -18,7 +18,7 @@ internal sealed class KnownIncarnations
     {
         lock (_lock)
         {
-            if (_ended.Contains(peer.Self))
+            if (_endedMembers.Contains(peer.Self))
             {
                 return $"The node {peer.Self.Node} at {peer.Endpoint} is running with an old state folder. It has "
                     + "since run with a newer one, which the cluster uses. Stop the node, delete the folder "
@@ -41,7 +41,7 @@ internal sealed class KnownIncarnations
             if (_newest.TryGetValue(peer.Self.Node, out (MemberId Member, Uri Endpoint) known)
                 && known.Member != peer.Self)
             {
-                _ended.Add(known.Member);
+                _endedMembers.Add(known.Member);
             }
 
             _newest[peer.Self.Node] = (peer.Self, peer.Endpoint);
@@ -53,7 +53,7 @@ internal sealed class KnownIncarnations
     public bool HasEnded(MemberId member)
     {
         lock (_lock)
-            return _ended.Contains(member);
+            return _endedMembers.Contains(member);
     }
 
     /// <summary>Removes a node that has left the cluster, so that another node can use its name and endpoint.</summary>

@@ -7,9 +7,9 @@ internal static class PeerCompatibilityCheck
 {
     /// <summary>Returns null if the nodes can connect; otherwise a message that describes the mismatch.</summary>
     public static string? Of(PeerHello self, PeerHello peer) =>
-        OfNames(self, peer) ?? OfClusters(self, peer) ?? OfLevels(self, peer);
+        CompareNames(self, peer) ?? CompareClusters(self, peer) ?? CompareLevels(self, peer);
 
-    private static string? OfNames(PeerHello self, PeerHello peer)
+    private static string? CompareNames(PeerHello self, PeerHello peer)
     {
         if (self.Self == peer.Self && self.Endpoint == peer.Endpoint)
             return $"This node, {self.Self.Node} at {self.Endpoint}, has connected to itself.";
@@ -20,7 +20,7 @@ internal static class PeerCompatibilityCheck
             : null;
     }
 
-    private static string? OfClusters(PeerHello self, PeerHello peer)
+    private static string? CompareClusters(PeerHello self, PeerHello peer)
     {
         if (self.Founding is { } own && peer.Founding is { } other)
         {
@@ -37,7 +37,7 @@ internal static class PeerCompatibilityCheck
             : $"{self.Self.Node} is configured with the members {List(self)}; {peer.Self.Node} with {List(peer)}.";
     }
 
-    private static string? OfLevels(PeerHello self, PeerHello peer) => TooOld(self, peer) ?? TooOld(peer, self);
+    private static string? CompareLevels(PeerHello self, PeerHello peer) => TooOld(self, peer) ?? TooOld(peer, self);
 
     private static string? TooOld(PeerHello one, PeerHello other) =>
         one.SupportedFeatureLevel < other.CommittedFeatureLevel

@@ -42,9 +42,9 @@ public static class RaftRecovery
         NodeId node = plan.NodeId ?? EndpointName.DefaultNode(endpoint);
         SnapshotHeader header = ReadWhole(backup, state);
 
-        string folder = FolderName.In(plan.StatePath, node);
+        string folder = FolderName.PathIn(plan.StatePath, node);
         RecoveryFolderOperations.RequireEmpty(folder);
-        StoredIdentity identity = RecoveredClusterIdentityFactory.Found(
+        StoredIdentity identity = RecoveredClusterIdentityFactory.FoundCluster(
             node, endpoint, plan.Members, header.Point.Configuration, header.Cluster!.Value,
             (header.Point.Index, header.Point.Term), clock ?? TimeProvider.System);
         string aside = RecoveryFolderNames.Restoring(folder);
@@ -82,12 +82,12 @@ public static class RaftRecovery
 
         using SurvivingNode survivor = SurvivingNode.Open(folder, node, state);
         Uri endpoint = EndpointName.Normalise(plan.LocalEndpoint ?? survivor.Endpoint);
-        StoredIdentity identity = RecoveredClusterIdentityFactory.Found(
-            survivor.Node, endpoint, plan.Members, survivor.Configuration, survivor.Cluster, survivor.Last, time);
+        StoredIdentity identity = RecoveredClusterIdentityFactory.FoundCluster(
+            survivor.Node, endpoint, plan.Members, survivor.Configuration, survivor.Cluster, survivor.LastEntry, time);
         RecoveryFolderOperations.Fill(aside, identity, survivor.Write);
         string kept = RecoveryFolderOperations.Archive(folder, time, survivor.Release);
         RecoveryFolderOperations.PutInPlace(aside, folder);
-        return Describe(identity, folder, survivor.Last.Index, kept);
+        return Describe(identity, folder, survivor.LastEntry.Index, kept);
     }
 
     // An earlier recovery was interrupted between the two renames. The new folder is complete, because the old one is
@@ -127,7 +127,7 @@ public static class RaftRecovery
 /// <summary>Creates the identity of a cluster that one node starts alone.</summary>
 internal static class RecoveredClusterIdentityFactory
 {
-    public static StoredIdentity Found(
+    public static StoredIdentity FoundCluster(
         NodeId node,
         Uri endpoint,
         IReadOnlyList<Uri>? members,

@@ -15,11 +15,11 @@ internal static class RecoveryFolderOperations
     {
         NodeId? node = plan.NodeId
             ?? (plan.LocalEndpoint is { } named ? EndpointName.DefaultNode(EndpointName.Normalise(named)) : null);
-        return (node is { } one ? FolderName.In(plan.StatePath, one) : Only(plan.StatePath), node);
+        return (node is { } one ? FolderName.PathIn(plan.StatePath, one) : FindOnlyFolder(plan.StatePath), node);
     }
 
     /// <summary>Returns the folder of the only node that has state in a path.</summary>
-    private static string Only(string statePath)
+    private static string FindOnlyFolder(string statePath)
     {
         string[] folders = Directory.Exists(statePath)
             ? [.. Directory.GetDirectories(statePath).Select(RecoveryFolderNames.PlaceOf).OfType<string>().Distinct()]

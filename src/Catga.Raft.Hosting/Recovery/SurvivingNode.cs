@@ -18,7 +18,7 @@ internal sealed class SurvivingNode : IDisposable
         Cluster = loaded.Founding.Id;
         Configuration = loaded.Configuration;
         LogIndex last = durable.Entries is [.., LogEntry entry] ? entry.Index : durable.Snapshot.Index;
-        Last = (last, durable.Term);
+        LastEntry = (last, durable.Term);
     }
 
     public NodeId Node { get; }
@@ -28,7 +28,7 @@ internal sealed class SurvivingNode : IDisposable
     public ClusterConfiguration Configuration { get; }
 
     /// <summary>The last index in its log, and its term.</summary>
-    public (LogIndex Index, Term Term) Last { get; }
+    public (LogIndex Index, Term Term) LastEntry { get; }
 
     /// <summary>The URL at which its cluster reached the node.</summary>
     public Uri Endpoint => Configuration.AddressOf(Node) is { } address
@@ -49,7 +49,7 @@ internal sealed class SurvivingNode : IDisposable
             }
 
             LoadedState loaded = LoadedState.From(storage, identity, FeatureLevels.Newest);
-            if (!loaded.Knows(identity.Self))
+            if (!loaded.WasMember(identity.Self))
             {
                 loaded.Content?.Dispose();
                 throw new NodeStorageException(

@@ -9,10 +9,10 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
 {
     private const int EntriesAtOnce = 64;
 
-    private readonly Dictionary<LogIndex, (Term Term, PendingRequest PendingRequest)> _waiting = [];
+    private readonly Dictionary<LogIndex, (Term Term, PendingRequest PendingRequest)> _waitingRequests = [];
     private ClusterConfiguration _configuration = ClusterConfiguration.Empty;
     private Term _appliedTerm;
-    private Term _deposed = new(-1);
+    private Term _deposedTerm = new(-1);
     private long _appliedIndex;
     private volatile bool _isStopped;
 
@@ -52,15 +52,15 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
     /// <summary>Completes a request when an entry is applied.</summary>
     public void Await(PendingRequest request, LogIndex index, Term term)
     {
-        if (_isStopped || index <= AppliedIndex || (term <= _deposed && !request.LeaveOpen()))
+        if (_isStopped || index <= AppliedIndex || (term <= _deposedTerm && !request.LeaveOpen()))
         {
             request.CompleteUnknown();
             return;
         }
 
-        if (_waiting.Remove(index, out (Term Term, PendingRequest PendingRequest) older))
+        if (_waitingRequests.Remove(index, out (Term Term, PendingRequest PendingRequest) older))
             older.PendingRequest.CompleteUnknown();
-        _waiting[index] = (term, request);
+        _waitingRequests[index] = (term, request);
     }
 
     /// <summary>Completes a read. Everything that it must see has been applied.</summary>
@@ -77,7 +77,7 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
     {
         if (entries.Count <= EntriesAtOnce)
         {
-            services.Applying.Post(() => Apply(entries));
+            services.ApplyThread.Post(() => Apply(entries));
             return;
         }
 
@@ -85,7 +85,7 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
         foreach (LogEntry[] part in entries.Chunk(EntriesAtOnce))
         {
             bool isLast = part[^1].Index == entries[^1].Index;
-            services.Applying.Post(() => Apply(part, mayTakeSnapshot: isLast));
+            services.ApplyThread.Post(() => Apply(part, mayTakeSnapshot: isLast));
         }
     }
 
@@ -114,28 +114,28 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
     /// <summary>Completes requests after leadership is lost. The next leader may commit or replace them.</summary>
     public void OnLeadershipLost(Term term)
     {
-        _deposed = term;
-        foreach ((LogIndex index, (Term accepted, PendingRequest request)) in _waiting.ToArray())
+        _deposedTerm = term;
+        foreach ((LogIndex index, (Term accepted, PendingRequest request)) in _waitingRequests.ToArray())
         {
             if (accepted <= term && !request.LeaveOpen())
-                _waiting.Remove(index);
+                _waitingRequests.Remove(index);
         }
     }
 
     /// <summary>Completes all waiting requests as unknown, because nothing more will be applied.</summary>
     public void CompleteAllUnknown()
     {
-        foreach ((_, PendingRequest request) in _waiting.Values)
+        foreach ((_, PendingRequest request) in _waitingRequests.Values)
             request.CompleteUnknown();
-        _waiting.Clear();
+        _waitingRequests.Clear();
     }
 
     // Terms rise along the log, so no entry of an earlier term can follow this one.
     private void RefuseEarlier(LogEntry entry)
     {
-        foreach ((LogIndex index, (Term accepted, PendingRequest request)) in _waiting.ToArray())
+        foreach ((LogIndex index, (Term accepted, PendingRequest request)) in _waitingRequests.ToArray())
         {
-            if (index > entry.Index && accepted < entry.Term && _waiting.Remove(index))
+            if (index > entry.Index && accepted < entry.Term && _waitingRequests.Remove(index))
                 request.Refuse(new Refusal(RefusalReason.NotLeader, Leader: null, entry.Term));
         }
     }
@@ -165,7 +165,7 @@ internal sealed class Applier(NodeServices services, SnapshotTaker snapshots, Ac
 
     private void Answer(LogEntry entry, object? result)
     {
-        if (!_waiting.Remove(entry.Index, out (Term Term, PendingRequest PendingRequest) waiting))
+        if (!_waitingRequests.Remove(entry.Index, out (Term Term, PendingRequest PendingRequest) waiting))
             return;
 
         // An entry of another term has been committed at this index, so the expected entry will never be applied.

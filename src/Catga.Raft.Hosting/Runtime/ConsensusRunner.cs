@@ -14,14 +14,14 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     private readonly Applier _applier;
     private readonly LeadershipLease _lease;
     private readonly RaftDriver _driver;
-    private readonly Dictionary<long, PendingRequest> _waiting = [];
+    private readonly Dictionary<long, PendingRequest> _waitingRequests = [];
     private readonly Dictionary<MemberId, LogIndex> _matches = [];
     private LogIndex _roundEnd;
     private TimeSpan _roundBegan;
     private long _nextId;
     private TimeSpan _now;
     private Term? _leads;
-    private Term? _announced;
+    private Term? _announcedTerm;
     private bool _isRetired;
 
     /// <summary>Creates the runner from the state on the disk. Consensus starts with <see cref="Begin"/>.</summary>
@@ -74,7 +74,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
         List<Proposal> taken = new(proposals.Count);
         foreach (PendingProposal proposal in proposals)
         {
-            if (!IsRefused(proposal) && proposal.TryTake())
+            if (!TryRefuse(proposal) && proposal.TryTake())
                 taken.Add(new Proposal(Register(proposal), proposal.Command));
         }
 
@@ -86,13 +86,13 @@ internal sealed class ConsensusRunner : IDriverEnvironment
 
     public void Read(PendingRequest request)
     {
-        if (!IsRefused(request))
+        if (!TryRefuse(request))
             Take(new RaftInput.Read(ReadClock(), Register(request)));
     }
 
     public void Change(PendingRequest request, MembershipChange change)
     {
-        if (!IsRefused(request))
+        if (!TryRefuse(request))
             Take(new RaftInput.ChangeMembership(ReadClock(), Register(request), change));
     }
 
@@ -104,7 +104,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
             where candidates.Contains(one) && (target is null || one.Node == target)
             orderby _matches.GetValueOrDefault(one) descending
             select (MemberId?)one).FirstOrDefault();
-        if (IsRefused(request))
+        if (TryRefuse(request))
             return;
         if (voter is { } to)
             Take(new RaftInput.TransferLeadership(ReadClock(), Register(request), to));
@@ -135,7 +135,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     public void Publish()
     {
         Status = _driver.Node.Status;
-        bool leads = Status.Role == RaftRole.Leader && Status.Term == _announced && !_isRetired;
+        bool leads = Status.Role == RaftRole.Leader && Status.Term == _announcedTerm && !_isRetired;
         _lease.Renew(Status.Term, leads ? Status.LeaseUntil : null);
     }
 
@@ -143,7 +143,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     public void Retire()
     {
         _isRetired = true;
-        _announced = null;
+        _announcedTerm = null;
         _lease.Lose();
         CompleteAllUnknown();
     }
@@ -151,10 +151,10 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     /// <summary>Completes all waiting requests as unknown, because this node will not learn their outcome.</summary>
     public void CompleteAllUnknown()
     {
-        foreach (PendingRequest request in _waiting.Values)
+        foreach (PendingRequest request in _waitingRequests.Values)
             request.CompleteUnknown();
-        _waiting.Clear();
-        _services.Applying.Post(_applier.CompleteAllUnknown);
+        _waitingRequests.Clear();
+        _services.ApplyThread.Post(_applier.CompleteAllUnknown);
     }
 
     /// <summary>Creates a <c>Refusal</c> that contains what this node knows about the leader.</summary>
@@ -174,7 +174,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
         if (_isRetired)
             return;
 
-        _services.Metrics.Sent(to, message);
+        _services.Metrics.RecordSent(to, message);
         _services.Transport.Send(to, message);
     }
 
@@ -199,18 +199,18 @@ internal sealed class ConsensusRunner : IDriverEnvironment
                 _applier.BeginToApply(entries);
                 break;
             case RaftEffect.Accepted(long id, LogIndex index, Term term)
-                when _waiting.Remove(id, out PendingRequest? request):
-                _services.Applying.Post(() => _applier.Await(request, index, term));
+                when _waitingRequests.Remove(id, out PendingRequest? request):
+                _services.ApplyThread.Post(() => _applier.Await(request, index, term));
                 break;
-            case RaftEffect.ReadReady(long id) when _waiting.Remove(id, out PendingRequest? request):
-                _services.Applying.Post(() => _applier.Ready(request));
+            case RaftEffect.ReadReady(long id) when _waitingRequests.Remove(id, out PendingRequest? request):
+                _services.ApplyThread.Post(() => _applier.Ready(request));
                 break;
             case RaftEffect.Refused(long id, RefusalReason reason, _)
-                when _waiting.Remove(id, out PendingRequest? request):
+                when _waitingRequests.Remove(id, out PendingRequest? request):
                 request.Refuse(RefusalFor(reason));
                 break;
             case RaftEffect.TransferEnded(long id, bool handedOver)
-                when _waiting.Remove(id, out PendingRequest? request):
+                when _waitingRequests.Remove(id, out PendingRequest? request):
                 if (handedOver)
                     request.Done(LogIndex.Zero, Term.Zero, result: null);
                 else
@@ -221,11 +221,11 @@ internal sealed class ConsensusRunner : IDriverEnvironment
                 break;
             case RaftEffect.BecameLeader(Term term):
                 // All earlier entries are applied first, so that an active leader has seen all that is committed.
-                _services.Applying.Post(() => _services.EventQueue.Post(() => Announce(term)));
+                _services.ApplyThread.Post(() => _services.EventQueue.Post(() => Announce(term)));
                 break;
             case RaftEffect.LostLeadership:
                 // The lease ends before this node sends anything that allows another one to become the leader.
-                _announced = null;
+                _announcedTerm = null;
                 _lease.Lose();
                 break;
         }
@@ -235,7 +235,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     {
         if (!_isRetired && _driver.Node.Status is { Role: RaftRole.Leader, LeaseUntil: not null } status
             && status.Term == term)
-            _announced = term;
+            _announcedTerm = term;
     }
 
     private void Take(RaftInput input)
@@ -260,14 +260,14 @@ internal sealed class ConsensusRunner : IDriverEnvironment
             // The snapshot is passed on before the driver continues, so it comes before all later entries.
             (SnapshotPoint point, Stream content) = _services.Storage.OpenSnapshot();
             HostLog.SnapshotInstalled(_services.Logger, point.Index.Value);
-            _services.Applying.Post(() => _applier.Begin(point, content));
+            _services.ApplyThread.Post(() => _applier.Begin(point, content));
         }
 
         _services.EventQueue.Perform(() =>
         {
             if (_isRetired)
                 return;
-            _driver.Stored();
+            _driver.OnStored();
             FollowRole();
         });
     }
@@ -277,13 +277,13 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     {
         Term? leads = _driver.Node.Status is { Role: RaftRole.Leader } status ? status.Term : null;
         if (_leads is { } former && leads != former)
-            _services.Applying.Post(() => _applier.OnLeadershipLost(former));
+            _services.ApplyThread.Post(() => _applier.OnLeadershipLost(former));
         if (leads != _leads)
             _matches.Clear();
         _leads = leads;
     }
 
-    private bool IsRefused(PendingRequest request)
+    private bool TryRefuse(PendingRequest request)
     {
         if (_isRetired)
             request.Refuse(new Refusal(RefusalReason.Stopped, Leader: null, Term.Zero));
@@ -292,7 +292,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
 
     private long Register(PendingRequest request)
     {
-        _waiting.Add(_nextId, request);
+        _waitingRequests.Add(_nextId, request);
         return _nextId++;
     }
 

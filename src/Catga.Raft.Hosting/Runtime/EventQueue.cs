@@ -13,7 +13,7 @@ internal sealed class EventQueue
     private List<Action> _work = [];
     private List<PendingProposal> _proposals = [];
     private Action? _runIteration;
-    private TimeSpan _due;
+    private TimeSpan _dueAt;
     private TimeSpan _wakesAt = TimeSpan.MaxValue;
     private bool _isIterating = true; // The event loop's thread owns the loop until it has started.
     private bool _holdsProposals;
@@ -85,7 +85,7 @@ internal sealed class EventQueue
         {
             while (!TryBeginDue(now, out TimeSpan wait))
             {
-                _wakesAt = _isIterating ? TimeSpan.MaxValue : _due;
+                _wakesAt = _isIterating ? TimeSpan.MaxValue : _dueAt;
                 Monitor.Wait(_gate, _isIterating ? Timeout.InfiniteTimeSpan : RoundUp(wait));
             }
 
@@ -100,7 +100,7 @@ internal sealed class EventQueue
     {
         lock (_gate)
         {
-            (_isIterating, _due, _holdsProposals) = (false, due, holdsProposals);
+            (_isIterating, _dueAt, _holdsProposals) = (false, due, holdsProposals);
             if (HasWork || _isClosed || due < _wakesAt)
                 Monitor.Pulse(_gate);
         }
@@ -143,7 +143,7 @@ internal sealed class EventQueue
 
     private bool TryBeginDue(Func<TimeSpan> now, out TimeSpan wait)
     {
-        wait = _isIterating ? TimeSpan.MaxValue : _due - now();
+        wait = _isIterating ? TimeSpan.MaxValue : _dueAt - now();
         return (HasWork || _isClosed || wait <= TimeSpan.Zero) && TryBegin();
     }
 }

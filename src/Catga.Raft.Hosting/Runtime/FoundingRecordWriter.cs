@@ -20,7 +20,7 @@ internal static class FoundingRecordWriter
         NodeServices services, StoredIdentity identity, Term term, Action<LoadedState> done)
     {
         Founding founding = identity.Founding!;
-        DurableState durable = new(FoundingRecordFactory.BeginningFor(identity.Self, founding)) { Term = term };
+        DurableState durable = new(FoundingRecordFactory.LogStartFor(identity.Self, founding)) { Term = term };
         services.Disk.Post(() =>
         {
             services.Storage.SaveIdentity(identity);
@@ -43,7 +43,7 @@ internal static class ClusterReformer
     /// <summary>Starts after all earlier work of the disk and the state has finished.</summary>
     public static void Begin(
         NodeServices services, Applier applier, LogIndex last, StoredIdentity identity, Action<LoadedState> done) =>
-        services.Disk.Post(() => services.Applying.Post(() => ApplyRest(services, applier, last, identity, done)));
+        services.Disk.Post(() => services.ApplyThread.Post(() => ApplyRest(services, applier, last, identity, done)));
 
     private static void ApplyRest(
         NodeServices services, Applier applier, LogIndex last, StoredIdentity identity, Action<LoadedState> done)
@@ -59,7 +59,7 @@ internal static class ClusterReformer
         services.Disk.Post(() =>
         {
             IReadOnlyList<LogEntry> entries = services.Storage.ReadEntries(next, EntriesAtOnce, BytesAtOnce);
-            services.Applying.Post(() =>
+            services.ApplyThread.Post(() =>
             {
                 if (entries.Count == 0)
                     throw new InvalidOperationException($"The log has no entry {next}, but ends at {last}.");

@@ -18,13 +18,13 @@ internal sealed class LeadershipLease(
             Holder? holder = Volatile.Read(ref _holder);
             if (holder is null)
                 return null;
-            if (now() < holder.Until)
+            if (now() < holder.ExpiresAt)
                 return holder.Leadership;
 
             // After a caller has seen that the lease is over, it must not continue. A later lease is a new leadership.
             lock (_lock)
             {
-                if (_holder == holder && now() >= holder.Until)
+                if (_holder == holder && now() >= holder.ExpiresAt)
                     End();
             }
 
@@ -33,7 +33,7 @@ internal sealed class LeadershipLease(
     }
 
     /// <summary>The time when the lease ends; the maximum value if there is none.</summary>
-    public TimeSpan EndsAt => Volatile.Read(ref _holder)?.Until ?? TimeSpan.MaxValue;
+    public TimeSpan EndsAt => Volatile.Read(ref _holder)?.ExpiresAt ?? TimeSpan.MaxValue;
 
     /// <summary>Renews the lease; null ends it.</summary>
     public void Renew(Term term, TimeSpan? leaseUntil)
@@ -41,13 +41,17 @@ internal sealed class LeadershipLease(
         lock (_lock)
         {
             TimeSpan time = now();
-            if (_holder is { } holder && (leaseUntil is null || holder.Leadership.Term != term || time >= holder.Until))
+            if (_holder is { } holder
+                && (leaseUntil is null || holder.Leadership.Term != term || time >= holder.ExpiresAt))
+            {
                 End();
+            }
+
             if (leaseUntil is not { } until || time >= until)
                 return;
 
             if (_holder is { } same)
-                same.Until = until;
+                same.ExpiresAt = until;
             else
                 Begin(term, until);
         }
@@ -88,7 +92,7 @@ internal sealed class LeadershipLease(
 
         public RaftLeadership Leadership => leadership;
 
-        public TimeSpan Until
+        public TimeSpan ExpiresAt
         {
             get => TimeSpan.FromTicks(Interlocked.Read(ref _untilTicks));
             set => Interlocked.Exchange(ref _untilTicks, value.Ticks);

@@ -7,7 +7,7 @@ namespace Catga.Raft.Hosting.Runtime;
 internal sealed record LoadedState(Founding Founding, DurableState Durable, Stream? Content)
 {
     /// <summary>The latest members that the log or the snapshot contains.</summary>
-    public ClusterConfiguration Configuration => Latest(Durable);
+    public ClusterConfiguration Configuration => LatestConfiguration(Durable);
 
     /// <summary>Reads the stored state. Called once.</summary>
     public static LoadedState From(IRaftStorage storage, StoredIdentity identity, int supportedFeatureLevel)
@@ -16,14 +16,14 @@ internal sealed record LoadedState(Founding Founding, DurableState Durable, Stre
             ?? throw new InvalidOperationException("The node has no cluster, so there is no state to load.");
         DurableState durable = storage.Load();
         if (IsWaitingToBeAdded(storage, identity.Self, founding, durable))
-            durable = durable with { Snapshot = FoundingRecordFactory.BeginningFor(identity.Self, founding) };
+            durable = durable with { Snapshot = FoundingRecordFactory.LogStartFor(identity.Self, founding) };
 
         // If the log starts at a number made from the current time, the first election must use a higher term than the
         // first entry.
         if (durable.Snapshot.Term > durable.Term)
             durable = durable with { Term = durable.Snapshot.Term, VotedFor = null };
 
-        int level = Latest(durable).FeatureLevel;
+        int level = LatestConfiguration(durable).FeatureLevel;
         if (level > supportedFeatureLevel)
         {
             throw new InvalidOperationException(
@@ -35,12 +35,12 @@ internal sealed record LoadedState(Founding Founding, DurableState Durable, Stre
     }
 
     /// <summary>Returns true if the node was a member according to its own log.</summary>
-    public bool Knows(MemberId self) =>
+    public bool WasMember(MemberId self) =>
         ClusterPhaseResolver.IsMember(Durable.Snapshot.Configuration, self)
         || Durable.Entries.Any(entry =>
             entry.Configuration is { } configuration && ClusterPhaseResolver.IsMember(configuration, self));
 
-    private static ClusterConfiguration Latest(DurableState durable) =>
+    private static ClusterConfiguration LatestConfiguration(DurableState durable) =>
         durable.Entries.LastOrDefault(entry => entry.Configuration is not null)?.Configuration
         ?? durable.Snapshot.Configuration;
 

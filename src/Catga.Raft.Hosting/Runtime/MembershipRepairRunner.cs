@@ -12,10 +12,10 @@ internal sealed class MembershipRepairRunner(NodeServices services, Action<Pendi
     private bool _isUnderWay;
     private bool _wasLeader;
     private TimeSpan _nextAt;
-    private MembershipChange? _refused;
+    private MembershipChange? _refusedChange;
 
     /// <summary>The endpoints at which nodes are to be added.</summary>
-    public IReadOnlyCollection<Uri> Wanted =>
+    public IReadOnlyCollection<Uri> EndpointsToAdd =>
         [.. _requests.Select(waiting => waiting.Request).OfType<RequestedMembershipChange.Add>()
             .Select(add => add.Endpoint)];
 
@@ -67,21 +67,21 @@ internal sealed class MembershipRepairRunner(NodeServices services, Action<Pendi
         ClusterConfiguration latest = consensus.Status.Configuration;
         MembershipChange? change =
             _requests.Select(waiting => waiting.Request.ChangeFor(latest)).FirstOrDefault(due => due is not null)
-            ?? MembershipRepairPlanner.NextChange(latest, self, connected, Wanted, _refused);
+            ?? MembershipRepairPlanner.NextChange(latest, self, connected, EndpointsToAdd, _refusedChange);
         if (change is null)
             return;
 
         // A cluster of only standby nodes would have no leader.
         if (change == new MembershipChange.Remove(self.Self) && !latest.Voters.Intersect(possibleLeaders).Any())
         {
-            Ended(change, latest, consensus.RefusalFor(RefusalReason.InvalidChange), now);
+            OnChangeEnded(change, latest, consensus.RefusalFor(RefusalReason.InvalidChange), now);
             return;
         }
 
         _isUnderWay = true;
         HostLog.ChangeProposed(services.Logger, change);
         consensus.Change(
-            new CallbackRequest(refusal => services.EventQueue.Post(() => Ended(change, latest, refusal, now))),
+            new CallbackRequest(refusal => services.EventQueue.Post(() => OnChangeEnded(change, latest, refusal, now))),
             change);
     }
 
@@ -115,10 +115,11 @@ internal sealed class MembershipRepairRunner(NodeServices services, Action<Pendi
         _requests.RemoveAll(waiting => waiting.Operation.IsAnswered);
     }
 
-    private void Ended(MembershipChange change, ClusterConfiguration configuration, Refusal? refusal, TimeSpan askedAt)
+    private void OnChangeEnded(
+        MembershipChange change, ClusterConfiguration configuration, Refusal? refusal, TimeSpan askedAt)
     {
         _isUnderWay = false;
-        _refused = refusal is null ? null : change;
+        _refusedChange = refusal is null ? null : change;
         if (refusal is null)
             return;
 

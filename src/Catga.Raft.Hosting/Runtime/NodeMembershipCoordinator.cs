@@ -15,7 +15,7 @@ internal sealed class NodeMembershipCoordinator
     private readonly MembershipRepairRunner _repair;
     private readonly PeerConnectionPlanner _peers;
     private readonly Applier _applier;
-    private readonly ClusterFormationStateMachine _forming;
+    private readonly ClusterFormationStateMachine _formation;
     private readonly RemovedMemberNotifier _removedMembers;
     private readonly JoinRequestResponder _joinRequests;
     private StoredIdentity _identity;
@@ -34,7 +34,7 @@ internal sealed class NodeMembershipCoordinator
         _peers = new PeerConnectionPlanner(services.Transport, self);
         _removedMembers = new RemovedMemberNotifier(services, _peers, incarnations);
         _joinRequests = new JoinRequestResponder(services, KnownPeers);
-        _forming = new ClusterFormationStateMachine(self);
+        _formation = new ClusterFormationStateMachine(self);
         SnapshotTaker snapshots = new(
             services, index => services.EventQueue.Post(() => Consensus?.SnapshotTaken(index)));
         _applier = new Applier(services, snapshots, committed => services.EventQueue.Post(() => Commit(committed)));
@@ -65,7 +65,7 @@ internal sealed class NodeMembershipCoordinator
         if (loaded is not null)
             StartConsensus(loaded);
         else if (!_self.JoinsExisting)
-            Take(_forming.Begin());
+            TakeSteps(_formation.Begin());
         Update();
     }
 
@@ -77,7 +77,7 @@ internal sealed class NodeMembershipCoordinator
         KnownPeers.OnPeerConnected(peer);
         Consensus?.OnPeerConnected(peer.Self);
         if (_identity.Founding is null)
-            Take(_forming.Meet(peer));
+            TakeSteps(_formation.Meet(peer));
         if (peer.Founding is { } theirs)
             MoveToNewCluster(theirs);
         if (_self.Founding is not { } founding)
@@ -102,7 +102,7 @@ internal sealed class NodeMembershipCoordinator
         if (message is FormationMessage.Members members)
             _joinRequests.Learn(members);
         else if (_identity.Founding is null)
-            Take(_forming.Hear(from, message));
+            TakeSteps(_formation.Hear(from, message));
         else if (_self.Founding is not { } founding)
             return;
         else if (message is FormationMessage.Ready)
@@ -131,13 +131,14 @@ internal sealed class NodeMembershipCoordinator
     public void Update()
     {
         if (_identity.Founding is null)
-            Take(_forming.Repeat());
+            TakeSteps(_formation.Repeat());
         _joinRequests.Answer(Committed);
         if (_self.AsksToJoin && Consensus?.Status.Leader is not null
             && ClusterPhaseResolver.IsMember(Committed, _self.Self))
             Volatile.Write(ref _self, _self with { AsksToJoin = false });
         _repair.Update(Consensus, _lease.Current is not null, this);
-        _peers.Update(Configuration, Committed, [.. _repair.Wanted, .. _joinRequests.For(_self)], _services.Now);
+        _peers.Update(
+            Configuration, Committed, [.. _repair.EndpointsToAdd, .. _joinRequests.EndpointsFor(_self)], _services.Now);
         SetPhase();
         if (_services.Options.PersistentStatePath is null && Phase == ClusterPhase.StateLost && Consensus is not null
             && ClusterPhaseResolver.IsFirstSurvivor(_self, Configuration, KnownPeers.KnownIncarnations(_self.Self)))
@@ -204,7 +205,7 @@ internal sealed class NodeMembershipCoordinator
         }
     }
 
-    private void Take(IReadOnlyList<FormationStep> steps)
+    private void TakeSteps(IReadOnlyList<FormationStep> steps)
     {
         foreach (FormationStep step in steps)
         {
@@ -239,14 +240,14 @@ internal sealed class NodeMembershipCoordinator
     {
         (Founding founding, DurableState durable, Stream? content) = loaded;
         _isBeginning = false;
-        _wasMember = loaded.Knows(_identity.Self);
+        _wasMember = loaded.WasMember(_identity.Self);
         SnapshotPoint start = durable.Snapshot;
-        _services.Applying.Post(() => _applier.Begin(start, content));
+        _services.ApplyThread.Post(() => _applier.Begin(start, content));
         Consensus = new ConsensusRunner(_services, _applier, _lease, _identity.Self, durable);
         HostLog.ClusterBegins(
             _services.Logger, founding.Id.Value, start.Index.Value, start.Term.Value, start.Configuration);
         if (_wasMember)
-            Describe(founding, start.Configuration.FeatureLevel);
+            UpdateHello(founding, start.Configuration.FeatureLevel);
         Consensus.Begin();
         Update();
     }
@@ -260,12 +261,12 @@ internal sealed class NodeMembershipCoordinator
         // Before its membership is committed, the node may still have to move to another cluster.
         bool isNew = _self.Founding is null || committed.FeatureLevel > _self.CommittedFeatureLevel;
         if (isNew && ClusterPhaseResolver.IsMember(committed, _self.Self) && _identity.Founding is { } founding)
-            Describe(founding, committed.FeatureLevel);
+            UpdateHello(founding, committed.FeatureLevel);
         Update();
     }
 
     /// <summary>Updates this node's hello, and notifies the connected nodes.</summary>
-    private void Describe(Founding founding, int featureLevel)
+    private void UpdateHello(Founding founding, int featureLevel)
     {
         Volatile.Write(ref _self, _self with { Founding = founding, CommittedFeatureLevel = featureLevel });
         foreach (MemberId peer in KnownPeers.ConnectedMembers)
@@ -292,7 +293,7 @@ internal sealed class NodeMembershipCoordinator
         IReadOnlyCollection<MemberId> incarnations = KnownPeers.KnownIncarnations(_self.Self);
         if (Consensus is null)
             return _reformRequest is not null ? ClusterPhase.StateLost
-                : ClusterPhaseResolver.WithoutCluster(_self, _forming.Existing, incarnations);
+                : ClusterPhaseResolver.WithoutCluster(_self, _formation.ExistingCluster, incarnations);
 
         bool isMember = ClusterPhaseResolver.IsStillMember(Configuration, Committed, _self.Self);
         _wasMember |= isMember;

@@ -14,8 +14,8 @@ internal sealed class NodeMetrics : IDisposable
     private readonly KeyValuePair<string, object?> _node;
     private readonly TimeSpan _heartbeatInterval;
     private readonly TimeProvider _clock;
-    private readonly Dictionary<MemberId, (long Round, long SentAt)> _unanswered = [];
-    private (MemberId Leader, Term Term, long At)? _heard;
+    private readonly Dictionary<MemberId, (long Round, long SentAt)> _unansweredRounds = [];
+    private (MemberId Leader, Term Term, long At)? _lastLeaderContact;
     private Term _lastElection;
     private long _logBytes;
 
@@ -55,23 +55,23 @@ internal sealed class NodeMetrics : IDisposable
             return;
 
         _lastElection = status.Term;
-        _unanswered.Clear(); // A new leader numbers its rounds from the start.
+        _unansweredRounds.Clear(); // A new leader numbers its rounds from the start.
         _elections.Add(1, _node);
     }
 
-    public void Sent(MemberId to, RaftMessage message)
+    public void RecordSent(MemberId to, RaftMessage message)
     {
         // One message at a time is measured for each member.
         if (_responseTime.Enabled && message is AppendEntries { Round: var round })
-            _unanswered.TryAdd(to, (round, _clock.GetTimestamp()));
+            _unansweredRounds.TryAdd(to, (round, _clock.GetTimestamp()));
     }
 
-    public void Received(MemberId from, RaftMessage message)
+    public void RecordReceived(MemberId from, RaftMessage message)
     {
         if (message is LeaderReply { Round: var round }
-            && _unanswered.TryGetValue(from, out (long Round, long SentAt) sent) && round >= sent.Round)
+            && _unansweredRounds.TryGetValue(from, out (long Round, long SentAt) sent) && round >= sent.Round)
         {
-            _unanswered.Remove(from);
+            _unansweredRounds.Remove(from);
             _responseTime.Record(
                 _clock.GetElapsedTime(sent.SentAt).TotalSeconds, _node, new(RaftTelemetry.Member, from.Node.Value));
         }
@@ -86,17 +86,17 @@ internal sealed class NodeMetrics : IDisposable
     {
         if (!_lateHeartbeats.Enabled)
         {
-            _heard = null;
+            _lastLeaderContact = null;
             return;
         }
 
         long now = _clock.GetTimestamp();
-        if (_heard is { } last && (last.Leader, last.Term) == (leader, term)
+        if (_lastLeaderContact is { } last && (last.Leader, last.Term) == (leader, term)
             && _clock.GetElapsedTime(last.At, now) > 2 * _heartbeatInterval)
         {
             _lateHeartbeats.Add(1, _node);
         }
 
-        _heard = (leader, term, now);
+        _lastLeaderContact = (leader, term, now);
     }
 }

@@ -30,13 +30,13 @@ internal sealed record NodeServices
     public required SerialThread Disk { get; init; }
 
     /// <summary>The only thread that calls the state.</summary>
-    public required SerialThread Applying { get; init; }
+    public required SerialThread ApplyThread { get; init; }
 
     /// <summary>Writes snapshots. This can take long, and the log continues meanwhile.</summary>
     public required SerialThread Snapshots { get; init; }
 
     /// <summary>Cancelled when the node stops, to end long operations.</summary>
-    public required CancellationToken Ending { get; init; }
+    public required CancellationToken StopToken { get; init; }
 
     public required EventQueue EventQueue { get; init; }
 

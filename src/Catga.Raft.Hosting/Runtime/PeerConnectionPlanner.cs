@@ -6,14 +6,14 @@ namespace Catga.Raft.Hosting.Runtime;
 /// <summary>Tells the transport which nodes to connect to. Must be called on the event loop.</summary>
 internal sealed class PeerConnectionPlanner(IRaftTransport transport, PeerHello self)
 {
-    private readonly Dictionary<Uri, TimeSpan> _leaving = [];
+    private readonly Dictionary<Uri, TimeSpan> _leavingPeers = [];
     private HashSet<Uri>? _current;
 
     /// <summary>Keeps the connection to a removed node for some time, so that the node learns of its removal.</summary>
     public void KeepUntil(string? address, TimeSpan until)
     {
         if (address is not null)
-            _leaving[new Uri(address)] = until;
+            _leavingPeers[new Uri(address)] = until;
     }
 
     /// <summary>
@@ -23,10 +23,10 @@ internal sealed class PeerConnectionPlanner(IRaftTransport transport, PeerHello 
     public void Update(
         ClusterConfiguration latest, ClusterConfiguration committed, IReadOnlyCollection<Uri> wanted, TimeSpan now)
     {
-        foreach ((Uri endpoint, TimeSpan until) in _leaving.ToArray())
+        foreach ((Uri endpoint, TimeSpan until) in _leavingPeers.ToArray())
         {
             if (now >= until)
-                _leaving.Remove(endpoint);
+                _leavingPeers.Remove(endpoint);
         }
 
         // This node can have another address than the cluster knows.
@@ -34,7 +34,7 @@ internal sealed class PeerConnectionPlanner(IRaftTransport transport, PeerHello 
             ? latest.Addresses.Concat(committed.Addresses)
                 .Where(member => member.Key != self.Self.Node.Value).Select(member => new Uri(member.Value))
             : self.Bootstrap;
-        HashSet<Uri> peers = [.. members, .. wanted, .. _leaving.Keys];
+        HashSet<Uri> peers = [.. members, .. wanted, .. _leavingPeers.Keys];
         peers.Remove(self.Endpoint);
         if (_current?.SetEquals(peers) == true)
             return;
@@ -50,12 +50,12 @@ internal sealed class RemovedMemberNotifier(
 {
     private const int ElectionTimeoutsConnected = 10;
 
-    private readonly HashSet<NodeId> _removed = [];
+    private readonly HashSet<NodeId> _removedNodes = [];
 
-    public bool Contains(NodeId node) => _removed.Contains(node);
+    public bool Contains(NodeId node) => _removedNodes.Contains(node);
 
     /// <summary>Records that this node has been removed, according to a member.</summary>
-    public void AddSelf(NodeId self) => _removed.Add(self);
+    public void AddSelf(NodeId self) => _removedNodes.Add(self);
 
     /// <summary>Finds the members that a new committed configuration has removed.</summary>
     public void Compare(ClusterConfiguration former, ClusterConfiguration committed)
@@ -65,7 +65,7 @@ internal sealed class RemovedMemberNotifier(
             if (committed.Members.Any(member => member.Node == removed.Node))
                 continue;
 
-            _removed.Add(removed.Node);
+            _removedNodes.Add(removed.Node);
             incarnations.Forget(removed.Node);
             peers.KeepUntil(
                 former.AddressOf(removed.Node),
@@ -73,7 +73,7 @@ internal sealed class RemovedMemberNotifier(
             services.Transport.Send(removed, new FormationMessage.Removed());
         }
 
-        _removed.RemoveWhere(node => committed.Members.Any(member => member.Node == node));
+        _removedNodes.RemoveWhere(node => committed.Members.Any(member => member.Node == node));
     }
 }
 
@@ -89,12 +89,12 @@ internal sealed class JoinRequestResponder(NodeServices services, KnownPeers kno
     public void Learn(FormationMessage.Members members) => _members = members.Endpoints;
 
     /// <summary>Returns the endpoints that this node connects to in order to join.</summary>
-    public IEnumerable<Uri> For(PeerHello self) => self.AsksToJoin ? [.. self.Bootstrap, .. _members] : [];
+    public IEnumerable<Uri> EndpointsFor(PeerHello self) => self.AsksToJoin ? [.. self.Bootstrap, .. _members] : [];
 
     /// <summary>Sends the member endpoints to every node that asks to join.</summary>
     public void Answer(ClusterConfiguration committed)
     {
-        knownPeers.Joined(committed);
+        knownPeers.RecordJoined(committed);
         FormationMessage.Members members = new([.. committed.Addresses.Values.Select(address => new Uri(address))]);
         foreach (PeerHello peer in knownPeers.Connected.Where(peer => peer.AsksToJoin && members.Endpoints.Count > 0))
             services.Transport.Send(peer.Self, members);

@@ -12,16 +12,17 @@ namespace Catga.Raft.Hosting.Runtime;
 /// </remarks>
 internal sealed class RaftDriver(RaftNode node, IDriverEnvironment environment)
 {
-    private readonly Queue<RaftEffect> _waiting = new();
-    private List<RaftEffect> _storing = [];
+    private readonly Queue<RaftEffect> _waitingEffects = new();
+    private List<RaftEffect> _effectsToStore = [];
     private bool _isPerforming;
 
     public RaftNode Node => node;
 
     /// <summary>True while effects wait for the disk.</summary>
-    public bool IsStoring => _storing.Count > 0;
+    public bool IsStoring => _effectsToStore.Count > 0;
 
-    private bool IsVoteWaiting => _storing.Concat(_waiting).Any(static effect => effect is RaftEffect.PersistVote);
+    private bool IsVoteWaiting =>
+        _effectsToStore.Concat(_waitingEffects).Any(static effect => effect is RaftEffect.PersistVote);
 
     /// <summary>Passes an input to the node, and performs the effects that do not have to wait.</summary>
     public void Take(RaftInput input)
@@ -37,17 +38,17 @@ internal sealed class RaftDriver(RaftNode node, IDriverEnvironment environment)
             else if (effect is RaftEffect.Send { Message: Ping or PingReply } send && !IsVoteWaiting)
                 environment.Send(send.To, send.Message);
             else
-                _waiting.Enqueue(effect);
+                _waitingEffects.Enqueue(effect);
         }
 
         Perform();
     }
 
     /// <summary>Continues after the effects passed to <see cref="IDriverEnvironment.Store"/> are durable.</summary>
-    public void Stored()
+    public void OnStored()
     {
-        List<RaftEffect> stored = _storing;
-        _storing = [];
+        List<RaftEffect> stored = _effectsToStore;
+        _effectsToStore = [];
         foreach (RaftEffect effect in stored)
         {
             if (InputAfter(effect) is { } input)
@@ -63,12 +64,12 @@ internal sealed class RaftDriver(RaftNode node, IDriverEnvironment environment)
             return; // The environment completed synchronously. The loop below handles the new effects.
 
         _isPerforming = true;
-        while (!IsStoring && _waiting.TryPeek(out RaftEffect? effect))
+        while (!IsStoring && _waitingEffects.TryPeek(out RaftEffect? effect))
         {
             if (IsStored(effect))
                 Store();
             else
-                Execute(_waiting.Dequeue());
+                Execute(_waitingEffects.Dequeue());
         }
 
         _isPerforming = false;
@@ -76,9 +77,9 @@ internal sealed class RaftDriver(RaftNode node, IDriverEnvironment environment)
 
     private void Store()
     {
-        while (_waiting.TryPeek(out RaftEffect? effect) && IsStored(effect))
-            _storing.Add(_waiting.Dequeue());
-        environment.Store(_storing);
+        while (_waitingEffects.TryPeek(out RaftEffect? effect) && IsStored(effect))
+            _effectsToStore.Add(_waitingEffects.Dequeue());
+        environment.Store(_effectsToStore);
     }
 
     private void Execute(RaftEffect effect)
@@ -128,7 +129,7 @@ internal interface IDriverEnvironment
     void ArmTimer(TimeSpan at);
 
     /// <summary>
-    /// Writes effects and makes them durable with one flush. After that, it must call <see cref="RaftDriver.Stored"/>
+    /// Writes effects and makes them durable with one flush. After that, it must call <see cref="RaftDriver.OnStored"/>
     /// on the driver's thread, immediately or later. If a snapshot is installed, the state must be restored before that
     /// call.
     /// </summary>

@@ -15,15 +15,15 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     private readonly Func<IRaftStorage> _openStorage;
     private readonly IHostApplicationLifetime? _lifetime;
     private readonly Task? _requestsEnded;
-    private readonly Lazy<Task> _started;
+    private readonly Lazy<Task> _startTask;
     private readonly Lazy<Task> _stop;
     private readonly Lazy<Task> _end;
     private readonly ILogger _logger;
     private readonly SubscriberNotifier<RaftLeadership?> _leadershipSubscribers;
     private readonly SubscriberNotifier<RaftHostStatus> _statusSubscribers;
     private readonly Action _proposalEnded;
-    private RunningNode? _running;
-    private int _pending;
+    private RunningNode? _runningNode;
+    private int _pendingCount;
     private Exception? _failure;
 
     public RaftHost(
@@ -38,18 +38,18 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
     {
         (_options, _state, _openStorage, _transport) = (options.Value, state, openStorage, transport);
         (_clock, _logger, _lifetime, _requestsEnded) = (clock, logger, lifetime, requestsEnded);
-        (_started, _stop, _end) = (new(OpenAsync), new(HandOverAndEndAsync), new(EndAsync));
+        (_startTask, _stop, _end) = (new(OpenAsync), new(HandOverAndEndAsync), new(EndAsync));
         _leadershipSubscribers = new SubscriberNotifier<RaftLeadership?>(keepsAll: true, logger);
         _statusSubscribers = new SubscriberNotifier<RaftHostStatus>(keepsAll: false, logger);
-        _proposalEnded = () => Interlocked.Decrement(ref _pending);
+        _proposalEnded = () => Interlocked.Decrement(ref _pendingCount);
     }
 
-    public RaftHostStatus Status => _running?.StatusPublisher.Current ?? StatusPublisher.BeforeStart(_options);
+    public RaftHostStatus Status => _runningNode?.StatusPublisher.Current ?? StatusPublisher.InitialStatus(_options);
 
-    public RaftLeadership? Leadership => _running?.Lease.Current;
+    public RaftLeadership? Leadership => _runningNode?.Lease.Current;
 
     private RunningNode Running =>
-        _running ?? throw new InvalidOperationException("The node has not been started yet.");
+        _runningNode ?? throw new InvalidOperationException("The node has not been started yet.");
 
     public IDisposable OnLeadershipChanged(Action<RaftLeadership?> changed) => _leadershipSubscribers.Add(changed);
 
@@ -61,14 +61,14 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
             return ValueTask.FromCanceled<ProposalOutcome>(cancellationToken);
         if (command.Length > _options.MaxCommandBytes)
             return new(new ProposalOutcome.Refused(RefusalNow(RefusalReason.TooLarge)));
-        if (Interlocked.Increment(ref _pending) > _options.MaxPendingProposals)
+        if (Interlocked.Increment(ref _pendingCount) > _options.MaxPendingProposals)
         {
-            Interlocked.Decrement(ref _pending);
+            Interlocked.Decrement(ref _pendingCount);
             return new(new ProposalOutcome.Refused(RefusalNow(RefusalReason.Busy)));
         }
 
         PendingProposal proposal = new(command, _proposalEnded);
-        if (_running?.Services.EventQueue.Perform(proposal) != true)
+        if (_runningNode?.Services.EventQueue.Perform(proposal) != true)
             proposal.Refuse(RefusalNow(RefusalReason.Stopped));
         return cancellationToken.CanBeCanceled
             ? AwaitAsync(proposal, cancellationToken)
@@ -113,9 +113,9 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
         RunAsync(RefusalReason.StateLost, (membership, request) => membership.Reform(request), cancellationToken);
 
     /// <summary>Opens the stored state, and starts the node unless it runs. Does not wait for a cluster.</summary>
-    public void Start() => _ = _started.Value;
+    public void Start() => _ = _startTask.Value;
 
-    public Task StartAsync(CancellationToken cancellationToken) => _started.Value;
+    public Task StartAsync(CancellationToken cancellationToken) => _startTask.Value;
 
     /// <summary>
     /// Called before the server stops. The node continues until all requests have been handled, and must end before the
@@ -176,7 +176,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
         RunningNode running = Running;
         running.Services.EventQueue.Perform(() =>
         {
-            running.Services.Metrics.Received(from, message);
+            running.Services.Metrics.RecordReceived(from, message);
             running.Membership.OnMessage(from, message);
         });
     }
@@ -205,7 +205,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
         CancellationToken cancellationToken)
     {
         PendingOperation operation = new(whenUnknown);
-        bool isTaken = _running is { } running && running.Services.EventQueue.Post(() =>
+        bool isTaken = _runningNode is { } running && running.Services.EventQueue.Post(() =>
         {
             if (running.Membership.Phase != ClusterPhase.Member && whenUnknown != RefusalReason.StateLost)
                 running.Membership.Refuse(operation);
@@ -219,7 +219,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
 
     private Refusal RefusalNow(RefusalReason reason)
     {
-        RaftStatus? raft = _running?.StatusPublisher.Current.Raft;
+        RaftStatus? raft = _runningNode?.StatusPublisher.Current.Raft;
         return new Refusal(reason, raft?.Leader?.Node, raft?.Term ?? Term.Zero);
     }
 
@@ -231,10 +231,10 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
 
     private Task OpenAsync()
     {
-        _running = RunningNode.Open(
+        _runningNode = RunningNode.Open(
             _options, _state, _openStorage(), _transport, _clock, _logger, Fail, _leadershipSubscribers,
             _statusSubscribers);
-        _running.Loop.Start();
+        _runningNode.Loop.Start();
         _transport.Start(this);
         return Task.CompletedTask;
     }
@@ -268,7 +268,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
 
     private async Task EndAsync()
     {
-        if (_running is not { } running)
+        if (_runningNode is not { } running)
             return;
 
         await _transport.DisposeAsync().ConfigureAwait(false);
@@ -277,13 +277,13 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
 
     private void Fail(Exception exception)
     {
-        if (_running?.TryFail() != true)
+        if (_runningNode?.TryFail() != true)
             return;
 
         _failure = exception;
         if (exception is ReplacedEntriesException && _options.PersistentStatePath is { } path)
         {
-            string folder = FolderName.In(path, RunningNode.NameOf(_options));
+            string folder = FolderName.PathIn(path, RunningNode.NameOf(_options));
             HostLog.EntriesReplaced(_logger, exception, folder);
         }
         else

@@ -8,14 +8,14 @@ namespace Catga.Raft.Hosting.Runtime;
 /// <summary>The threads and services of a node from startup to shutdown.</summary>
 internal sealed class RunningNode
 {
-    private readonly CancellationTokenSource _ending;
+    private readonly CancellationTokenSource _stopSource;
     private int _hasFailed;
 
     private RunningNode(
         NodeServices services, CancellationTokenSource ending, PeerHello self, StoredIdentity identity,
         SubscriberNotifier<RaftLeadership?> leaderships, SubscriberNotifier<RaftHostStatus> notifier)
     {
-        (Services, _ending) = (services, ending);
+        (Services, _stopSource) = (services, ending);
         Lease = new LeadershipLease(() => services.Now, leaderships, services.Logger);
         Membership = new NodeMembershipCoordinator(services, Lease, KnownIncarnations, identity, self);
         StatusPublisher = new StatusPublisher(
@@ -70,15 +70,15 @@ internal sealed class RunningNode
                 Transport = transport,
                 State = state,
                 Disk = new SerialThread("raft disk", fail, clock),
-                Applying = new SerialThread("raft applier", fail, clock),
+                ApplyThread = new SerialThread("raft applier", fail, clock),
                 Snapshots = new SerialThread("raft snapshot", fail, clock),
-                Ending = ending.Token,
+                StopToken = ending.Token,
                 EventQueue = new EventQueue(),
                 Logger = logger,
                 Metrics = new NodeMetrics(NameOf(options), options.HeartbeatInterval, clock),
                 Fail = fail,
             };
-            PeerHello self = Describe(options, identity, loaded);
+            PeerHello self = CreateHello(options, identity, loaded);
             HostLog.Started(logger, self.Self, self.Endpoint, self.Bootstrap.Count);
             if (!self.JoinsExisting && self.Bootstrap.Count % 2 == 0 && options.WarnsOfEvenCount)
                 HostLog.EvenNumber(logger, self.Bootstrap.Count);
@@ -109,10 +109,10 @@ internal sealed class RunningNode
     public void End()
     {
         Loop.End();
-        _ending.Cancel();
+        _stopSource.Cancel();
         Services.Snapshots.End();
         Services.Disk.End();
-        Services.Applying.End();
+        Services.ApplyThread.End();
         Services.Storage.Dispose();
         Services.Metrics.Dispose();
     }
@@ -136,12 +136,12 @@ internal sealed class RunningNode
         return created;
     }
 
-    private static PeerHello Describe(RaftHostOptions options, StoredIdentity identity, LoadedState? loaded) => new()
+    private static PeerHello CreateHello(RaftHostOptions options, StoredIdentity identity, LoadedState? loaded) => new()
     {
         Self = identity.Self,
         Endpoint = EndpointName.Normalise(options.LocalEndpoint!),
         Bootstrap = BootstrapOf(options),
-        Founding = loaded?.Knows(identity.Self) == true ? identity.Founding : null,
+        Founding = loaded?.WasMember(identity.Self) == true ? identity.Founding : null,
         JoinsExisting = options.JoinsExisting || options.IsObserver,
         AsksToJoin = options.JoinsExisting || options.IsObserver,
         IsStandby = options.IsStandby,

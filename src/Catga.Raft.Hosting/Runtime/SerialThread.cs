@@ -4,17 +4,17 @@ namespace Catga.Raft.Hosting.Runtime;
 internal sealed class SerialThread
 {
     private readonly object _gate = new();
-    private readonly Action<Exception> _failed;
+    private readonly Action<Exception> _onFailure;
     private readonly TimeProvider _clock;
     private readonly Thread _thread;
-    private Queue<Action> _waiting = new();
+    private Queue<Action> _waitingWork = new();
     private bool _isEnding;
     private volatile bool _isAbandoned;
     private long _begunAt;
 
     public SerialThread(string name, Action<Exception> failed, TimeProvider clock)
     {
-        (_failed, _clock) = (failed, clock);
+        (_onFailure, _clock) = (failed, clock);
         _thread = new Thread(Run) { Name = name, IsBackground = true };
         _thread.Start();
     }
@@ -31,8 +31,8 @@ internal sealed class SerialThread
             if (_isEnding)
                 return;
 
-            _waiting.Enqueue(work);
-            if (_waiting.Count == 1)
+            _waitingWork.Enqueue(work);
+            if (_waitingWork.Count == 1)
                 Monitor.Pulse(_gate);
         }
     }
@@ -85,7 +85,7 @@ internal sealed class SerialThread
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            _failed(exception);
+            _onFailure(exception);
         }
         finally
         {
@@ -97,9 +97,9 @@ internal sealed class SerialThread
     {
         lock (_gate)
         {
-            while (_waiting.Count == 0 && !_isEnding)
+            while (_waitingWork.Count == 0 && !_isEnding)
                 Monitor.Wait(_gate);
-            (_waiting, taken) = (taken, _waiting);
+            (_waitingWork, taken) = (taken, _waitingWork);
             return taken.Count > 0;
         }
     }

@@ -45,11 +45,11 @@ internal sealed class SnapshotTaker(NodeServices services, Action<LogIndex> take
         {
             using (snapshot)
             using (stream)
-            using (PacedStream paced = new(stream, IsLate, services.Ending))
+            using (PacedStream paced = new(stream, IsLate, services.StopToken))
                 SnapshotContent.Write(snapshot, paced);
             services.Disk.Post(() => Publish(point));
         }
-        catch (OperationCanceledException) when (services.Ending.IsCancellationRequested)
+        catch (OperationCanceledException) when (services.StopToken.IsCancellationRequested)
         {
             // The incomplete snapshot is deleted at the next startup.
         }
@@ -73,7 +73,7 @@ internal sealed class SnapshotTaker(NodeServices services, Action<LogIndex> take
             taken(point.Index);
         }
 
-        services.Applying.Post(() => _isWriting = false);
+        services.ApplyThread.Post(() => _isWriting = false);
     }
 }
 

@@ -12,11 +12,11 @@ internal sealed class StatusPublisher(
     private static readonly TimeSpan DiskHangThreshold = TimeSpan.FromSeconds(10);
 
     private readonly StateFolderMonitor _folderMonitor = new(services);
-    private RaftHostStatus _current = BeforeStart(services.Options);
-    private Founding? _digested;
-    private (ClusterConfiguration? Latest, ClusterConfiguration Committed) _listed;
+    private RaftHostStatus _current = InitialStatus(services.Options);
+    private Founding? _digestedFounding;
+    private (ClusterConfiguration? Latest, ClusterConfiguration Committed) _listSource;
     private int _listedAt = -1;
-    private (Uri Peer, string Reason)? _refused;
+    private (Uri Peer, string Reason)? _lastRefusal;
 
     /// <summary>The current status, including entries that were applied after the last iteration.</summary>
     public RaftHostStatus Current
@@ -34,7 +34,7 @@ internal sealed class StatusPublisher(
     }
 
     /// <summary>Records that a connection was rejected. Must be called on the event loop.</summary>
-    public void RecordRejection(Uri peer, string reason) => _refused = (peer, reason);
+    public void RecordRejection(Uri peer, string reason) => _lastRefusal = (peer, reason);
 
     public void Publish()
     {
@@ -55,7 +55,7 @@ internal sealed class StatusPublisher(
             Problem = FindProblem(),
         };
         if (current.Cluster != former.Cluster && membership.Self.Founding is { } founding)
-            current = current with { LeftBehind = folders.ReportLeftBehind(founding, services.Logger) };
+            current = current with { UnusedNodeFolderWarning = folders.ReportLeftBehind(founding, services.Logger) };
         Volatile.Write(ref _current, current);
         if (current.IsDiskHanging && !former.IsDiskHanging)
             HostLog.DiskHangs(services.Logger, DiskHangThreshold);
@@ -64,7 +64,7 @@ internal sealed class StatusPublisher(
     }
 
     /// <summary>Returns the status of a node before the first iteration of its event loop.</summary>
-    public static RaftHostStatus BeforeStart(RaftHostOptions options)
+    public static RaftHostStatus InitialStatus(RaftHostOptions options)
     {
         Uri endpoint = EndpointName.Normalise(options.LocalEndpoint!);
         return new RaftHostStatus
@@ -107,7 +107,7 @@ internal sealed class StatusPublisher(
                 + "state.";
         }
 
-        return membership.Phase is ClusterPhase.Forming or ClusterPhase.Joining && _refused is var (peer, reason)
+        return membership.Phase is ClusterPhase.Forming or ClusterPhase.Joining && _lastRefusal is var (peer, reason)
             && membership.KnownPeers.Connected.All(each => each.Endpoint != peer)
             ? $"This node has not joined a cluster yet because a connection was rejected: {reason}"
             : null;
@@ -116,8 +116,8 @@ internal sealed class StatusPublisher(
     // The id is calculated only once for each founding.
     private ClusterId? ClusterOf(RaftHostStatus former) =>
         membership.Self.Founding is not { } founding ? null
-        : ReferenceEquals(founding, _digested) ? former.Cluster
-        : (_digested = founding).Id;
+        : ReferenceEquals(founding, _digestedFounding) ? former.Cluster
+        : (_digestedFounding = founding).Id;
 
     private static Uri? LeaderOf(RaftStatus? raft, RaftHostStatus former)
     {
@@ -131,13 +131,14 @@ internal sealed class StatusPublisher(
     // The list is created again only when the members or the connections have changed.
     private IReadOnlyList<HostMember> MembersOf(ClusterConfiguration? configuration, RaftHostStatus former)
     {
-        if (ReferenceEquals(configuration, _listed.Latest) && ReferenceEquals(membership.Committed, _listed.Committed)
+        if (ReferenceEquals(configuration, _listSource.Latest)
+            && ReferenceEquals(membership.Committed, _listSource.Committed)
             && membership.KnownPeers.Changes == _listedAt)
         {
             return former.Members;
         }
 
-        (_listed, _listedAt) = ((configuration, membership.Committed), membership.KnownPeers.Changes);
+        (_listSource, _listedAt) = ((configuration, membership.Committed), membership.KnownPeers.Changes);
         HostMember[] members = ListMembers(configuration);
         return former.Members.SequenceEqual(members) ? former.Members : members;
     }
@@ -154,7 +155,8 @@ internal sealed class StatusPublisher(
                let self = membership.Self
                let peer = member.Node == self.Self.Node ? self : membership.KnownPeers.Find(member.Node)
                select Describe(
-                   member.Node, new Uri(address), Counts(configuration, member), IsConnected(membership, member), peer),
+                   member.Node, new Uri(address), CountsInMajority(configuration, member),
+                   IsConnected(membership, member), peer),
         ];
     }
 
@@ -162,7 +164,7 @@ internal sealed class StatusPublisher(
     /// Returns true if a member counts toward the majority. For this node itself, that must be committed. In
     /// particular, it does not inherit the vote of an earlier incarnation, which has lost its data.
     /// </summary>
-    private bool Counts(ClusterConfiguration configuration, MemberId member)
+    private bool CountsInMajority(ClusterConfiguration configuration, MemberId member)
     {
         MemberId self = membership.Self.Self;
         return configuration.IsVoter(member)

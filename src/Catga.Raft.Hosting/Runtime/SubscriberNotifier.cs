@@ -34,7 +34,7 @@ internal sealed class SubscriberNotifier<T>(bool keepsAll, ILogger logger)
     private sealed class Subscriber(SubscriberNotifier<T> owner, Action<T> changed) : IDisposable, IThreadPoolWorkItem
     {
         private readonly Lock _lock = new();
-        private readonly Queue<T> _waiting = new();
+        private readonly Queue<T> _waitingItems = new();
         private bool _isRunning;
         private bool _isDisposed;
 
@@ -43,8 +43,8 @@ internal sealed class SubscriberNotifier<T>(bool keepsAll, ILogger logger)
             lock (_lock)
             {
                 if (!owner.KeepsAll)
-                    _waiting.Clear();
-                _waiting.Enqueue(news);
+                    _waitingItems.Clear();
+                _waitingItems.Enqueue(news);
                 if (_isRunning)
                     return;
                 _isRunning = true;
@@ -70,7 +70,7 @@ internal sealed class SubscriberNotifier<T>(bool keepsAll, ILogger logger)
         {
             lock (_lock)
             {
-                _isRunning = _waiting.TryDequeue(out news) && !_isDisposed;
+                _isRunning = _waitingItems.TryDequeue(out news) && !_isDisposed;
                 return _isRunning;
             }
         }

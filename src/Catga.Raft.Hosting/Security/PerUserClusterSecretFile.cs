@@ -138,7 +138,7 @@ internal static class DefaultSecret
     /// <returns>Null if other machines can reach the node, or if certificates identify the nodes.</returns>
     /// <exception cref="Storage.NodeStorageException">The secret cannot be stored or read safely.</exception>
     public static string? Find(Uri? local, PeerTlsOptions tls) =>
-        local is { IsAbsoluteUri: true } && Loopback.Covers(local.Host) && !IsReplacedByTls(local, tls)
+        local is { IsAbsoluteUri: true } && Loopback.IsLocalHost(local.Host) && !IsReplacedByTls(local, tls)
             ? PerUserClusterSecretFile.ReadOrCreate(PerUserClusterSecretFile.DefaultFolder)
             : null;
 

@@ -45,7 +45,7 @@ internal sealed class NodeStorage : IRaftStorage
     /// <summary>Opens the folder of a node on the disk, and locks it until the storage is disposed.</summary>
     public static NodeStorage OnDisk(string statePath, NodeId node, StorageSettings settings, ILogger logger)
     {
-        string folder = FolderName.In(statePath, node);
+        string folder = FolderName.PathIn(statePath, node);
         RecoveryFolderNames.Refuse(folder);
         NodeStorage storage = Open(DiskFiles.Take(folder, new SharingRetry(logger)), settings, logger);
         storage._lostFiles = new LostFileDetector(storage._files.Folder, logger);
@@ -69,12 +69,12 @@ internal sealed class NodeStorage : IRaftStorage
             if (IsFileError(exception))
                 throw AccessFailed(files.Folder, exception);
             if (exception is NodeStorageException { File: not null } damage)
-                throw damage.In(files.Folder);
+                throw damage.WithFolder(files.Folder);
             throw;
         }
     }
 
-    public void SaveIdentity(StoredIdentity identity) => Guarded(() =>
+    public void SaveIdentity(StoredIdentity identity) => RunGuarded(() =>
     {
         // The log is created before the identity. So if there is an identity without a log, the log has been lost.
         if (Identity is null)
@@ -83,7 +83,7 @@ internal sealed class NodeStorage : IRaftStorage
         Identity = identity;
     });
 
-    public DurableState Load() => Guarded(() =>
+    public DurableState Load() => RunGuarded(() =>
     {
         if (Identity?.Founding is null)
             throw new InvalidOperationException("The node has no cluster, so there is no state to load.");
@@ -91,12 +91,12 @@ internal sealed class NodeStorage : IRaftStorage
         SnapshotPoint start = Start;
         _journal?.Dispose();
         _journal = new JournalOpener(_files, _settings, _logger).Open(start, _snapshots.Newest is not null);
-        if (!_journal.Agrees(start.Index, start.Term))
+        if (!_journal.MatchesTerm(start.Index, start.Term))
         {
             // A snapshot was installed, or was taken before the log was durable on this node, and then the process
             // ended.
             if (_snapshots.Newest is not null)
-                NodeStorageLog.LogReplaced(_logger, _files.Folder, _journal.Last, start.Index);
+                NodeStorageLog.LogReplaced(_logger, _files.Folder, _journal.LastIndex, start.Index);
             _journal.StartAfter(start.Index, start.Term);
         }
 
@@ -111,27 +111,28 @@ internal sealed class NodeStorage : IRaftStorage
             VotedFor = vote.VotedFor,
             LastAcknowledged = vote.LastAcknowledged,
             LongestPromise = _journal.LastVote.LongestPromise,
-            Committed = _journal.Committed,
+            Committed = _journal.CommitIndex,
             Entries = entries,
         };
     });
 
-    public void Write(RaftEffect effect) => Guarded(() => Perform(effect));
+    public void Write(RaftEffect effect) => RunGuarded(() => Perform(effect));
 
-    public void Sync() => Guarded(() => Journal.Sync());
+    public void Sync() => RunGuarded(() => Journal.Sync());
 
     public IReadOnlyList<LogEntry> ReadEntries(LogIndex from, int maxEntries, int maxBytes) =>
-        Guarded(() => Journal.Read(from, maxEntries, maxBytes));
+        RunGuarded(() => Journal.Read(from, maxEntries, maxBytes));
 
     public SnapshotPiece ReadSnapshot(LogIndex asked, long offset, int maxBytes) =>
-        Guarded(() => _snapshots.Read(asked, offset, maxBytes) ?? new SnapshotPiece(Start, 0, default, IsLast: true));
+        RunGuarded(() =>
+            _snapshots.Read(asked, offset, maxBytes) ?? new SnapshotPiece(Start, 0, default, IsLast: true));
 
     public (SnapshotPoint Point, Stream Content) OpenSnapshot() =>
-        Guarded(() => (Start, _snapshots.OpenNewest() ?? Stream.Null));
+        RunGuarded(() => (Start, _snapshots.OpenNewest() ?? Stream.Null));
 
-    public Stream CreateSnapshot(SnapshotPoint point) => Guarded(() => _snapshots.CreateOwn(point));
+    public Stream CreateSnapshot(SnapshotPoint point) => RunGuarded(() => _snapshots.CreateOwn(point));
 
-    public bool PublishSnapshot(SnapshotPoint point) => Guarded(() => _snapshots.PublishOwn(point));
+    public bool PublishSnapshot(SnapshotPoint point) => RunGuarded(() => _snapshots.PublishOwn(point));
 
     public bool DetectLostFiles()
     {
@@ -205,26 +206,26 @@ internal sealed class NodeStorage : IRaftStorage
         }
     }
 
-    private void Guarded(Action action) => Guarded(() =>
+    private void RunGuarded(Action action) => RunGuarded(() =>
     {
         action();
         return true;
     });
 
-    private T Guarded<T>(Func<T> action)
+    private T RunGuarded<T>(Func<T> action)
     {
         ThrowIfFailed();
         try
         {
             return action();
         }
-        catch (Exception exception) when (Remember(exception))
+        catch (Exception exception) when (RememberFailure(exception))
         {
             throw AccessFailed(_files.Folder, exception);
         }
         catch (NodeStorageException damage) when (damage.File is not null)
         {
-            throw damage.In(_files.Folder);
+            throw damage.WithFolder(_files.Folder);
         }
     }
 
@@ -239,7 +240,7 @@ internal sealed class NodeStorage : IRaftStorage
     }
 
     // This is used as an exception filter: every exception is remembered, but only file errors are caught.
-    private bool Remember(Exception exception)
+    private bool RememberFailure(Exception exception)
     {
         _failure = exception;
         return IsFileError(exception);

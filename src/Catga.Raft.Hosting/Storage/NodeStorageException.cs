@@ -35,7 +35,7 @@ public sealed class NodeStorageException : Exception
     public long Offset { get; }
 
     /// <summary>Adds the folder and the remedy to an exception about a damaged file.</summary>
-    internal NodeStorageException In(string folder) => new(
+    internal NodeStorageException WithFolder(string folder) => new(
         $"{Message} The state in {folder} is damaged. If a majority of the nodes still have their state, move this "
         + "folder elsewhere and restart: the node then joins as a new member and gets the state from the others. "
         + "Otherwise, recover a surviving node, or restore a backup.",

@@ -9,7 +9,7 @@ internal sealed class ActiveRequestCounter
     private readonly TaskCompletionSource _allEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The server itself counts as one request until it accepts no more.
-    private int _running = 1;
+    private int _runningCount = 1;
     private int _isClosing;
 
     /// <summary>Completes when the server accepts no more requests and all requests have been handled.</summary>
@@ -17,7 +17,7 @@ internal sealed class ActiveRequestCounter
 
     public async Task HandleAsync(HttpContext context, RequestDelegate following)
     {
-        Interlocked.Increment(ref _running);
+        Interlocked.Increment(ref _runningCount);
         try
         {
             await following(context).ConfigureAwait(false);
@@ -37,7 +37,7 @@ internal sealed class ActiveRequestCounter
 
     private void Leave()
     {
-        if (Interlocked.Decrement(ref _running) == 0)
+        if (Interlocked.Decrement(ref _runningCount) == 0)
             _allEnded.TrySetResult();
     }
 }

@@ -4,7 +4,7 @@ namespace Catga.Raft.Hosting.Transport;
 internal sealed class BlockingStream(Stream inner) : Stream
 {
     /// <summary>Whether the asynchronous methods block. They can then only be ended by closing the stream.</summary>
-    public bool Blocks { get; set; }
+    public bool IsBlocking { get; set; }
 
     public override bool CanRead => true;
 
@@ -21,11 +21,11 @@ internal sealed class BlockingStream(Stream inner) : Stream
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        Blocks ? new(Read(buffer.Span)) : inner.ReadAsync(buffer, cancellationToken);
+        IsBlocking ? new(Read(buffer.Span)) : inner.ReadAsync(buffer, cancellationToken);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (!Blocks)
+        if (!IsBlocking)
             return inner.WriteAsync(buffer, cancellationToken);
         Write(buffer.Span);
         return default;
@@ -33,7 +33,7 @@ internal sealed class BlockingStream(Stream inner) : Stream
 
     public override Task FlushAsync(CancellationToken cancellationToken)
     {
-        if (!Blocks)
+        if (!IsBlocking)
             return inner.FlushAsync(cancellationToken);
         Flush();
         return Task.CompletedTask;

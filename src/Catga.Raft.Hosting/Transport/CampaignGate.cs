@@ -12,16 +12,17 @@ internal sealed class CampaignGate(TimeProvider clock, IHostApplicationLifetime?
     private const int MaxGap = 20;
 
     private readonly Lock _lock = new();
-    private volatile bool _hasGotRequest;
+    private volatile bool _isPortOpen;
     private (long First, long Last)? _attempts;
 
     /// <summary>Records a request. The port opens shortly before the application counts as started.</summary>
-    public void RecordRequest() => _hasGotRequest = true;
+    public void RecordRequest() => _isPortOpen = true;
 
     /// <summary>Decides whether this node may campaign to become the leader.</summary>
     public bool MayCampaign(TimeSpan electionTimeout)
     {
-        if (_hasGotRequest || lifetime?.ApplicationStarted.IsCancellationRequested != false)
+        bool hasApplicationStarted = lifetime?.ApplicationStarted.IsCancellationRequested != false;
+        if (_isPortOpen || hasApplicationStarted)
             return true;
 
         lock (_lock)

@@ -120,7 +120,7 @@ internal sealed class ConnectionNegotiator(
         {
             Peer = peer,
             Keys = keys,
-            DialledAt = dialledAt,
+            DialledUri = dialledAt,
             Reader = new FrameReader(channel.Source, new FrameCipher(keys.ReceiveFrames), options.MaxFrameBytes),
             Writer = new FrameWriter(stream, new FrameCipher(keys.SendFrames)),
         };
@@ -188,9 +188,9 @@ internal sealed record OpenedStream : IDisposable
     public required SessionKeys Keys { get; init; }
 
     /// <summary>The endpoint that this node connected to; null if the peer has opened the connection.</summary>
-    public required Uri? DialledAt { get; init; }
+    public required Uri? DialledUri { get; init; }
 
-    public bool IsDialledHere => DialledAt is not null;
+    public bool IsDialledHere => DialledUri is not null;
 
     public required FrameReader Reader { get; init; }
 

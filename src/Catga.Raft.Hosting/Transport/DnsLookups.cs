@@ -10,7 +10,7 @@ internal sealed class DnsLookups(Func<string, Task<IPAddress[]>> query, TimeProv
     public static readonly TimeSpan LateAnswerLifetime = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Lookup> _latest = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, Lookup> _lookups = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether connecting to a host depends on a DNS server.</summary>
     public static bool AreNeededFor(string host) =>
@@ -49,9 +49,9 @@ internal sealed class DnsLookups(Func<string, Task<IPAddress[]>> query, TimeProv
     {
         lock (_gate)
         {
-            return _latest.TryGetValue(host, out Lookup? lookup) && (!lookup.Result.IsCompleted || IsReusable(lookup))
+            return _lookups.TryGetValue(host, out Lookup? lookup) && (!lookup.Result.IsCompleted || IsReusable(lookup))
                 ? lookup
-                : _latest[host] = new Lookup(AskAsync(host));
+                : _lookups[host] = new Lookup(AskAsync(host));
         }
     }
 

@@ -84,12 +84,12 @@ internal class FailFastTcpConnector
         IPAddress[] addresses = IPAddress.TryParse(host, out IPAddress? literal)
             ? [literal]
             : await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false);
-        return Supported(addresses);
+        return SupportedAddresses(addresses);
     }
 
     // On Unix, even an asynchronous lookup blocks a thread of the pool, so a silent server could starve the pool.
     protected virtual Task<IPAddress[]> QueryAsync(string host) => Task.Factory.StartNew(
-        () => Supported(Dns.GetHostAddresses(host)),
+        () => SupportedAddresses(Dns.GetHostAddresses(host)),
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     protected virtual async Task<Socket> AttemptAsync(
@@ -111,7 +111,7 @@ internal class FailFastTcpConnector
         }
     }
 
-    private static IPAddress[] Supported(IPAddress[] addresses) =>
+    private static IPAddress[] SupportedAddresses(IPAddress[] addresses) =>
         [.. addresses.Where(each => Socket.OSSupportsIPv6 || each.AddressFamily == AddressFamily.InterNetwork)];
 
     // Address families alternate, so that several IPv6 addresses do not delay the first IPv4 address.

@@ -11,7 +11,7 @@ internal sealed class HeartbeatConnection(OpenedStream opened, Action abort, ITr
     // Only the newest pings matter.
     private const int MaxWaiting = 8;
 
-    private readonly Channel<RaftMessage> _waiting = Channel.CreateBounded<RaftMessage>(
+    private readonly Channel<RaftMessage> _waitingMessages = Channel.CreateBounded<RaftMessage>(
         new BoundedChannelOptions(MaxWaiting)
         {
             FullMode = BoundedChannelFullMode.DropOldest,
@@ -25,7 +25,7 @@ internal sealed class HeartbeatConnection(OpenedStream opened, Action abort, ITr
 
     public bool IsDialledHere => opened.IsDialledHere;
 
-    public void Send(RaftMessage message) => _waiting.Writer.TryWrite(message);
+    public void Send(RaftMessage message) => _waitingMessages.Writer.TryWrite(message);
 
     public void Close()
     {
@@ -35,7 +35,7 @@ internal sealed class HeartbeatConnection(OpenedStream opened, Action abort, ITr
             if (_isClosed)
                 return;
             _isClosed = true;
-            _waiting.Writer.TryComplete();
+            _waitingMessages.Writer.TryComplete();
             abort();
         }
     }
@@ -80,7 +80,7 @@ internal sealed class HeartbeatConnection(OpenedStream opened, Action abort, ITr
     private async Task WriteAllAsync()
     {
         ByteWriter writer = new();
-        while (await WaitAsync().ConfigureAwait(false) && _waiting.Reader.TryRead(out RaftMessage? message))
+        while (await WaitAsync().ConfigureAwait(false) && _waitingMessages.Reader.TryRead(out RaftMessage? message))
         {
             writer.Clear();
             MessageCodec.Write(writer, message);
@@ -90,7 +90,7 @@ internal sealed class HeartbeatConnection(OpenedStream opened, Action abort, ITr
     }
 
     // On the dialing side, the sender only wakes this thread, and never writes itself.
-    private ValueTask<bool> WaitAsync() => IsDialledHere ? new(Wait()) : _waiting.Reader.WaitToReadAsync();
+    private ValueTask<bool> WaitAsync() => IsDialledHere ? new(Wait()) : _waitingMessages.Reader.WaitToReadAsync();
 
-    private bool Wait() => _waiting.Reader.WaitToReadAsync().AsTask().GetAwaiter().GetResult();
+    private bool Wait() => _waitingMessages.Reader.WaitToReadAsync().AsTask().GetAwaiter().GetResult();
 }

@@ -45,7 +45,7 @@ internal sealed class HeartbeatConnections(RaftTransportOptions options, TimePro
         while (!main.Ended.IsCompleted && !_isClosed && options.HeartbeatFallbackAfter is not null)
         {
             // The main connection reports why a peer cannot be reached.
-            await dial(main.DialledAt ?? main.Peer.Endpoint).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await dial(main.DialledUri ?? main.Peer.Endpoint).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await main.Ended.WaitAsync(RedialDelay, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

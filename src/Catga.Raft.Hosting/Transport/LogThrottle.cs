@@ -4,23 +4,23 @@ namespace Catga.Raft.Hosting.Transport;
 internal sealed class LogThrottle(TimeProvider clock)
 {
     private const int MaxEntries = 1024;
-    private static readonly TimeSpan Again = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, (string Reason, long At)> _last = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Reason, long At)> _lastEntries = new(StringComparer.Ordinal);
 
     public bool ShouldLog(string peer, string reason)
     {
         lock (_gate)
         {
-            if (_last.TryGetValue(peer, out (string Reason, long At) last)
-                && last.Reason == reason && clock.GetElapsedTime(last.At) < Again)
+            if (_lastEntries.TryGetValue(peer, out (string Reason, long At) last)
+                && last.Reason == reason && clock.GetElapsedTime(last.At) < RepeatInterval)
                 return false;
 
             // Only an attack causes so many addresses. Some messages are then logged again.
-            if (_last.Count >= MaxEntries)
-                _last.Clear();
-            _last[peer] = (reason, clock.GetTimestamp());
+            if (_lastEntries.Count >= MaxEntries)
+                _lastEntries.Clear();
+            _lastEntries[peer] = (reason, clock.GetTimestamp());
             return true;
         }
     }
@@ -29,6 +29,6 @@ internal sealed class LogThrottle(TimeProvider clock)
     public void Forget(string peer)
     {
         lock (_gate)
-            _last.Remove(peer);
+            _lastEntries.Remove(peer);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class NodeConnector(FailFastTcpConnector connector, INodeAddress
     private static readonly TimeSpan LimitAfterFailure = TimeSpan.FromMilliseconds(500);
 
     // A caller's address can be that of a proxy, so it does not replace the address that this node has reached.
-    private readonly ConcurrentDictionary<Uri, IPAddress> _reached = new();
+    private readonly ConcurrentDictionary<Uri, IPAddress> _reachedAddresses = new();
     private readonly ConcurrentDictionary<Uri, IPAddress> _callers = new();
 
     /// <summary>Remembers the address from which an authenticated node has connected to this one.</summary>
@@ -52,7 +52,8 @@ internal sealed class NodeConnector(FailFastTcpConnector connector, INodeAddress
             if (!byName.IsCompletedSuccessfully)
             {
                 IPAddress[] tried = lookup.IsCompletedSuccessfully ? await lookup.ConfigureAwait(false) : [];
-                IPAddress?[] known = [_reached.GetValueOrDefault(endpoint), _callers.GetValueOrDefault(endpoint)];
+                IPAddress?[] known =
+                    [_reachedAddresses.GetValueOrDefault(endpoint), _callers.GetValueOrDefault(endpoint)];
                 foreach (IPAddress address in known.OfType<IPAddress>().Except(tried))
                 {
                     Task<IPAddress[]> verified = VerifyAsync(endpoint, address, race.Token);
@@ -85,7 +86,7 @@ internal sealed class NodeConnector(FailFastTcpConnector connector, INodeAddress
     private Socket Remember(Uri endpoint, Socket socket)
     {
         if (socket.RemoteEndPoint is IPEndPoint remote)
-            _reached[endpoint] = Unmap(remote.Address);
+            _reachedAddresses[endpoint] = Unmap(remote.Address);
         return socket;
     }
 
@@ -95,7 +96,7 @@ internal sealed class NodeConnector(FailFastTcpConnector connector, INodeAddress
         bool? isThere = await verifier.VerifyAsync(endpoint, address, cancellationToken).ConfigureAwait(false);
         if (isThere == false)
         {
-            _reached.TryRemove(KeyValuePair.Create(endpoint, address));
+            _reachedAddresses.TryRemove(KeyValuePair.Create(endpoint, address));
             _callers.TryRemove(KeyValuePair.Create(endpoint, address));
         }
 

@@ -137,7 +137,7 @@ internal sealed class OutgoingQueue(int maxBytes, int maxMessages)
 internal sealed class FrameFiller(OutgoingQueue queue, int maxPayloadBytes)
 {
     private readonly ByteWriter _writer = new();
-    private object? _left;
+    private object? _leftoverMessage;
     private string? _dropped;
 
     /// <summary>The payload of the frame. Valid until the next call.</summary>
@@ -154,7 +154,7 @@ internal sealed class FrameFiller(OutgoingQueue queue, int maxPayloadBytes)
             if (isWritten && before > 0 && _writer.Length > WireLimits.BulkBytes)
             {
                 _writer.Truncate(before);
-                _left = message;
+                _leftoverMessage = message;
                 break; // The message starts the next frame.
             }
 
@@ -170,7 +170,7 @@ internal sealed class FrameFiller(OutgoingQueue queue, int maxPayloadBytes)
 
     private bool TryTake([NotNullWhen(true)] out object? message)
     {
-        (message, _left) = (_left, null);
+        (message, _leftoverMessage) = (_leftoverMessage, null);
         return message is not null || queue.TryTake(out message);
     }
 

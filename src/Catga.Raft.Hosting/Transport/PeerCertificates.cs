@@ -26,7 +26,7 @@ internal sealed class PeerCertificates
         tls.CertificateFile?.LogTo(logger, clock);
     }
 
-    private X509Certificate2? Own => _tls.CertificateFile?.Current ?? _tls.ClientCertificate;
+    private X509Certificate2? OwnCertificate => _tls.CertificateFile?.Current ?? _tls.ClientCertificate;
 
     /// <summary>Checks the certificate of a caller. Returns null, or the reason why the caller is rejected.</summary>
     public static string? Refuse(HttpContext context, Func<X509Certificate2, bool> isMember, TimeProvider clock)
@@ -52,7 +52,7 @@ internal sealed class PeerCertificates
     /// <summary>Sets the certificates of a client. They are read for each new connection.</summary>
     public void ApplyTo(SslClientAuthenticationOptions ssl)
     {
-        ssl.LocalCertificateSelectionCallback = (_, _, _, _, _) => Own!;
+        ssl.LocalCertificateSelectionCallback = (_, _, _, _, _) => OwnCertificate!;
         ssl.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
             _tls.ValidateServer?.Invoke(sender, certificate, chain, errors) ?? errors == SslPolicyErrors.None
                 ? true
@@ -74,7 +74,8 @@ internal sealed class PeerCertificates
 
         // A server that checks certificates itself closes the connection without a response.
         return failure is HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded }
-            && Own is { } own && CertificateProblems.Find(own, _clock.GetUtcNow()) is CertificateProblem.Expired
+            && OwnCertificate is { } own
+            && CertificateProblems.Find(own, _clock.GetUtcNow()) is CertificateProblem.Expired
                 ? RefusalOf(CertificateProblem.Expired)
                 : null;
     }
@@ -86,7 +87,7 @@ internal sealed class PeerCertificates
             : null;
 
     private string RefusalOf(CertificateProblem problem) =>
-        $"it rejected the certificate of this node: {problem.Describe(Own)}";
+        $"it rejected the certificate of this node: {problem.Describe(OwnCertificate)}";
 
     // The request contains nothing secret, because the receiver has not proved who it is.
     private static async Task SendNoticeAsync(Uri node, CertificateRefusedException refusal)

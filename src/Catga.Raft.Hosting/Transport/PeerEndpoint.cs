@@ -70,7 +70,7 @@ internal sealed class PeerEndpoint
     private async Task ServeAsync(HttpContext context, IPAddress? address)
     {
         using CancellationTokenRegistration closing =
-            ClosingOf(context).UnsafeRegister(_ => OnServerClosing(context), null);
+            GetClosingToken(context).UnsafeRegister(_ => OnServerClosing(context), null);
         Stream stream = await StreamUpgrade.AcceptAsync(context, RaftTransportOptions.Protocol).ConfigureAwait(false);
         try
         {
@@ -100,7 +100,7 @@ internal sealed class PeerEndpoint
             _requests.Close();
     }
 
-    private static CancellationToken ClosingOf(HttpContext context) =>
+    private static CancellationToken GetClosingToken(HttpContext context) =>
         context.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
 
     private void Reject(HttpContext context, string reason)

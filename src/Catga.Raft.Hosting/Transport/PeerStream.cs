@@ -11,7 +11,7 @@ namespace Catga.Raft.Hosting.Transport;
     Justification = "The source can be cancelled at any time, even after the end.")]
 internal sealed class PeerStream
 {
-    private readonly OpenedStream _opened;
+    private readonly OpenedStream _stream;
     private readonly RaftTransportOptions _options;
     private readonly ITransportEvents _events;
     private readonly ILogger _logger;
@@ -23,7 +23,7 @@ internal sealed class PeerStream
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _offersHeartbeatConnection =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private long _lastHeard;
+    private long _lastHeardAt;
     private volatile bool _isPingDue = true;
     private ConnectionCloseReason? _closeReason;
 
@@ -35,7 +35,7 @@ internal sealed class PeerStream
         TimeProvider clock,
         PeerClocks clocks)
     {
-        _opened = opened;
+        _stream = opened;
         _options = options;
         _events = events;
         _logger = logger;
@@ -44,20 +44,20 @@ internal sealed class PeerStream
         _queue = new OutgoingQueue(options.MaxQueuedBytes, options.MaxQueuedMessages);
         _filler = new FrameFiller(_queue, options.MaxFrameBytes - FrameCipher.OverheadBytes);
         _dead = new CancellationTokenSource(Timeout.InfiniteTimeSpan, clock);
-        _lastHeard = clock.GetTimestamp();
+        _lastHeardAt = clock.GetTimestamp();
     }
 
-    public PeerHello Peer => _opened.Peer;
+    public PeerHello Peer => _stream.Peer;
 
-    public MemberId Member => _opened.Peer.Self;
+    public MemberId Member => _stream.Peer.Self;
 
     public ConnectionTieBreakCandidate Description =>
-        _opened.Description with { IsSilent = Silence > _options.PingInterval * 3 };
+        _stream.Description with { IsSilent = Silence > _options.PingInterval * 3 };
 
-    public bool IsDialledHere => _opened.IsDialledHere;
+    public bool IsDialledHere => _stream.IsDialledHere;
 
     /// <summary>The endpoint that this node connected to; null if the peer has opened the connection.</summary>
-    public Uri? DialledAt => _opened.DialledAt;
+    public Uri? DialledUri => _stream.DialledUri;
 
     /// <summary>Completes when the connection has been removed from the table and its end has been reported.</summary>
     public Task Ended => _ended.Task;
@@ -65,12 +65,12 @@ internal sealed class PeerStream
     /// <summary>Completes when the peer has announced that it accepts a heartbeat connection.</summary>
     public Task OffersHeartbeatConnection => _offersHeartbeatConnection.Task;
 
-    public TimeSpan Silence => _clock.GetElapsedTime(Volatile.Read(ref _lastHeard));
+    public TimeSpan Silence => _clock.GetElapsedTime(Volatile.Read(ref _lastHeardAt));
 
     private bool IsEnding => Volatile.Read(ref _closeReason) is not null;
 
     /// <summary>Returns true if the peer is reached at an endpoint, according to one of the two nodes.</summary>
-    public bool IsReachedAt(Uri endpoint) => Peer.Endpoint == endpoint || DialledAt == endpoint;
+    public bool IsReachedAt(Uri endpoint) => Peer.Endpoint == endpoint || DialledUri == endpoint;
 
     /// <summary>Queues a message. Returns false if the queue is full.</summary>
     public bool TrySend(object message) => _queue.TryAdd(message) || IsEnding;
@@ -103,7 +103,7 @@ internal sealed class PeerStream
         Task reading = Task.Run(ReadAllAsync);
         Task writing = Task.Run(WriteAllAsync);
         await Task.WhenAll(reading, writing).ConfigureAwait(false);
-        _opened.Dispose();
+        _stream.Dispose();
         return _closeReason ?? new ConnectionCloseReason("the connection ended", IsFault: false, ClosingMessage: null);
     }
 
@@ -132,9 +132,9 @@ internal sealed class PeerStream
 
     private async ValueTask<bool> ReadFrameAsync()
     {
-        (FrameKind kind, ReadOnlyMemory<byte> payload) = await _opened.Reader.ReadAsync(_dead.Token)
+        (FrameKind kind, ReadOnlyMemory<byte> payload) = await _stream.Reader.ReadAsync(_dead.Token)
             .ConfigureAwait(false);
-        Volatile.Write(ref _lastHeard, _clock.GetTimestamp());
+        Volatile.Write(ref _lastHeardAt, _clock.GetTimestamp());
         switch (kind)
         {
             case FrameKind.Messages when payload.IsEmpty:
@@ -193,13 +193,13 @@ internal sealed class PeerStream
 
             // A frame without messages offers a heartbeat connection. Earlier releases ignore it.
             if (_options.HeartbeatFallbackAfter is not null)
-                await _opened.Writer.WriteAsync(FrameKind.Messages, default, _dead.Token).ConfigureAwait(false);
+                await _stream.Writer.WriteAsync(FrameKind.Messages, default, _dead.Token).ConfigureAwait(false);
             while (await _queue.WaitAsync(_dead.Token).ConfigureAwait(false))
                 await WriteWaitingAsync().ConfigureAwait(false);
 
             if (Volatile.Read(ref _closeReason) is { ClosingMessage: { } closingMessage })
             {
-                await _opened.Writer
+                await _stream.Writer
                     .WriteAsync(FrameKind.Closing, PeerCheckResult.EncodeReason(closingMessage), _dead.Token)
                     .ConfigureAwait(false);
             }
@@ -214,7 +214,7 @@ internal sealed class PeerStream
     {
         while (_filler.TryFill())
         {
-            await _opened.Writer.WriteAsync(FrameKind.Messages, _filler.Payload, _dead.Token).ConfigureAwait(false);
+            await _stream.Writer.WriteAsync(FrameKind.Messages, _filler.Payload, _dead.Token).ConfigureAwait(false);
         }
 
         if (_filler.TakeDropped() is { } reason)
@@ -227,7 +227,7 @@ internal sealed class PeerStream
         if (!_isPingDue || IsEnding)
             return;
         _isPingDue = false;
-        await _opened.Writer.WriteAsync(FrameKind.Ping, _clocks.CreateReport(), _dead.Token).ConfigureAwait(false);
+        await _stream.Writer.WriteAsync(FrameKind.Ping, _clocks.CreateReport(), _dead.Token).ConfigureAwait(false);
     }
 
     private void CheckLiveness()

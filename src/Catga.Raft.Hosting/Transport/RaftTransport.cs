@@ -15,7 +15,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
     private readonly LogThrottle _logThrottle;
     private readonly PeerConnector _connector;
     private readonly NodeConnector? _nodes;
-    private readonly ConnectionNegotiator _opening;
+    private readonly ConnectionNegotiator _negotiator;
     private readonly ConnectionNegotiator _spareOpening;
     private readonly HeartbeatConnections _heartbeatConnections;
     private readonly Lock _gate = new();
@@ -36,7 +36,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         Secret = new SharedSecret(options.Secret ?? "", options.SecondarySecret);
         _connector = new PeerConnector(
             options, Secret, new PeerCertificates(options.Tls, clock, logger), FailFastTcpConnector.Default, nodes);
-        _opening = new ConnectionNegotiator(options, Secret, CheckPeer);
+        _negotiator = new ConnectionNegotiator(options, Secret, CheckPeer);
         _heartbeatConnections = new HeartbeatConnections(options, clock);
         _spareOpening = new ConnectionNegotiator(options, Secret, (peer, _) => _heartbeatConnections.Check(peer));
     }
@@ -109,7 +109,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         using DialledConnection connection =
             await _connector.ConnectAsync(endpoint, cancellationToken).ConfigureAwait(false);
         await OpenAndRunAsync(
-            (self, inTime) => _opening.DialAsync(endpoint, connection.Stream, self, inTime),
+            (self, inTime) => _negotiator.DialAsync(endpoint, connection.Stream, self, inTime),
             connection.Break, cancellationToken).ConfigureAwait(false);
     }
 
@@ -118,7 +118,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         OpenAndRunAsync(
             async (self, inTime) =>
             {
-                OpenedStream opened = await _opening.AcceptAsync(stream, self, inTime).ConfigureAwait(false);
+                OpenedStream opened = await _negotiator.AcceptAsync(stream, self, inTime).ConfigureAwait(false);
                 if (caller is not null)
                     _nodes?.RememberCaller(opened.Peer.Endpoint, caller);
                 return opened;
@@ -226,7 +226,7 @@ internal sealed class RaftTransport : IRaftTransport, IPeerClocks
         OpenedStream opened = await OpenInTimeAsync(
             (self, inTime) => _spareOpening.DialAsync(endpoint, stream, self, inTime),
             HeartbeatConnections.AsHeartbeatHello(events.DescribeSelf()), CancellationToken.None).ConfigureAwait(false);
-        stream.Blocks = true;
+        stream.IsBlocking = true;
         await _heartbeatConnections.RunAsync(new HeartbeatConnection(opened, connection.Break, events))
             .ConfigureAwait(false);
     }

@@ -10,7 +10,7 @@ internal sealed partial class BadRequestDiagnosticPolicy(
     IOptions<RouteHandlerOptions> options, ILogger<BadRequestWatch> logger)
     : MatcherPolicy, IEndpointSelectorPolicy
 {
-    private readonly ConditionalWeakTable<Endpoint, Endpoint> _watched = [];
+    private readonly ConditionalWeakTable<Endpoint, Endpoint> _wrappers = [];
     private readonly WarningDeduplicator _warnings = new();
 
     public override int Order => int.MaxValue;
@@ -24,7 +24,7 @@ internal sealed partial class BadRequestDiagnosticPolicy(
         {
             CandidateState candidate = candidates[index];
             if (candidates.IsValidCandidate(index) && BindsParameters(candidate.Endpoint))
-                candidates.ReplaceEndpoint(index, _watched.GetValue(candidate.Endpoint, Wrap), candidate.Values);
+                candidates.ReplaceEndpoint(index, _wrappers.GetValue(candidate.Endpoint, Wrap), candidate.Values);
         }
 
         return Task.CompletedTask;

@@ -11,7 +11,7 @@ namespace Catga.Service.Web;
 internal sealed class RunStatusFormatter<TResponse>
 {
     private readonly HttpResponseMapper<TResponse> _mapper;
-    private readonly bool _unwraps;
+    private readonly bool _unwrapsResults;
 
     /// <summary>Chooses the format, and warns if the application has not confirmed a whole result type.</summary>
     internal RunStatusFormatter(Type command, IServiceProvider services)
@@ -20,8 +20,8 @@ internal sealed class RunStatusFormatter<TResponse>
         JsonSerializerOptions json = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
         bool? chosen = services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.UnwrapsBackgroundResults;
         _mapper = new(command) { RuntimeWarnings = runtimeWarnings };
-        _unwraps = chosen == true || _mapper.MustUnwrap(json);
-        if (_unwraps)
+        _unwrapsResults = chosen == true || _mapper.MustUnwrap(json);
+        if (_unwrapsResults)
         {
             _mapper.WarnOfDefaults(json);
         }
@@ -37,16 +37,17 @@ internal sealed class RunStatusFormatter<TResponse>
 
     /// <summary>The type of the status in the OpenAPI document.</summary>
     internal Type BodyType => typeof(BackgroundStatus<>).MakeGenericType(
-        _unwraps && _mapper.BodyType == typeof(Unit) ? typeof(object)
-        : _unwraps ? AllowNull(_mapper.BodyType)
+        _unwrapsResults && _mapper.BodyType == typeof(Unit) ? typeof(object)
+        : _unwrapsResults ? AllowNull(_mapper.BodyType)
         : ShowsNull ? AllowNull(typeof(TResponse))
         : typeof(TResponse));
 
     // The default value of a result type looks like a success. Other value types keep their default value, because a
     // client that reads a BackgroundStatus<int> cannot read null.
-    private bool ShowsNull => _unwraps || (typeof(TResponse).IsValueType && ResultType.For<TResponse>.Type is not null);
+    private bool ShowsNull =>
+        _unwrapsResults || (typeof(TResponse).IsValueType && ResultType.For<TResponse>.Type is not null);
 
-    internal IResult WithResult(BackgroundStatus<TResponse> status) => _unwraps
+    internal IResult WithResult(BackgroundStatus<TResponse> status) => _unwrapsResults
         ? Replace(status, _mapper.BodyOf(status.Result!) is { } body and not Unit ? body : null)
         : TypedResults.Ok(status);
 

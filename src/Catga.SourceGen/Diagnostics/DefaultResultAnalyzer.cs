@@ -21,7 +21,7 @@ internal sealed class DefaultResultAnalyzer() : CatgaAnalyzer(Rule)
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {
-        if (TestProject.Is(context.Options))
+        if (TestProject.IsTestProject(context.Options))
             return;
 
         context.RegisterOperationAction(

@@ -37,7 +37,7 @@ internal sealed class DuplicateHandlerAnalyzer() : CatgaAnalyzer(Rule)
             // A test project can contain its own handler for a request. The handler replaces the original one only in
             // tests that register it by hand.
             Dictionary<ITypeSymbol, string> handledBy =
-                TestProject.Is(end.Options) ? new(SymbolEqualityComparer.Default) : referenced;
+                TestProject.IsTestProject(end.Options) ? new(SymbolEqualityComparer.Default) : referenced;
             foreach (INamedTypeSymbol handler in SymbolWalk.TypesOf(end.Compilation.Assembly))
             {
                 foreach (ITypeSymbol request in RegisteredHandlers.RequestsHandledBy(handler, symbols))

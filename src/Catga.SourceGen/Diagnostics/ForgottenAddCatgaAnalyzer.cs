@@ -24,7 +24,7 @@ internal sealed class ForgottenAddCatgaAnalyzer() : CatgaAnalyzer(Rule)
 
     protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
     {
-        if (TestProject.Is(context.Options))
+        if (TestProject.IsTestProject(context.Options))
             return;
 
         ConcurrentBag<Location> builds = [];

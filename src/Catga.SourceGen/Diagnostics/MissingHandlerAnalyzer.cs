@@ -38,7 +38,7 @@ internal sealed class MissingHandlerAnalyzer() : CatgaAnalyzer(Rule)
 
             Location call = SymbolWalk.First(calls);
             ExternallyHandledRequests elsewhere = ExternallyHandledRequests.From(end.Options, call);
-            HashSet<ITypeSymbol> handled = Handled(symbols, handledByHand);
+            HashSet<ITypeSymbol> handled = HandledRequests(symbols, handledByHand);
             foreach (INamedTypeSymbol request in Requests(symbols))
             {
                 if (elsewhere.Covers(request) || request.SelfAndBases().Any(handled.Contains))
@@ -77,7 +77,7 @@ internal sealed class MissingHandlerAnalyzer() : CatgaAnalyzer(Rule)
             handled.Add(named.TypeArguments[0]);
     }
 
-    private static HashSet<ITypeSymbol> Handled(KnownSymbols symbols, IEnumerable<ITypeSymbol> handledByHand) =>
+    private static HashSet<ITypeSymbol> HandledRequests(KnownSymbols symbols, IEnumerable<ITypeSymbol> handledByHand) =>
         new(handledByHand
                 .Concat(SymbolWalk.TypesOf(symbols.Compilation.Assembly)
                     .SelectMany(type => RegisteredHandlers.RequestsHandledBy(type, symbols)))

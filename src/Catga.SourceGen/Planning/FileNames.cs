@@ -5,7 +5,7 @@ namespace Catga.SourceGen.Planning;
 /// <summary>The file names and namespaces of generated code.</summary>
 internal static class FileNames
 {
-    private static readonly string[] Others = ["Catga.AddCatga", "Catga.Interceptors", "Catga.Module"];
+    private static readonly string[] OtherNames = ["Catga.AddCatga", "Catga.Interceptors", "Catga.Module"];
 
     /// <summary>The file name for one message. It changes only when the message is renamed or moved.</summary>
     /// <param name="message">The message.</param>
@@ -22,7 +22,7 @@ internal static class FileNames
             .GroupBy(Plain, StringComparer.OrdinalIgnoreCase)
             .SelectMany(same => same.Select(message => message.TypeName)
                 .OrderBy(name => name, StringComparer.Ordinal)
-                .Skip(Others.Contains(same.Key, StringComparer.OrdinalIgnoreCase) ? 0 : 1))
+                .Skip(OtherNames.Contains(same.Key, StringComparer.OrdinalIgnoreCase) ? 0 : 1))
             .OrderBy(name => name, StringComparer.Ordinal)
             .ToEquatableArray();
 

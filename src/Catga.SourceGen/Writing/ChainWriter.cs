@@ -90,7 +90,7 @@ internal sealed class ChainWriter
         _code.Open();
         _code.Line($"private readonly {_chain} _chain = chain;");
         _code.Line();
-        _code.Line(CodeWriter.Inlined);
+        _code.Line(CodeWriter.InlineAttribute);
         _code.Line($"public {_returnType} {_names.Invoke}(Request request, CancellationToken cancellationToken) =>");
         _code.Indented(Call(index + 1, "_chain.", "_chain"));
         _code.Close();

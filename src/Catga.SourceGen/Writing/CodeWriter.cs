@@ -20,7 +20,7 @@ internal sealed class CodeWriter
     internal const string StackTraceHidden = "[global::System.Diagnostics.StackTraceHidden]";
 
     /// <summary>The attribute of methods that contain a single call.</summary>
-    internal const string Inlined =
+    internal const string InlineAttribute =
         "[global::System.Runtime.CompilerServices.MethodImpl(MethodImplOptions.AggressiveInlining)]";
 
     /// <summary>Starts a file that has more than one namespace.</summary>

@@ -23,12 +23,12 @@ internal static class ModuleWriter
         WriteList(
             code,
             "public override CatgaModule[] References =>",
-            project.ReferencedModules.Select(Created));
+            project.ReferencedModules.Select(CreationCode));
         code.Line();
         WriteList(
             code,
             "public override Route[] CreateRoutes() =>",
-            [.. module.Plain.Select(PlainRoute), .. module.Routes.Select(Created)]);
+            [.. module.Plain.Select(PlainRoute), .. module.Routes.Select(CreationCode)]);
         if (module.Enqueues.Count > 0)
         {
             code.Line();
@@ -78,7 +78,7 @@ internal static class ModuleWriter
         code.Close("})]");
     }
 
-    private static string Created(string type) => $"new {type}()";
+    private static string CreationCode(string type) => $"new {type}()";
 
     // A handler without behaviors needs no dedicated classes. Most handlers are like this, and compiling two classes
     // for each of them took longer than everything else that the generator does.

@@ -7,7 +7,7 @@ namespace Catga.SourceGen.Writing;
 internal sealed class TypeAliases
 {
     /// <summary>Names that every generated file uses. An alias must not hide them.</summary>
-    private static readonly HashSet<string> Reserved =
+    private static readonly HashSet<string> ReservedNames =
     [
         "Action", "BehaviorPart", "BehaviorSource", "CancellationToken", "CatgaResult", "ChainPart", "Exception",
         "IAsyncEnumerable", "INext", "INotificationHandler", "IReadOnlyList", "IRequest", "IServiceProvider",
@@ -23,7 +23,7 @@ internal sealed class TypeAliases
     internal string Add(string wanted, string typeName)
     {
         string name = wanted;
-        for (int number = 2; Reserved.Contains(name) || IsUsed(name); number++)
+        for (int number = 2; ReservedNames.Contains(name) || IsUsed(name); number++)
             name = wanted + number;
         _names.Add(new(name, typeName));
         return name;

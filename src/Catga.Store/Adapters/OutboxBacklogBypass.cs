@@ -14,7 +14,7 @@ namespace Catga.Store.Adapters;
 /// </remarks>
 internal static class OutboxBacklogBypass
 {
-    private static readonly byte[] Key = StoreKeys.OfPrefix(StoreKeys.Reserved + "outbox/overtaking");
+    private static readonly byte[] Key = StoreKeys.OfPrefix(StoreKeys.ReservedPrefix + "outbox/overtaking");
 
     internal static OutboxMessage[] Find(StoreState state, SaturatedKeys saturated, int max) =>
     [

@@ -9,7 +9,7 @@ internal sealed class ReplicatedJobStore(
     IReplicatedStore store, AmbientStoreTransaction current, JobSignals? signals = null) : OrderedJobStore
 {
     // A transaction that returns this error is undone.
-    private static readonly CatgaError Outdated = CatgaError.Conflict("A job record was changed concurrently.");
+    private static readonly CatgaError OutdatedError = CatgaError.Conflict("A job record was changed concurrently.");
 
     public override bool IsInTransaction => current.Transaction is not null;
 
@@ -24,7 +24,7 @@ internal sealed class ReplicatedJobStore(
             {
                 // A busy key of one handler must not delay the scheduling of all runs.
                 ((StoreTransaction)attempt).SkipsTurns = true;
-                return new(new Entries(attempt).TryApply(changes) ? Unit.Value : Outdated);
+                return new(new Entries(attempt).TryApply(changes) ? Unit.Value : OutdatedError);
             },
             cancellationToken).ConfigureAwait(false);
         return result.Error switch

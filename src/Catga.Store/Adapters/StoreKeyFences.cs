@@ -62,7 +62,7 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner 
         transaction.SkipsTurns = true; // A new owner must not wait for the transactions of the previous one.
         long? newest = Read(transaction, fence);
         if (newest == KeyFence.PausedToken && newest > fence.Token)
-            return KeyFence.Paused;
+            return KeyFence.PausedError;
         if (newest > fence.Token)
             return new CatgaError(CatgaErrorCodes.Fenced,
                 $"The store has a newer fencing token, {newest}, for the key.");
@@ -78,7 +78,7 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner 
             ? long.Parse(text, CultureInfo.InvariantCulture)
             : null;
 
-    private static string EntryOf(KeyFence fence) => $"{StoreKeys.Reserved}task/{fence.CreateId()}";
+    private static string EntryOf(KeyFence fence) => $"{StoreKeys.ReservedPrefix}task/{fence.CreateId()}";
 }
 
 /// <summary>

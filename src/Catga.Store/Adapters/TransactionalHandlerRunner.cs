@@ -59,7 +59,7 @@ internal sealed class TransactionalHandlerRunner(
         }
         finally
         {
-            if (!attempt.Overlaps)
+            if (!attempt.HasOverlapped)
                 undo?.Invoke();
         }
     }
@@ -71,7 +71,7 @@ internal sealed class TransactionalHandlerRunner(
         CancellationToken cancellationToken)
     {
         command.Reach(CommandProgress.InTransaction);
-        bool mayHaveRun = RecordingOf(command) is { MayHaveRun: true };
+        bool mayHaveRun = GetDeduplication(command) is { MayHaveRun: true };
 
         // To find the reply of an earlier attempt, this node must first apply everything that earlier leaders have
         // committed. After a quorum has confirmed this leader, earlier leaders can commit nothing else.
@@ -127,7 +127,7 @@ internal sealed class TransactionalHandlerRunner(
                 : command.Withdraw();
         }
 
-        if (RecordingOf(command) is not { } deduplication)
+        if (GetDeduplication(command) is not { } deduplication)
             return await HandleAsync().ConfigureAwait(false);
 
         byte[] key = ReplyFormat.KeyOf(deduplication.Key);
@@ -147,12 +147,12 @@ internal sealed class TransactionalHandlerRunner(
         return answer;
     }
 
-    private static DeduplicationContext? RecordingOf(RunningCommand command) =>
+    private static DeduplicationContext? GetDeduplication(RunningCommand command) =>
         command.FindRecording(endsRun: command.EndRun is not null);
 
     /// <summary>Whether every attempt must get this result.</summary>
     private static bool IsFinal(RunningCommand command, CatgaError? error) =>
-        error is null || (RecordingOf(command) is not null && command.RecordsError(error));
+        error is null || (GetDeduplication(command) is not null && command.RecordsError(error));
 
     /// <summary>Returns an error if an earlier attempt may have run and its reply may have been removed.</summary>
     private CatgaError? FindRefusal(

@@ -12,7 +12,7 @@ internal sealed class StoreMirror(byte[] prefix)
 {
     private const int MaxChangedKeys = 10_000;
 
-    private readonly Dictionary<byte[], long> _received = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<byte[], long> _receivedVersions = new(ByteKeyComparer.Instance);
 
     // Null if all entries must be compared: at first, after a snapshot, and after too many changes.
     private HashSet<byte[]>? _changedKeys;
@@ -25,7 +25,7 @@ internal sealed class StoreMirror(byte[] prefix)
         bool isAffected = changes is null;
         foreach ((byte[] key, _) in changes ?? [])
         {
-            if (!Includes(key))
+            if (!IncludesKey(key))
                 continue;
 
             isAffected = true;
@@ -52,20 +52,20 @@ internal sealed class StoreMirror(byte[] prefix)
         OrderedMap entries = state[StoreTable.Entries];
         IEnumerable<byte[]> candidates = keys ?? entries.Prefix(prefix)
             .Select(record => record.Key.ToArray())
-            .Where(Includes)
-            .Union(_received.Keys, ByteKeyComparer.Instance);
+            .Where(IncludesKey)
+            .Union(_receivedVersions.Keys, ByteKeyComparer.Instance);
         byte[][] sorted = [.. candidates.Order(ByteKeyComparer.Instance)];
         List<StoreChange<T>> changes = [];
         foreach (byte[] key in sorted)
         {
             if (!entries.TryGet(key, out StoredRecord record))
             {
-                if (_received.Remove(key))
+                if (_receivedVersions.Remove(key))
                     changes.Add(new(StoreKeys.Text(key), default, IsDeleted: true, state.Counters.Index));
             }
-            else if (_received.GetValueOrDefault(key) != record.Version)
+            else if (_receivedVersions.GetValueOrDefault(key) != record.Version)
             {
-                _received[key] = record.Version;
+                _receivedVersions[key] = record.Version;
                 changes.Add(Read<T>(StoreKeys.Text(key), record, serializer));
             }
         }
@@ -85,5 +85,5 @@ internal sealed class StoreMirror(byte[] prefix)
         }
     }
 
-    private bool Includes(byte[] key) => key.AsSpan().StartsWith(prefix) && !StoreKeys.IsHidden(key, prefix);
+    private bool IncludesKey(byte[] key) => key.AsSpan().StartsWith(prefix) && !StoreKeys.IsHidden(key, prefix);
 }

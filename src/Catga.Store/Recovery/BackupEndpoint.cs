@@ -12,7 +12,7 @@ internal sealed class BackupEndpoint(
     internal const string Path = "/.catga/backup";
 
     private readonly RequestSigner _signer = new(secret, secondarySecret: secondarySecret);
-    private int _running;
+    private int _runningCount;
 
     public async Task InvokeAsync(HttpContext context)
     {
@@ -34,14 +34,14 @@ internal sealed class BackupEndpoint(
 
         try
         {
-            if (Interlocked.Increment(ref _running) > 1)
+            if (Interlocked.Increment(ref _runningCount) > 1)
                 await SendErrorAsync(context, "The node is already writing another backup.").ConfigureAwait(false);
             else
                 await SendBackupAsync(context).ConfigureAwait(false);
         }
         finally
         {
-            Interlocked.Decrement(ref _running);
+            Interlocked.Decrement(ref _runningCount);
         }
     }
 

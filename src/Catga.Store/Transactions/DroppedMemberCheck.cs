@@ -7,7 +7,7 @@ namespace Catga.Store.Transactions;
 internal sealed class DroppedMemberCheck
 {
     // The names come from stored data, so their number needs a limit.
-    private readonly WarningDeduplicator _reported = new(capacity: 1_000);
+    private readonly WarningDeduplicator _reportedNames = new(capacity: 1_000);
     private readonly RuntimeWarnings _warnings;
     private readonly UnknownMemberFinder? _finder;
     private readonly bool _isError;
@@ -31,7 +31,7 @@ internal sealed class DroppedMemberCheck
             return;
         }
 
-        if (_finder.Find(type, stored.Value.Span) is { } member && (_isError || _reported.IsNew(member)))
+        if (_finder.Find(type, stored.Value.Span) is { } member && (_isError || _reportedNames.IsNew(member)))
         {
             _warnings.Warn(
                 WarningCode.StoredMemberDropped,

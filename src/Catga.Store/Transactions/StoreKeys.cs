@@ -7,13 +7,13 @@ namespace Catga.Store.Transactions;
 internal static class StoreKeys
 {
     /// <summary>The prefix of the library's entries. Applications do not see them when they read all entries.</summary>
-    internal const string Reserved = "\0catga/";
+    internal const string ReservedPrefix = "\0catga/";
 
     // An invalid character would be replaced, so two different keys could become the same.
     private static readonly UTF8Encoding Strict =
         new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    private static readonly byte[] ReservedBytes = Strict.GetBytes(Reserved);
+    private static readonly byte[] ReservedBytes = Strict.GetBytes(ReservedPrefix);
     private static readonly byte[] AfterReserved = ByteKeyComparer.AfterPrefix(ReservedBytes)!;
 
     internal static byte[] Of(string key, StoreOptions options)

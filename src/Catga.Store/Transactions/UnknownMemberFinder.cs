@@ -59,7 +59,7 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
             Type? memberType = null;
             if (declared.Contract.PolymorphismOptions is { } types && name == types.TypeDiscriminatorPropertyName)
                 shape = ShapeOf(FindDerived(ref reader, types) ?? declared.Contract.Type);
-            else if (shape?.Keeps(name, out memberType) == false && reader.TokenType != JsonTokenType.Null)
+            else if (shape?.KeepsMember(name, out memberType) == false && reader.TokenType != JsonTokenType.Null)
                 return (shape.Contract.Type, name);
 
             if (FindInValue(ref reader, memberType) is { } found)
@@ -125,7 +125,7 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
         internal JsonTypeInfo Contract { get; }
 
         /// <summary>Whether the type has a place for a member. Its type is null if it cannot be inspected.</summary>
-        internal bool Keeps(string name, out Type? type)
+        internal bool KeepsMember(string name, out Type? type)
         {
             if (Contract.Kind == JsonTypeInfoKind.Object)
                 return _members.TryGetValue(name, out type) || _hasExtensionData || name is "$id" or "$ref" or "$type";

@@ -25,7 +25,7 @@ internal sealed class ApplicationFactory(
             .AddFakeNode(node)
             .JoinCluster(Endpoints.Format(node.Endpoint), all.Select(each => Endpoints.Format(each.Endpoint)))
             .Replace(ServiceDescriptor.Singleton<TimeProvider>(cluster.Clock))
-            .Replace(ServiceDescriptor.Singleton(_keyLocks.Of(node)))
+            .Replace(ServiceDescriptor.Singleton(_keyLocks.ClientFor(node)))
             .AddSingleton(_messages)
             .AddRecordingMessageBus()
             .AddSingleton(lostReply)

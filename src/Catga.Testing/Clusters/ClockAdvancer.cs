@@ -11,7 +11,7 @@ internal sealed class ClockAdvancer(
     private int _maxTicksPerWait = 200;
 
     // Waits have a separate budget, so that busy nodes do not reduce the number of steps that a test can take.
-    private TimeSpan _waited;
+    private TimeSpan _timeWaited;
 
     public async Task RunAsync(Func<bool> condition, TimeSpan step)
     {
@@ -20,7 +20,7 @@ internal sealed class ClockAdvancer(
         using PeriodicTimer ticks = new(RunningClock.Step);
         while (!condition())
         {
-            if (Stopwatch.GetElapsedTime(start) - _waited > timeout)
+            if (Stopwatch.GetElapsedTime(start) - _timeWaited > timeout)
             {
                 throw new TimeoutException(
                     $"The condition was still not met at the simulated time {clock.Time.GetUtcNow():u}."
@@ -43,7 +43,7 @@ internal sealed class ClockAdvancer(
             return;
 
         using IDisposable pause = clock.Pause();
-        for (int tick = 0; _waited < timeout && FindRunning() is { Length: > 0 } running; tick++)
+        for (int tick = 0; _timeWaited < timeout && FindRunning() is { Length: > 0 } running; tick++)
         {
             if (tick == _maxTicksPerWait)
             {
@@ -55,7 +55,7 @@ internal sealed class ClockAdvancer(
 
             long start = Stopwatch.GetTimestamp();
             await ticks.WaitForNextTickAsync().ConfigureAwait(false);
-            _waited += Stopwatch.GetElapsedTime(start);
+            _timeWaited += Stopwatch.GetElapsedTime(start);
         }
     }
 

@@ -15,15 +15,15 @@ internal sealed class TestKeyLocks
     private static readonly TimeSpan AnyTime = TimeSpan.FromDays(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, (FakeNode Node, DistributedLock Lock)> _held = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, FakeNode> _wantedBy = new(StringComparer.Ordinal);
-    private readonly ChangeSignal _released = new();
+    private readonly Dictionary<string, (FakeNode Node, DistributedLock Lock)> _heldLocks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, FakeNode> _requesters = new(StringComparer.Ordinal);
+    private readonly ChangeSignal _lockReleased = new();
     private readonly FakeTimeProvider _stoppedClock = new();
 
     // Tokens start at the current time, because a database can outlive a test's cluster and keep its tokens.
     private long _token = TimeProvider.System.GetUtcNow().UtcTicks;
 
-    public IBatchedLockClient Of(FakeNode node)
+    public IBatchedLockClient ClientFor(FakeNode node)
     {
         node.Death.Register(() =>
         {
@@ -38,19 +38,19 @@ internal sealed class TestKeyLocks
         DistributedLock[] removed;
         lock (_lock)
         {
-            removed = [.. _held.Values.Where(isRemoved).Select(each => each.Lock)];
+            removed = [.. _heldLocks.Values.Where(isRemoved).Select(each => each.Lock)];
             foreach (DistributedLock held in removed)
-                _held.Remove(held.Resource);
+                _heldLocks.Remove(held.Resource);
         }
 
         if (removed.Length > 0)
-            _released.Fire();
+            _lockReleased.Fire();
         return removed;
     }
 
     private sealed class NodeKeyLocks(TestKeyLocks all, FakeNode node) : IBatchedLockClient, ILockGrant
     {
-        public Task NextRelease => all._released.Next;
+        public Task NextRelease => all._lockReleased.Next;
 
         public bool IsBatched => true;
 
@@ -58,7 +58,7 @@ internal sealed class TestKeyLocks
         {
             lock (all._lock)
             {
-                IEnumerable<LocksOfNode> byNode = all._held.Where(each => HolderList.Includes(each.Key))
+                IEnumerable<LocksOfNode> byNode = all._heldLocks.Where(each => HolderList.IsKeyedTaskLock(each.Key))
                     .GroupBy(each => each.Value.Node.Name.Value, each => each.Key, StringComparer.Ordinal)
                     .Select(each => new LocksOfNode(each.Key, [.. each]));
                 KeyHoldersSnapshot snapshot = new(KeyHolders.Read(byNode), IsInGracePeriod: false);
@@ -71,11 +71,11 @@ internal sealed class TestKeyLocks
             lock (all._lock)
             {
                 if (query.IsWanted)
-                    all._wantedBy[query.Resource] = node;
+                    all._requesters[query.Resource] = node;
                 return Task.FromResult(CatgaResult.Success(new KeyHolder(
-                    all._held.GetValueOrDefault(query.Resource).Node?.Name.Value,
+                    all._heldLocks.GetValueOrDefault(query.Resource).Node?.Name.Value,
                     IsInGracePeriod: false,
-                    all._wantedBy.GetValueOrDefault(query.Resource)?.IsRunning == true)));
+                    all._requesters.GetValueOrDefault(query.Resource)?.IsRunning == true)));
             }
         }
 
@@ -83,8 +83,8 @@ internal sealed class TestKeyLocks
         {
             lock (all._lock)
             {
-                return Task.FromResult(CatgaResult.Success(ClaimsOfNode.Of(all._held
-                    .Where(each => ClaimsOfNode.Includes(each.Key))
+                return Task.FromResult(CatgaResult.Success(ClaimsOfNode.Of(all._heldLocks
+                    .Where(each => ClaimsOfNode.IsClaimLock(each.Key))
                     .Select(each => new HeldLock(each.Key, each.Value.Node.Name.Value, 0)))));
             }
         }
@@ -107,7 +107,7 @@ internal sealed class TestKeyLocks
 
         public Task NotifyAsync(CancellationToken cancellationToken)
         {
-            all._released.Fire();
+            all._lockReleased.Fire();
             return Task.CompletedTask;
         }
 
@@ -119,14 +119,14 @@ internal sealed class TestKeyLocks
 
         private DistributedLock? TryTake(string resource)
         {
-            if (!node.IsRunning || all._held.ContainsKey(resource))
+            if (!node.IsRunning || all._heldLocks.ContainsKey(resource))
                 return null;
 
             DistributedLock held = new(
                 resource, new(++all._token), AnyTime, all._stoppedClock.GetTimestamp(), this,
                 all._stoppedClock, all._stoppedClock);
-            all._held[resource] = (node, held);
-            all._wantedBy.Remove(resource);
+            all._heldLocks[resource] = (node, held);
+            all._requesters.Remove(resource);
             return held;
         }
     }

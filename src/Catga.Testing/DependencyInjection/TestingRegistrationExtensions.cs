@@ -69,7 +69,7 @@ public static class TestingRegistrationExtensions
         services.AddCatgaCluster();
         services.AddClusterEngine<EmbeddedRaft>();
         services.Replace(ServiceDescriptor.Singleton<IRaftHost>(
-            provider => node.With(provider.GetService<IReplicatedState>())));
+            provider => node.WithState(provider.GetService<IReplicatedState>())));
         services.Replace(ServiceDescriptor.Singleton<IPeerClocks, SharedPeerClocks>());
 
         // Resolve the state at startup, so that it gets all log entries even before the application uses it.

@@ -15,7 +15,7 @@ internal sealed class FakeNode : IRaftHost
     private readonly List<Action<RaftLeadership?>> _leadershipChanged = [];
     private readonly List<Action<RaftHostStatus>> _statusChanged = [];
     private readonly CancellationTokenSource _death = new();
-    private CancellationTokenSource? _leading;
+    private CancellationTokenSource? _leadershipSource;
 
     public FakeNode(SharedLog log, string endpoint)
     {
@@ -33,7 +33,7 @@ internal sealed class FakeNode : IRaftHost
     public IReplicatedState? State { get; private set; }
 
     /// <summary>The number of entries that the state has.</summary>
-    public int Applied { get; set; }
+    public int AppliedCount { get; set; }
 
     /// <summary>False after the process of the node has died.</summary>
     public bool IsRunning => !_death.IsCancellationRequested;
@@ -77,7 +77,7 @@ internal sealed class FakeNode : IRaftHost
     private MemberId MemberId => new(Name, new Incarnation(1));
 
     /// <summary>Gives the node the state of its application, which then gets all entries.</summary>
-    public FakeNode With(IReplicatedState? state)
+    public FakeNode WithState(IReplicatedState? state)
     {
         State = state;
         _log.CatchUp(this);
@@ -88,14 +88,14 @@ internal sealed class FakeNode : IRaftHost
 
     public void BeginLeadership(Term term)
     {
-        _leading = new CancellationTokenSource();
-        Leadership = new RaftLeadership(term, _leading.Token);
+        _leadershipSource = new CancellationTokenSource();
+        Leadership = new RaftLeadership(term, _leadershipSource.Token);
     }
 
     public void EndLeadership()
     {
         Leadership = null;
-        _leading?.Cancel();
+        _leadershipSource?.Cancel();
     }
 
     /// <summary>Tells the application that the status has changed.</summary>

@@ -87,9 +87,9 @@ internal sealed class SharedLog
         lock (_lock)
         {
             object? result = null;
-            while (node.State is { } state && node.Applied < _entries.Count)
+            while (node.State is { } state && node.AppliedCount < _entries.Count)
             {
-                int next = node.Applied++;
+                int next = node.AppliedCount++;
                 result = state.Apply(new LogIndex(next + 1), _entries[next]);
             }
 

@@ -6,9 +6,9 @@ namespace Catga.Testing.Messages;
 internal sealed class MessageHistory
 {
     private readonly Lock _lock = new();
-    private readonly SortedList<int, MessageEnvelope> _published = [];
-    private readonly Dictionary<Guid, FailedMessage> _failed = [];
-    private int _publishing;
+    private readonly SortedList<int, MessageEnvelope> _publishedMessages = [];
+    private readonly Dictionary<Guid, FailedMessage> _failedMessages = [];
+    private int _publishingCount;
     private int _version;
 
     public IReadOnlyList<MessageEnvelope> Published
@@ -16,7 +16,7 @@ internal sealed class MessageHistory
         get
         {
             lock (_lock)
-                return [.. _published.Values];
+                return [.. _publishedMessages.Values];
         }
     }
 
@@ -26,7 +26,7 @@ internal sealed class MessageHistory
         get
         {
             lock (_lock)
-                return (_version, _publishing, [.. _failed.Values]);
+                return (_version, _publishingCount, [.. _failedMessages.Values]);
         }
     }
 
@@ -35,7 +35,7 @@ internal sealed class MessageHistory
     {
         lock (_lock)
         {
-            _publishing++;
+            _publishingCount++;
             return ++_version;
         }
     }
@@ -45,15 +45,15 @@ internal sealed class MessageHistory
         lock (_lock)
         {
             _version++;
-            _publishing--;
+            _publishingCount--;
             if (failure is not null)
             {
-                _failed[envelope.Id] = new FailedMessage(envelope.Id, envelope.Name, failure);
+                _failedMessages[envelope.Id] = new FailedMessage(envelope.Id, envelope.Name, failure);
                 return;
             }
 
-            _failed.Remove(envelope.Id);
-            _published.Add(position, envelope);
+            _failedMessages.Remove(envelope.Id);
+            _publishedMessages.Add(position, envelope);
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backof
 
     internal static AttemptPolicy Exponential(int maxAttempts, TimeSpan first, TimeSpan maxDelay, int factor = 2) =>
         new(maxAttempts,
-            failures => ExponentialBackoff.After(failures, first, maxDelay > first ? maxDelay : first, factor));
+            failures => ExponentialBackoff.Delay(failures, first, maxDelay > first ? maxDelay : first, factor));
 
     /// <summary>Creates a policy with one retry for each delay.</summary>
     internal static AttemptPolicy Of(IReadOnlyList<TimeSpan> delays) =>

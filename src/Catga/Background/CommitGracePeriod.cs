@@ -8,8 +8,8 @@ internal sealed class CommitGracePeriod : IDisposable
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource? _end;
-    private readonly CancellationTokenRegistration _left;
-    private readonly CancellationTokenRegistration _lost;
+    private readonly CancellationTokenRegistration _leftRegistration;
+    private readonly CancellationTokenRegistration _lostRegistration;
 
     /// <summary>Call this when the handler has returned a success.</summary>
     /// <param name="wasCancelled">Whether the handler may have returned because of its cancellation.</param>
@@ -24,8 +24,8 @@ internal sealed class CommitGracePeriod : IDisposable
 
         CancellationTokenSource end = _end = new(Timeout.InfiniteTimeSpan, TimeProvider.System);
         Token = end.Token;
-        _left = cancellationToken.Register(() => end.CancelAfter(Grace));
-        _lost = leadershipLost?.Register(end.Cancel) ?? default;
+        _leftRegistration = cancellationToken.Register(() => end.CancelAfter(Grace));
+        _lostRegistration = leadershipLost?.Register(end.Cancel) ?? default;
     }
 
     /// <summary>The token for the work after the handler, such as the commit.</summary>
@@ -33,8 +33,8 @@ internal sealed class CommitGracePeriod : IDisposable
 
     public void Dispose()
     {
-        _left.Dispose();
-        _lost.Dispose();
+        _leftRegistration.Dispose();
+        _lostRegistration.Dispose();
         _end?.Dispose();
     }
 }

@@ -12,11 +12,11 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
 
     private readonly Lock _lock = new();
     private readonly Lazy<int?> _limit = new(findLimit, LazyThreadSafetyMode.PublicationOnly);
-    private readonly List<Slot> _waiting = [];
-    private readonly HashSet<Slot> _running = [];
-    private (int Limit, long At)? _halved;
+    private readonly List<Slot> _waitingSlots = [];
+    private readonly HashSet<Slot> _runningSlots = [];
+    private (int Limit, long At)? _lastHalving;
 
-    private long Limit => _halved is var (limit, at)
+    private long Limit => _lastHalving is var (limit, at)
         ? long.Min(_limit.Value!.Value, limit + (long)(Stopwatch.GetElapsedTime(at) / IncreaseInterval))
         : _limit.Value!.Value;
 
@@ -26,10 +26,11 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
     {
         lock (_lock)
         {
-            if (_running.Count <= MinReducedLimit)
+            if (_runningSlots.Count <= MinReducedLimit)
                 return null;
-            _halved = ((int)long.Min(Limit, int.Max(_running.Count / 2, MinReducedLimit)), Stopwatch.GetTimestamp());
-            return _halved.Value.Limit;
+            _lastHalving =
+                ((int)long.Min(Limit, int.Max(_runningSlots.Count / 2, MinReducedLimit)), Stopwatch.GetTimestamp());
+            return _lastHalving.Value.Limit;
         }
     }
 
@@ -49,7 +50,7 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
             if (TryAdmit(slot))
                 return slot;
 
-            _waiting.Add(slot);
+            _waitingSlots.Add(slot);
         }
 
         await slot.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -61,19 +62,20 @@ internal class ConcurrencyLimit(Func<int?> findLimit, bool servesEachOrigin)
     }
 
     private bool TryAdmit(Slot slot) =>
-        (_running.Count < Limit || (servesEachOrigin && IsStarved(slot))) && _running.Add(slot) && slot.TrySetResult();
+        (_runningSlots.Count < Limit || (servesEachOrigin && IsStarved(slot)))
+        && _runningSlots.Add(slot) && slot.TrySetResult();
 
-    private bool IsStarved(Slot slot) => _running.All(each => each.Origin != slot.Origin)
-        || (slot.Kind is not null && _running.Count == Limit && _running.All(each => each.Kind != slot.Kind));
+    private bool IsStarved(Slot slot) => _runningSlots.All(each => each.Origin != slot.Origin)
+        || (slot.Kind is not null && _runningSlots.Count == Limit && _runningSlots.All(each => each.Kind != slot.Kind));
 
     private void Leave(Slot slot)
     {
         lock (_lock)
         {
-            if (_running.Remove(slot))
-                _waiting.RemoveAll(TryAdmit);
+            if (_runningSlots.Remove(slot))
+                _waitingSlots.RemoveAll(TryAdmit);
             else
-                _waiting.Remove(slot);
+                _waitingSlots.Remove(slot);
         }
     }
 

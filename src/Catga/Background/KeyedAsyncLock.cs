@@ -44,7 +44,7 @@ internal sealed class KeyedAsyncLock<TKey>
         internal Task Acquired => _acquired?.Task ?? Task.CompletedTask;
 
         /// <summary>The number of callers that wait while this ticket holds the lock.</summary>
-        internal int Waiting => _node.List!.Count - 1;
+        internal int WaitingCount => _node.List!.Count - 1;
 
         public void Dispose()
         {

@@ -9,7 +9,7 @@ internal sealed class RestartingTaskRunner(
     TimeSpan firstDelay, Action<Exception, TimeSpan> logFailure, TimeProvider clock, StallTracker? progress = null)
 {
     // Timers support at most 49 days, so cap the delay.
-    private readonly TimeSpan _maxDelay = ExponentialBackoff.After(2, firstDelay, TimeSpan.FromDays(49), factor: 30);
+    private readonly TimeSpan _maxDelay = ExponentialBackoff.Delay(2, firstDelay, TimeSpan.FromDays(49), factor: 30);
 
     /// <summary>Runs work that needs no permit, until it returns or the process stops.</summary>
     internal async Task RunAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
@@ -58,7 +58,7 @@ internal sealed class RestartingTaskRunner(
             {
                 // The backoff resets after the work has run for a while without failing.
                 failures = permit is not null && clock.GetElapsedTime(start) > _maxDelay ? 1 : failures + 1;
-                delay = ExponentialBackoff.After(failures, firstDelay, _maxDelay);
+                delay = ExponentialBackoff.Delay(failures, firstDelay, _maxDelay);
                 progress?.Fail(failure);
                 logFailure(failure, delay);
             }

@@ -16,10 +16,10 @@ public sealed class DistributedLock : IAsyncDisposable
     private readonly TimeSpan _validity;
     private readonly TimeProvider _clock;
     private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _lost = new();
-    private readonly CancellationTokenSource _released = new();
+    private readonly CancellationTokenSource _lostSource = new();
+    private readonly CancellationTokenSource _releasedSource = new();
     private readonly ITimer _expiry;
-    private readonly Task _renewing;
+    private readonly Task _renewalTask;
     private long _renewedAt;
     private long _confirmedAt;
     private bool _isOver;
@@ -45,11 +45,11 @@ public sealed class DistributedLock : IAsyncDisposable
         (_grant, _validity, _clock, _renewedAt, _confirmedAt) = (grant, validity, clock, askedAt, askedAt);
         Resource = resource;
         FencingToken = fencingToken;
-        Lost = _lost.Token;
+        Lost = _lostSource.Token;
         _expiry = timers.CreateTimer(
             _ => Expire(timers is DedicatedTimers), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _expiry.Change(TimeLeft, Timeout.InfiniteTimeSpan);
-        _renewing = grant.IsBatched ? Task.CompletedTask : RenewAsync(_released.Token);
+        _renewalTask = grant.IsBatched ? Task.CompletedTask : RenewAsync(_releasedSource.Token);
     }
 
     /// <summary>The name of the lock.</summary>
@@ -149,7 +149,7 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <returns>A task that completes when the next caller can acquire the lock.</returns>
     public async ValueTask DisposeAsync()
     {
-        if (_released.IsCancellationRequested)
+        if (_releasedSource.IsCancellationRequested)
             return;
 
         _leadership.Unregister();
@@ -158,12 +158,12 @@ public sealed class DistributedLock : IAsyncDisposable
             (wasValid, _isOver) = (IsValid, _isOver || IsValid);
         if (!wasValid)
             Lose(onOwnThread: true);
-        await _released.CancelAsync().ConfigureAwait(false);
-        await _renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _releasedSource.CancelAsync().ConfigureAwait(false);
+        await _renewalTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _expiry.DisposeAsync().ConfigureAwait(false);
         if (wasValid)
             await _grant.ReleaseAsync().ConfigureAwait(false);
-        _released.Dispose();
+        _releasedSource.Dispose();
     }
 
     /// <summary>Records a renewal. An expired lock stays lost, even if a late response confirms it.</summary>
@@ -230,9 +230,9 @@ public sealed class DistributedLock : IAsyncDisposable
         }
 
         if (onOwnThread && !_grant.IsBatched)
-            _ = DedicatedThread.RunAsync("catga lost lock", () => _grant.Lose(_lost));
+            _ = DedicatedThread.RunAsync("catga lost lock", () => _grant.Lose(_lostSource));
         else
-            _grant.Lose(_lost);
+            _grant.Lose(_lostSource);
     }
 }
 

@@ -4,16 +4,16 @@ namespace Catga.Cluster;
 internal sealed class InFlightWorkTracker
 {
     private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _ending;
-    private readonly CancellationToken _lost;
+    private readonly CancellationTokenSource _endingSource;
+    private readonly CancellationToken _lostToken;
     private TaskCompletionSource? _idle;
-    private int _running;
+    private int _runningCount;
 
     public InFlightWorkTracker(CancellationToken cancellationToken)
     {
-        _lost = cancellationToken;
-        _ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Ending = _ending.Token;
+        _lostToken = cancellationToken;
+        _endingSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Ending = _endingSource.Token;
     }
 
     public CancellationToken Ending { get; }
@@ -21,7 +21,7 @@ internal sealed class InFlightWorkTracker
     public IDisposable Enter()
     {
         lock (_lock)
-            _running++;
+            _runningCount++;
         return new Registration(this);
     }
 
@@ -31,21 +31,21 @@ internal sealed class InFlightWorkTracker
     {
         // The linked token is cancelled a moment after the first one, so check both.
         lock (_lock)
-            return _lost.IsCancellationRequested || Ending.IsCancellationRequested ? null : Enter();
+            return _lostToken.IsCancellationRequested || Ending.IsCancellationRequested ? null : Enter();
     }
 
     /// <summary>How long the hand-over waits for running work; zero unless one has begun.</summary>
     public TimeSpan TimeToFinish { get; set; }
 
     /// <summary>Tells background tasks to finish.</summary>
-    public Task EndAsync() => _ending.CancelAsync();
+    public Task EndAsync() => _endingSource.CancelAsync();
 
     /// <summary>Completes when no work is running.</summary>
     public Task WhenIdleAsync()
     {
         lock (_lock)
         {
-            if (_running == 0)
+            if (_runningCount == 0)
                 return Task.CompletedTask;
             _idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             return _idle.Task;
@@ -57,7 +57,7 @@ internal sealed class InFlightWorkTracker
         TaskCompletionSource? idle = null;
         lock (_lock)
         {
-            if (--_running == 0)
+            if (--_runningCount == 0)
                 (idle, _idle) = (_idle, null);
         }
 
@@ -66,11 +66,11 @@ internal sealed class InFlightWorkTracker
 
     private sealed class Registration(InFlightWorkTracker work) : IDisposable
     {
-        private int _left;
+        private int _hasLeft;
 
         public void Dispose()
         {
-            if (Interlocked.Exchange(ref _left, 1) == 0)
+            if (Interlocked.Exchange(ref _hasLeft, 1) == 0)
                 work.Leave();
         }
     }

@@ -19,7 +19,7 @@ internal sealed record KeyFence(string Task, string Key, long Token)
     private const string PausedDetail = "paused";
 
     /// <summary>The error with which a store rejects the token of a paused key.</summary>
-    public static CatgaError Paused { get; } = new(CatgaErrorCodes.Fenced, "An operator has paused the key.")
+    public static CatgaError PausedError { get; } = new(CatgaErrorCodes.Fenced, "An operator has paused the key.")
     {
         Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal) { [PausedDetail] = [] },
     };
@@ -36,7 +36,7 @@ internal sealed record KeyFence(string Task, string Key, long Token)
     }
 
     /// <summary>Adds the fences of a sender to this one.</summary>
-    public KeyFence After(KeyFence? sender) =>
+    public KeyFence WithSender(KeyFence? sender) =>
         sender is null ? this
         : sender.WithSenders().Any(each => (each.Task, each.Key, each.Token) == (Task, Key, Token)) ? sender
         : this with { Sender = sender };

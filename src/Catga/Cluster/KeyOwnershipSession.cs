@@ -15,7 +15,7 @@ internal sealed class KeyOwnershipSession(
     private static readonly TimeSpan TimeToCancel = TimeSpan.FromMilliseconds(500);
 
     private readonly InFlightWorkTracker _work = new(CancellationToken.None);
-    private readonly CancellationTokenSource _lost = new();
+    private readonly CancellationTokenSource _lostSource = new();
 
     /// <summary>The name of the key's lock, which identifies the key across nodes.</summary>
     public string Resource => held.Resource;
@@ -28,10 +28,10 @@ internal sealed class KeyOwnershipSession(
     public required bool IsFenced { get; init; }
 
     /// <summary>Canceled when the ownership ends.</summary>
-    public CancellationToken Lost => _lost.Token;
+    public CancellationToken Lost => _lostSource.Token;
 
     /// <summary>Whether the ownership has ended. After a process pause, this is known before any timer fires.</summary>
-    public bool IsOver => _lost.IsCancellationRequested || !held.IsValid;
+    public bool IsOver => _lostSource.IsCancellationRequested || !held.IsValid;
 
     /// <summary>Whether new commands are accepted.</summary>
     public bool IsOpen => !_work.Ending.IsCancellationRequested && held.IsValid;
@@ -47,7 +47,7 @@ internal sealed class KeyOwnershipSession(
         _ = _work.EndAsync();
         await _work.WhenIdleAsync().WaitAsync(held.IsValid ? timeToFinish : TimeSpan.Zero, clock, held.Lost)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        watchCallbacks(_lost.CancelAsync());
+        watchCallbacks(_lostSource.CancelAsync());
         await _work.WhenIdleAsync().WaitAsync(TimeToCancel, clock, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -50,8 +50,8 @@ internal sealed class DeliveryAttributeCheck(
                     ? "Remove [NotTransactional]."
                     : $"Call {RequiresRegistrationAttribute.AnyStore}."));
         }
-        else if (route is HandlerRoute request && !(catalog.Has(request, typeof(OneAtATimeBehavior<,>))
-            && catalog.Has(request, typeof(TransactionalBehavior<,>))))
+        else if (route is HandlerRoute request && !(catalog.HasBehavior(request, typeof(OneAtATimeBehavior<,>))
+            && catalog.HasBehavior(request, typeof(TransactionalBehavior<,>))))
         {
             report.Refuse($"{handler.Type.Name} has [OneAtATime], but was registered manually. Add "
                 + "OneAtATimeBehavior and TransactionalBehavior to it, with the orders from BehaviorOrder.");

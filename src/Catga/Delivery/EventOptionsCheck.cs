@@ -15,7 +15,7 @@ internal sealed class EventOptionsCheck(
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        if (!report.Has(ProcessRoleKind.Broker)
+        if (!report.HasPart(ProcessPartKind.Broker)
             && catalog.Services.All(each => each.ServiceType != typeof(IMessageBus)))
             return default;
 

@@ -18,7 +18,7 @@ internal sealed class EventTargetResolver(
     CoreDefaults defaults,
     OnlyLeaderWrites? leader = null) : IEventTargets
 {
-    private readonly ConcurrentDictionary<(Type, bool), EventTarget[]> _known = new();
+    private readonly ConcurrentDictionary<(Type, bool), EventTarget[]> _targets = new();
 
     internal bool HasTransactions { get; } =
         catalog.Services.Any(static service => service.ServiceType == typeof(ITransactionRunner));
@@ -48,7 +48,7 @@ internal sealed class EventTargetResolver(
     /// Lists an event's handlers in order. If each node gets the event, a transaction is never the default, because it
     /// takes effect only once.
     /// </summary>
-    internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _known.GetOrAdd(
+    internal EventTarget[] Of(Type eventType, bool isForEachNode = false) => _targets.GetOrAdd(
         (eventType, !isForEachNode && (defaults.EventsGetTransactions || eventType.IsAssignableTo(typeof(IRunEvent)))),
         static (key, self) => self.Plan(key.Item1, key.Item2), this);
 
@@ -75,7 +75,7 @@ internal sealed class EventTargetResolver(
     private EventTarget[] Plan(Type eventType, bool hasDefaults)
     {
         BoundRoute route = mediator.FindNotification(eventType);
-        string name = MessageNames.RecordedOf(eventType) + EventTarget.Separator;
+        string name = MessageNames.RecordedName(eventType) + EventTarget.Separator;
         FromBusAttribute? fromBus = eventType.GetCustomAttribute<FromBusAttribute>(inherit: false);
         List<EventTarget> targets = [.. route.Subscriptions.Select(each => Describe(name, route, each, hasDefaults))
             .Select(target => target with { FromBus = ChooseFromBus(target.FromBus, fromBus) })];
@@ -105,7 +105,7 @@ internal sealed class EventTargetResolver(
     // The retry records cannot distinguish two handler classes with the same name.
     private bool AreCoupled(Type eventType, NotificationSubscription[] handlers) =>
         handlers.DistinctBy(NameOf, StringComparer.Ordinal).Count() < handlers.Length
-        || (options.Value.RetriesAllHandlers ?? (Decoration is not null || Coupling.Exists(eventType, handlers)));
+        || (options.Value.RetriesAllHandlers ?? (Decoration is not null || Coupling.AreCoupled(eventType, handlers)));
 
     private bool Asks<TAttribute>(NotificationSubscription handler)
         where TAttribute : Attribute => options.Value.UsesAttributes != false && Has<TAttribute>(handler);

@@ -20,7 +20,7 @@ internal sealed class HandlerCouplingDetector(IServiceCollection services)
             IsKeyedService: false, ImplementationFactory.Target: IChangeTrackedServiceFactory { HasOtherState: false }
         });
 
-    internal bool Exists(Type eventType, IReadOnlyList<NotificationSubscription> handlers)
+    internal bool AreCoupled(Type eventType, IReadOnlyList<NotificationSubscription> handlers)
     {
         // Such a subscription represents any number of handlers, which only the container knows.
         if (handlers.Any(each => each.Handler is null))

@@ -15,7 +15,7 @@ internal sealed class SharedScope(
     IServiceProvider services, CommandScope commands, ArrivedEvent arrived, HashSet<string> succeeded)
     : IAsyncDisposable
 {
-    private readonly List<string> _unsaved = [];
+    private readonly List<string> _unsavedHandlers = [];
     private AsyncServiceScope? _scope;
 
     internal bool HasUnsavedChanges =>
@@ -40,7 +40,7 @@ internal sealed class SharedScope(
             throw;
         }
 
-        _unsaved.AddRange(target.Names);
+        _unsavedHandlers.AddRange(target.Names);
         if (!HasUnsavedChanges)
             CountAsDone();
     }
@@ -54,7 +54,7 @@ internal sealed class SharedScope(
 
     public async ValueTask DisposeAsync()
     {
-        _unsaved.Clear();
+        _unsavedHandlers.Clear();
         if (_scope is not { } scope)
             return;
 
@@ -64,7 +64,7 @@ internal sealed class SharedScope(
 
     private void CountAsDone()
     {
-        succeeded.UnionWith(_unsaved);
-        _unsaved.Clear();
+        succeeded.UnionWith(_unsavedHandlers);
+        _unsavedHandlers.Clear();
     }
 }

@@ -27,7 +27,7 @@ public static class MessageReceiverRegistrationExtensions
     {
         services.AddCommandExecutor();
         if (!services.Any(service => service.ServiceType == typeof(IdentifiedMessageReader)))
-            ProcessRole.AddTo(services, ProcessRoleKind.Broker, static _ => "a bus of the application");
+            ProcessPart.AddTo(services, ProcessPartKind.Broker, static _ => "a bus of the application");
 
         services.TryAddSingleton<ForeignReader>();
         services.TryAddSingleton<IdentifiedMessageReader>();

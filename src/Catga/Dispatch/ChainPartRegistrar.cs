@@ -10,7 +10,7 @@ namespace Catga.Dispatch;
 internal sealed class ChainPartRegistrar
 {
     private readonly IServiceCollection _services;
-    private readonly HashSet<Type> _registered = [];
+    private readonly HashSet<Type> _registeredTypes = [];
 
     internal ChainPartRegistrar(IServiceCollection services)
     {
@@ -18,13 +18,13 @@ internal sealed class ChainPartRegistrar
         foreach (ServiceDescriptor descriptor in services)
         {
             if (!descriptor.IsKeyedService)
-                _registered.Add(descriptor.ServiceType);
+                _registeredTypes.Add(descriptor.ServiceType);
         }
     }
 
     internal void Add(ChainPart part)
     {
-        if (_registered.Add(part.Type))
+        if (_registeredTypes.Add(part.Type))
             _services.Add(new ServiceDescriptor(part.Type, part.Type, part.Lifetime));
     }
 }

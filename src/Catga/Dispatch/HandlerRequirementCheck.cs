@@ -127,7 +127,7 @@ internal sealed class HandlerRequirementCheck(
                 .Where(route => !catalog.EnqueuedMessages.Contains(route.MessageType))
                 .Select(route => TypeNames.Of(route.MessageType)),
         ];
-        if (messages.Length > 0 && !report.Has(ProcessRoleKind.Broker))
+        if (messages.Length > 0 && !report.HasPart(ProcessPartKind.Broker))
         {
             report.Warn(
                 WarningCode.MissingBus,

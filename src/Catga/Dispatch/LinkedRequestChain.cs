@@ -4,21 +4,21 @@ namespace Catga.Dispatch;
 internal sealed class LinkedRequestChain<TRequest, TResponse> : RequestChain<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
-    private readonly Func<TRequest, CancellationToken, ValueTask<CatgaResult<TResponse>>> _first;
+    private readonly Func<TRequest, CancellationToken, ValueTask<CatgaResult<TResponse>>> _firstStep;
 
     internal LinkedRequestChain(
         IRequestHandler<TRequest, TResponse> handler, IEnumerable<IPipelineBehavior<TRequest, TResponse>> behaviors)
     {
-        _first = handler.HandleAsync;
+        _firstStep = handler.HandleAsync;
         foreach (IPipelineBehavior<TRequest, TResponse> behavior in behaviors.Reverse())
         {
-            Next next = new(_first);
-            _first = (request, cancellationToken) => behavior.HandleAsync(request, next, cancellationToken);
+            Next next = new(_firstStep);
+            _firstStep = (request, cancellationToken) => behavior.HandleAsync(request, next, cancellationToken);
         }
     }
 
     public override ValueTask<CatgaResult<TResponse>> SendAsync(
-        TRequest request, CancellationToken cancellationToken) => _first(request, cancellationToken);
+        TRequest request, CancellationToken cancellationToken) => _firstStep(request, cancellationToken);
 
     private readonly struct Next(Func<TRequest, CancellationToken, ValueTask<CatgaResult<TResponse>>> rest)
         : INext<TRequest, TResponse>

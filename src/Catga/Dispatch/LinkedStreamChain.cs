@@ -4,21 +4,21 @@ namespace Catga.Dispatch;
 internal sealed class LinkedStreamChain<TRequest, TItem> : StreamChain<TRequest, TItem>
     where TRequest : IStreamRequest<TItem>
 {
-    private readonly Func<TRequest, CancellationToken, IAsyncEnumerable<TItem>> _first;
+    private readonly Func<TRequest, CancellationToken, IAsyncEnumerable<TItem>> _firstStep;
 
     internal LinkedStreamChain(
         IStreamRequestHandler<TRequest, TItem> handler, IEnumerable<IStreamPipelineBehavior<TRequest, TItem>> behaviors)
     {
-        _first = handler.HandleAsync;
+        _firstStep = handler.HandleAsync;
         foreach (IStreamPipelineBehavior<TRequest, TItem> behavior in behaviors.Reverse())
         {
-            Next next = new(_first);
-            _first = (request, cancellationToken) => behavior.HandleAsync(request, next, cancellationToken);
+            Next next = new(_firstStep);
+            _firstStep = (request, cancellationToken) => behavior.HandleAsync(request, next, cancellationToken);
         }
     }
 
     public override IAsyncEnumerable<TItem> Stream(TRequest request, CancellationToken cancellationToken) =>
-        _first(request, cancellationToken);
+        _firstStep(request, cancellationToken);
 
     private readonly struct Next(Func<TRequest, CancellationToken, IAsyncEnumerable<TItem>> rest)
         : IStreamNext<TRequest, TItem>

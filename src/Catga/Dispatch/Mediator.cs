@@ -20,7 +20,7 @@ internal sealed class Mediator : IMediator
     {
         _root = root;
         _services = services;
-        _chains = root.Owns(services) ? ChainMap.Empty : ChainMap.Unused;
+        _chains = root.IsRootProvider(services) ? ChainMap.Empty : ChainMap.Unused;
     }
 
     /// <inheritdoc/>
@@ -181,7 +181,7 @@ internal sealed class Mediator : IMediator
                 : _root.Mediator.ChainOf(bound);
         }
 
-        if (_root.Owns(_services) && _root.OpensScopes)
+        if (_root.IsRootProvider(_services) && _root.OpensScopes)
             return bound.Route.CreateScopeOpeningChain(bound, _services.GetRequiredService<IServiceScopeFactory>());
 
         return bound.Lifetime == ServiceLifetime.Scoped

@@ -35,7 +35,7 @@ internal sealed class MediatorDecoratorInvoker(MediatorRoot root)
     {
         // Notifications that the handlers publish are not part of this delivery.
         _delivery.Value = null;
-        await delivery.Deliver(root.Owns(services) ? delivery.Scope : services, message, cancellationToken)
+        await delivery.Deliver(root.IsRootProvider(services) ? delivery.Scope : services, message, cancellationToken)
             .ConfigureAwait(false);
     }
 

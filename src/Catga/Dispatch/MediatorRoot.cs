@@ -38,7 +38,7 @@ internal sealed class MediatorRoot
     internal bool OpensScopes => _catalog.OpensScopes;
 
     /// <summary>True for the container's own services, and false for those of a scope.</summary>
-    internal bool Owns(IServiceProvider services) => ReferenceEquals(services, _services);
+    internal bool IsRootProvider(IServiceProvider services) => ReferenceEquals(services, _services);
 
     /// <summary>Finds the route of a request type, or else of its nearest base class that has a handler.</summary>
     internal BoundRoute FindRequest(Type requestType) => _routes.Find(requestType) ?? BindRequest(requestType);

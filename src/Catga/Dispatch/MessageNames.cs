@@ -15,7 +15,7 @@ internal static class MessageNames
         : messageType.GetCustomAttribute<MessageNameAttribute>()?.FormerNames ?? [];
 
     /// <summary>The name in recorded replies. It is the oldest one, which all releases of a program know.</summary>
-    internal static string RecordedOf(Type messageType) => FormerOf(messageType).FirstOrDefault() ?? Of(messageType);
+    internal static string RecordedName(Type messageType) => FormerOf(messageType).FirstOrDefault() ?? Of(messageType);
 
     internal static string FullName(Type type)
     {

@@ -51,7 +51,7 @@ public abstract class NotificationRoute : Route
 public class NotificationRoute<TNotification> : NotificationRoute
     where TNotification : INotification
 {
-    private readonly List<NotificationRoute<TNotification>> _generated;
+    private readonly List<NotificationRoute<TNotification>> _generatedRoutes;
     private readonly int? _slot;
 
     /// <summary>Creates a route for the handlers of one assembly.</summary>
@@ -60,13 +60,13 @@ public class NotificationRoute<TNotification> : NotificationRoute
     public NotificationRoute(string messageName, NotificationSubscription[] subscriptions)
         : base(typeof(TNotification), messageName, subscriptions)
     {
-        _generated = [this];
+        _generatedRoutes = [this];
     }
 
     internal NotificationRoute(Type messageType, int slot)
         : base(messageType, MessageNames.Of(messageType), [])
     {
-        _generated = [this];
+        _generatedRoutes = [this];
         _slot = slot;
     }
 
@@ -92,7 +92,7 @@ public class NotificationRoute<TNotification> : NotificationRoute
     internal override void Join(NotificationRoute other)
     {
         base.Join(other);
-        _generated.Add((NotificationRoute<TNotification>)other);
+        _generatedRoutes.Add((NotificationRoute<TNotification>)other);
     }
 
     internal override Chain CreateChain(BoundRoute bound, IServiceProvider services)
@@ -140,7 +140,7 @@ public class NotificationRoute<TNotification> : NotificationRoute
         if (publisher is not SequentialPublisher)
             return null;
 
-        return _generated
+        return _generatedRoutes
             .Find(route => route.GeneratedHandlers.SequenceEqual(instances.Select(instance => instance.GetType())))
             ?.CreateGeneratedChain(instances, handlers);
     }

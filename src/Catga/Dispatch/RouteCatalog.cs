@@ -88,7 +88,8 @@ internal sealed class RouteCatalog(IServiceCollection services)
         : ((NotificationRoute)route).Subscriptions.Select(subscription => subscription.Handler).OfType<ChainPart>();
 
     /// <summary>Whether the chain of a request contains a behavior, such as <c>OutboxBehavior&lt;,&gt;</c>.</summary>
-    internal bool Has(HandlerRoute route, Type behavior) => Array.Exists(BehaviorsOf(route), part => part.Is(behavior));
+    internal bool HasBehavior(HandlerRoute route, Type behavior) =>
+        Array.Exists(BehaviorsOf(route), part => part.Is(behavior));
 
     /// <summary>Whether a request can be forwarded to the leader or to an owner.</summary>
     internal bool IsForwarded(HandlerRoute route) => Array.Exists(

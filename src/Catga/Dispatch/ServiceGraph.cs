@@ -11,7 +11,7 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
     /// <summary>Represents all scoped services when the registrations do not show which are used.</summary>
     internal static readonly Type Any = typeof(IServiceProvider);
 
-    private readonly ILookup<Type, ServiceDescriptor> _registered = services.ToLookup(service => service.ServiceType);
+    private readonly ILookup<Type, ServiceDescriptor> _descriptors = services.ToLookup(service => service.ServiceType);
 
     /// <summary>Lists the services, without loggers, options and the clock, which carry no state of a call.</summary>
     internal HashSet<Type> Reach(Type handler)
@@ -39,8 +39,8 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
 
     private ServiceDescriptor[] Find(Type service) =>
     [
-        .. _registered[service],
-        .. service.IsConstructedGenericType ? _registered[service.GetGenericTypeDefinition()] : [],
+        .. _descriptors[service],
+        .. service.IsConstructedGenericType ? _descriptors[service.GetGenericTypeDefinition()] : [],
     ];
 
     private void AddReachable(Type service, bool isInScope, HashSet<Type> reached)

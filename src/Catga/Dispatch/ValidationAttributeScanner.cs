@@ -12,17 +12,17 @@ internal sealed class ValidationAttributeScanner
     // Limits the recursion, because a generic type can expand infinitely.
     private const int MaxDepth = 5;
 
-    private readonly Dictionary<Type, bool> _known = [];
+    private readonly Dictionary<Type, bool> _knownTypes = [];
 
     internal bool AreIn(Type type, int level = 0)
     {
         if (level > MaxDepth)
             return false;
 
-        if (_known.TryAdd(type, false))
-            _known[type] = Search(type, level + 1);
+        if (_knownTypes.TryAdd(type, false))
+            _knownTypes[type] = Search(type, level + 1);
 
-        return _known[type];
+        return _knownTypes[type];
     }
 
     private static bool IsRule(CustomAttributeData attribute)

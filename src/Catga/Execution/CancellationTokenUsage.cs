@@ -9,12 +9,12 @@ namespace Catga.Execution;
 /// A handler that exits its loop early returns the same success as one that has finished. But a handler that never
 /// reads its token always finishes.
 /// </remarks>
-[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = InDoubt)]
-[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = InDoubt)]
-[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = InDoubt)]
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = InDoubtMessage)]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = InDoubtMessage)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = InDoubtMessage)]
 internal static class CancellationTokenUsage
 {
-    private const string InDoubt = "Trimming removes no code that runs. Without the code, the answer is yes.";
+    private const string InDoubtMessage = "Trimming removes no code that runs. Without the code, the answer is yes.";
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     internal static bool MayRead(CommandTarget target) => MayRead(target.HandlerType, target.Type);

@@ -34,7 +34,7 @@ internal sealed class CommandExecutor(
             Headers = context.Headers ?? commands.Context.Headers,
             IsDelivery = context.Envelope is not null || received.Run is not null || context.IsDelivery,
             Run = received.Run,
-            Fence = received.Owner is { IsFenced: true } owner ? owner.Fence.After(context.Fence) : context.Fence,
+            Fence = received.Owner is { IsFenced: true } owner ? owner.Fence.WithSender(context.Fence) : context.Fence,
             ServesOutbox = context is { Envelope: not null, Origin: CommandContext.OutboxOrigin },
         };
         using TimeLimit limit =

@@ -10,9 +10,9 @@ namespace Catga.Execution;
 /// <summary>The requests that have a handler in this process. No other node, bus or job can send others.</summary>
 internal sealed class CommandTargets
 {
-    private readonly FrozenDictionary<string, CommandTarget> _byName;
+    private readonly FrozenDictionary<string, CommandTarget> _targetsByName;
     private readonly ILookup<string, CommandTarget> _byFormerName;
-    private readonly FrozenDictionary<Type, CommandTarget> _byType;
+    private readonly FrozenDictionary<Type, CommandTarget> _targetsByType;
     private readonly IEventTargets? _events;
 
     public CommandTargets(IRequestRegistry requests, IEventTargets? events = null)
@@ -20,22 +20,22 @@ internal sealed class CommandTargets
         _events = events;
         Collector collector = new();
         requests.Accept(collector);
-        _byName = collector.Targets.ToFrozenDictionary(StringComparer.Ordinal);
-        _byType = collector.Targets.Values.ToFrozenDictionary(target => target.Type);
+        _targetsByName = collector.Targets.ToFrozenDictionary(StringComparer.Ordinal);
+        _targetsByType = collector.Targets.Values.ToFrozenDictionary(target => target.Type);
         _byFormerName = All.SelectMany(target => target.FormerNames, (target, name) => (target, name))
             .ToLookup(each => each.name, each => each.target, StringComparer.Ordinal);
     }
 
-    internal IEnumerable<CommandTarget> All => _byName.Values;
+    internal IEnumerable<CommandTarget> All => _targetsByName.Values;
 
     /// <summary>Finds a request by its name, or by a former one.</summary>
     internal CommandTarget? Find(string name) =>
-        _byName.GetValueOrDefault(name) ?? _byFormerName[name].FirstOrDefault();
+        _targetsByName.GetValueOrDefault(name) ?? _byFormerName[name].FirstOrDefault();
 
     /// <summary>Finds a request or a single event handler.</summary>
     internal CommandTarget? FindForwarded(string name) => Find(name) ?? _events?.Find(name);
 
-    internal CommandTarget? Find(Type type) => _byType.GetValueOrDefault(type);
+    internal CommandTarget? Find(Type type) => _targetsByType.GetValueOrDefault(type);
 
     private sealed class Collector : IRequestVisitor
     {
@@ -50,15 +50,15 @@ internal sealed class CommandTargets
             Targets[name] = new Target<TRequest, TResponse>(name, handler)
             {
                 FormerNames = MessageNames.FormerOf(typeof(TRequest)),
-                NeedsOwner = Has(behaviors, typeof(ForwardToOwnerBehavior<,>)),
-                NeedsLeader = !Has(behaviors, typeof(ForwardToOwnerBehavior<,>))
+                NeedsOwner = HasBehavior(behaviors, typeof(ForwardToOwnerBehavior<,>)),
+                NeedsLeader = !HasBehavior(behaviors, typeof(ForwardToOwnerBehavior<,>))
                     && (behaviors.Contains(typeof(ForwardToLeaderBehavior<TRequest, TResponse>))
                         || behaviors.Contains(typeof(LeaderOnlyBehavior<TRequest, TResponse>))),
                 IsTransactional = behaviors.Contains(typeof(TransactionalBehavior<TRequest, TResponse>)),
-                IsHandledOnce = Has(behaviors, typeof(InboxBehavior<,>)),
+                IsHandledOnce = HasBehavior(behaviors, typeof(InboxBehavior<,>)),
             };
 
-        private static bool Has(IReadOnlyList<Type> behaviors, Type definition) =>
+        private static bool HasBehavior(IReadOnlyList<Type> behaviors, Type definition) =>
             behaviors.Any(behavior => behavior.IsGenericType && behavior.GetGenericTypeDefinition() == definition);
     }
 
@@ -97,7 +97,7 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
     /// <summary>The names under which earlier releases have stored the target, with the oldest first.</summary>
     internal IReadOnlyList<string> FormerNames { get; init; } = [];
 
-    /// <inheritdoc cref="MessageNames.RecordedOf"/>
+    /// <inheritdoc cref="MessageNames.RecordedName"/>
     internal string RecordedName => FormerNames is [var oldest, ..] ? oldest : Name;
 
     /// <summary>Whether only the leader may run the handler.</summary>

@@ -8,7 +8,7 @@ internal sealed class IdempotencyKeyOwnerCheck(RouteCatalog catalog, CoreDefault
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        if (!defaults.AreChosen && report.Has(ProcessRoleKind.Store)
+        if (!defaults.AreChosen && report.HasPart(ProcessPartKind.Store)
             && catalog.Services.Any(service => service.ServiceType.Name is "IAuthenticationService")
             && catalog.Services.All(service => service.ServiceType != typeof(IInboxCaller))
             && catalog.Routes.Any(route => !route.IsInternal && route.MessageType.IsAssignableTo(typeof(IIdentified))))

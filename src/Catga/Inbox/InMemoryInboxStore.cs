@@ -25,7 +25,7 @@ internal sealed class InMemoryInboxStore(
     private readonly Lock _lock = new();
     private readonly InboxKeyLocks _locks = new();
     private readonly Dictionary<InboxKey, object> _replies = [];
-    private readonly Queue<(InboxKey Key, long RecordedAt)> _recorded = [];
+    private readonly Queue<(InboxKey Key, long RecordedAt)> _recordedKeys = [];
     private readonly InMemoryInboxOptions _options = options.Value;
     private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
 
@@ -55,7 +55,7 @@ internal sealed class InMemoryInboxStore(
         lock (_lock)
         {
             _replies[key] = written;
-            _recorded.Enqueue((key, clock.GetTimestamp()));
+            _recordedKeys.Enqueue((key, clock.GetTimestamp()));
             RemoveExpiredReplies();
         }
 
@@ -99,10 +99,10 @@ internal sealed class InMemoryInboxStore(
 
     private void RemoveExpiredReplies()
     {
-        while (_recorded.TryPeek(out (InboxKey Key, long RecordedAt) oldest)
-            && (_recorded.Count > _options.Capacity || clock.GetElapsedTime(oldest.RecordedAt) >= _options.Window))
+        while (_recordedKeys.TryPeek(out (InboxKey Key, long RecordedAt) oldest)
+            && (_recordedKeys.Count > _options.Capacity || clock.GetElapsedTime(oldest.RecordedAt) >= _options.Window))
         {
-            _recorded.Dequeue();
+            _recordedKeys.Dequeue();
             _replies.Remove(oldest.Key);
         }
     }

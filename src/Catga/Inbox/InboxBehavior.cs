@@ -36,7 +36,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
     where TRequest : IRequest<TResponse>, IIdentified
 {
     private static readonly string MessageName = MessageNames.Of(typeof(TRequest));
-    private static readonly string RecordedName = MessageNames.RecordedOf(typeof(TRequest));
+    private static readonly string RecordedName = MessageNames.RecordedName(typeof(TRequest));
 
     /// <inheritdoc/>
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(

@@ -73,9 +73,9 @@ public sealed record RunSearch
         && (IsOfJob is null || IsOfJob == run.Job.Length > 0)
         && !(run.StartAt > Until)
         && !Except.Contains(run.Message)
-        && (Text is null || Has(run.Message, Text) || Has(run.Job, Text) || Has(run.Error, Text)
-            || Has(run.Content, Text) || (run.Content.Contains('\\', StringComparison.Ordinal)
-                && Array.Exists(Escape(), form => Has(run.Content, form))));
+        && (Text is null || HasText(run.Message, Text) || HasText(run.Job, Text) || HasText(run.Error, Text)
+            || HasText(run.Content, Text) || (run.Content.Contains('\\', StringComparison.Ordinal)
+                && Array.Exists(Escape(), form => HasText(run.Content, form))));
 
     /// <summary>Sorts the runs from several sources in search order, and returns the requested page.</summary>
     internal IReadOnlyList<JobRun> Page(IEnumerable<JobRun> runs) =>
@@ -87,6 +87,6 @@ public sealed record RunSearch
     /// <summary>How many runs each source must return for <see cref="Page"/>.</summary>
     internal int Reach => (int)long.Min((long)Skip + Max, int.MaxValue);
 
-    private static bool Has(string? text, string part) =>
+    private static bool HasText(string? text, string part) =>
         text?.Contains(part, StringComparison.OrdinalIgnoreCase) == true;
 }

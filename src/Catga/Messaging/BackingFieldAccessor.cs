@@ -11,7 +11,7 @@ namespace Catga.Messaging;
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A member that was trimmed away is not restored.")]
 internal sealed class BackingFieldAccessor
 {
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     private readonly PropertyInfo? _property;
@@ -23,8 +23,9 @@ internal sealed class BackingFieldAccessor
             return;
 
         // The setter of a base class is private there, so the property must come from that class.
-        _property = type.GetProperty(property.Name, Declared, binder: null, property.PropertyType, [], modifiers: null);
-        Field = type.GetField(AutomaticField(property.Name), Declared);
+        _property =
+            type.GetProperty(property.Name, DeclaredMembers, binder: null, property.PropertyType, [], modifiers: null);
+        Field = type.GetField(AutomaticField(property.Name), DeclaredMembers);
         IsCertain = Field is not null || _property?.SetMethod is not null;
         Field ??= FindNamedField(property, type);
     }
@@ -56,7 +57,7 @@ internal sealed class BackingFieldAccessor
     {
         for (Type? each = type; each is not null; each = each.BaseType)
         {
-            foreach (FieldInfo field in each.GetFields(Declared))
+            foreach (FieldInfo field in each.GetFields(DeclaredMembers))
                 yield return field;
         }
     }
@@ -67,11 +68,11 @@ internal sealed class BackingFieldAccessor
         for (Type? each = collection; each is not null && !IsOfTheFramework(each); each = each.BaseType)
         {
             Type type = each;
-            MemberInfo? own = type.GetMembers(Declared).FirstOrDefault(member =>
+            MemberInfo? own = type.GetMembers(DeclaredMembers).FirstOrDefault(member =>
                 !member.IsDefined(typeof(JsonIgnoreAttribute))
                 && (member is FieldInfo { IsPublic: true }
                     || (member is PropertyInfo { GetMethod.IsPublic: true }
-                        && type.GetField(AutomaticField(member.Name), Declared) is not null)));
+                        && type.GetField(AutomaticField(member.Name), DeclaredMembers) is not null)));
             if (own is not null)
                 return own.Name;
         }
@@ -95,7 +96,7 @@ internal sealed class BackingFieldAccessor
     {
         string name = char.ToLowerInvariant(property.Name[0]) + property.Name[1..];
         string[] names = [$"_{name}", name, $"m_{name}", $"_{property.Name}", $"<{name}>P"];
-        return names.Select(each => type.GetField(each, Declared))
+        return names.Select(each => type.GetField(each, DeclaredMembers))
             .FirstOrDefault(field => field is not null && CanHold(field.FieldType, property.PropertyType));
     }
 

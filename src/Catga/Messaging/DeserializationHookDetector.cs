@@ -45,7 +45,8 @@ internal static class DeserializationHookDetector
                 && constructor.GetMethodBody()?.GetILAsByteArray() is { } code
                 && contract.Properties.All(member =>
                     member is not { Get: not null, AssociatedParameter: { IsMemberInitializer: false } parameter }
-                    || Stores(code, parameter.Position + 1, new BackingFieldAccessor(member.AttributeProvider).Field)));
+                    || AssignsField(
+                        code, parameter.Position + 1, new BackingFieldAccessor(member.AttributeProvider).Field)));
     }
 
     private static bool IsPositional(Type type, int parameters) => Array.Exists(type.GetMethods(), method =>
@@ -53,7 +54,7 @@ internal static class DeserializationHookDetector
         && method.GetParameters().Length == parameters);
 
     /// <summary>Searches for the instructions of <c>this.field = argument</c>.</summary>
-    private static bool Stores(ReadOnlySpan<byte> code, int argument, FieldInfo? field)
+    private static bool AssignsField(ReadOnlySpan<byte> code, int argument, FieldInfo? field)
     {
         const int ShortArguments = 4;
         if (field is null)

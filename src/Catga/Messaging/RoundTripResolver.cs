@@ -20,10 +20,10 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
     private readonly IJsonTypeInfoResolver _inner;
 
     // The options for the validator's test copies. Null in the resolver of those options, as copies are not validated.
-    private readonly Lazy<JsonSerializerOptions>? _copying;
+    private readonly Lazy<JsonSerializerOptions>? _copyOptions;
 
     private RoundTripResolver(IJsonTypeInfoResolver inner, Lazy<JsonSerializerOptions>? copying) =>
-        (_inner, _copying) = (inner, copying);
+        (_inner, _copyOptions) = (inner, copying);
 
     private Action<Type, string>? Warn { get; init; }
 
@@ -65,8 +65,8 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
             : RoundTripAnalysis.OfCollection(contract.Type);
         if (contract.Kind == JsonTypeInfoKind.Object)
             DefaultValuePreserver.KeepIn(contract);
-        if (_copying is not null)
-            RoundTripValidator.AddTo(contract, state, _copying, Warn);
+        if (_copyOptions is not null)
+            RoundTripValidator.AddTo(contract, state, _copyOptions, Warn);
         return contract;
     }
 

@@ -9,14 +9,14 @@ internal sealed class RoundTripValidator
 {
     private readonly JsonTypeInfo _contract;
     private readonly RoundTripAnalysis _state;
-    private readonly Lazy<JsonSerializerOptions> _copying;
+    private readonly Lazy<JsonSerializerOptions> _copyOptions;
 
     // Caches the last accepted type, because most members always have values of the same type.
-    private Type? _accepted;
+    private Type? _lastAcceptedType;
     private bool _isReadable;
 
     private RoundTripValidator(JsonTypeInfo contract, RoundTripAnalysis state, Lazy<JsonSerializerOptions> copying) =>
-        (_contract, _state, _copying) = (contract, state, copying);
+        (_contract, _state, _copyOptions) = (contract, state, copying);
 
     private Action<Type, string>? Warn { get; init; }
 
@@ -45,11 +45,11 @@ internal sealed class RoundTripValidator
     private void Check(object value)
     {
         Type type = value.GetType();
-        if (type != _accepted)
+        if (type != _lastAcceptedType)
         {
             if (Explain(type) is { } refusal)
                 throw new NotSupportedException(refusal);
-            _accepted = type;
+            _lastAcceptedType = type;
         }
 
         if (!_state.IsCertain || _state.RunsOwnCode)
@@ -80,7 +80,7 @@ internal sealed class RoundTripValidator
         try
         {
             string empty = _contract.Kind == JsonTypeInfoKind.Dictionary ? "{}" : "[]";
-            _ = JsonSerializer.Deserialize(empty, _copying.Value.GetTypeInfo(_contract.Type));
+            _ = JsonSerializer.Deserialize(empty, _copyOptions.Value.GetTypeInfo(_contract.Type));
             _isReadable = true;
             return null;
         }
@@ -92,7 +92,7 @@ internal sealed class RoundTripValidator
 
     private void CompareWithCopy(object value)
     {
-        JsonTypeInfo contract = _copying.Value.GetTypeInfo(_contract.Type);
+        JsonTypeInfo contract = _copyOptions.Value.GetTypeInfo(_contract.Type);
         JsonElement sent = JsonSerializer.SerializeToElement(value, contract);
         if (Copy(sent, contract) is not { } arrived || JsonElement.DeepEquals(sent, arrived))
             return;

@@ -7,21 +7,21 @@ namespace Catga.Messaging;
 /// <remarks>An observer can throw to reject the message.</remarks>
 internal sealed class SerializationObservers
 {
-    private readonly ConcurrentDictionary<Type, Action> _byType = new();
-    private ConditionalWeakTable<object, Action>? _byInstance;
+    private readonly ConcurrentDictionary<Type, Action> _typeObservers = new();
+    private ConditionalWeakTable<object, Action>? _instanceObservers;
 
     /// <summary>Observes one instance of a message.</summary>
     internal void Add(object message, Action observer) =>
-        LazyInitializer.EnsureInitialized(ref _byInstance, static () => []).AddOrUpdate(message, observer);
+        LazyInitializer.EnsureInitialized(ref _instanceObservers, static () => []).AddOrUpdate(message, observer);
 
     /// <summary>Observes all messages of a type.</summary>
-    internal void AddForType(Type message, Action observer) => _byType[message] = observer;
+    internal void AddForType(Type message, Action observer) => _typeObservers[message] = observer;
 
     internal void Notify(object message)
     {
-        if (_byType.TryGetValue(message.GetType(), out Action? observer))
+        if (_typeObservers.TryGetValue(message.GetType(), out Action? observer))
             observer();
-        if (_byInstance is { } observers && observers.TryGetValue(message, out observer))
+        if (_instanceObservers is { } observers && observers.TryGetValue(message, out observer))
             observer();
     }
 }

@@ -11,7 +11,7 @@ internal sealed class SizeLimitedJsonWriter(int limit) : IBufferWriter<byte>, ID
     private const int SmallestRequest = 4096;
 
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(SmallestRequest);
-    private int _written;
+    private int _writtenBytes;
     private bool _isExceeded;
 
     /// <summary>Returns what the serializer writes; null if that has more bytes than the limit.</summary>
@@ -38,7 +38,7 @@ internal sealed class SizeLimitedJsonWriter(int limit) : IBufferWriter<byte>, ID
             return null;
         }
 
-        return output._written > limit ? null : output._buffer[..output._written];
+        return output._writtenBytes > limit ? null : output._buffer[..output._writtenBytes];
     }
 
     /// <summary>Counts the bytes of JSON as if each letter were written in UTF-8, and not as <c>\u0416</c>.</summary>
@@ -60,25 +60,25 @@ internal sealed class SizeLimitedJsonWriter(int limit) : IBufferWriter<byte>, ID
         return size;
     }
 
-    public void Advance(int count) => _written += count;
+    public void Advance(int count) => _writtenBytes += count;
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
         // The writer asks for three bytes for each character, although most need one.
-        _isExceeded |= _written + (sizeHint / 3) - SmallestRequest > limit;
+        _isExceeded |= _writtenBytes + (sizeHint / 3) - SmallestRequest > limit;
         if (_isExceeded)
             throw new JsonException("The value is too large.");
 
-        if (sizeHint >= _buffer.Length - _written)
+        if (sizeHint >= _buffer.Length - _writtenBytes)
         {
-            long size = (long)_written + int.Max(sizeHint, _written);
+            long size = (long)_writtenBytes + int.Max(sizeHint, _writtenBytes);
             byte[] larger = ArrayPool<byte>.Shared.Rent((int)long.Min(size, Array.MaxLength));
-            _buffer.AsSpan(0, _written).CopyTo(larger);
+            _buffer.AsSpan(0, _writtenBytes).CopyTo(larger);
             ReturnBuffer();
             _buffer = larger;
         }
 
-        return _buffer.AsMemory(_written);
+        return _buffer.AsMemory(_writtenBytes);
     }
 
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
@@ -87,7 +87,7 @@ internal sealed class SizeLimitedJsonWriter(int limit) : IBufferWriter<byte>, ID
 
     private void ReturnBuffer()
     {
-        _buffer.AsSpan(0, _written).Clear();
+        _buffer.AsSpan(0, _writtenBytes).Clear();
         ArrayPool<byte>.Shared.Return(_buffer);
     }
 }

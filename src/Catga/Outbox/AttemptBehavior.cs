@@ -15,7 +15,7 @@ internal sealed class AttemptBehavior<TRequest, TResponse>(
     RuntimeWarnings? runtimeWarnings = null)
     : IPipelineBehavior<TRequest, TResponse>
 {
-    private readonly List<HandlerAttempt> _running = [];
+    private readonly List<HandlerAttempt> _runningAttempts = [];
     private readonly AsyncLocal<HandlerAttempt?> _outer = new();
     private HandlerAttempt? _lastSuccess;
 
@@ -41,7 +41,7 @@ internal sealed class AttemptBehavior<TRequest, TResponse>(
                     + "below BehaviorOrder.Transaction.");
             }
 
-            CatgaResult<TResponse> result = attempt.Overlaps
+            CatgaResult<TResponse> result = attempt.HasOverlapped
                 ? await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false)
                 : await attempts.RunAsync(attempt, token => next.InvokeAsync(request, token), cancellationToken)
                     .ConfigureAwait(false);
@@ -50,19 +50,19 @@ internal sealed class AttemptBehavior<TRequest, TResponse>(
         }
         finally
         {
-            lock (_running)
-                _running.Remove(attempt);
+            lock (_runningAttempts)
+                _runningAttempts.Remove(attempt);
         }
     }
 
     /// <summary>Returns whether the attempt repeats one that has not failed.</summary>
     private bool Begin(HandlerAttempt attempt)
     {
-        lock (_running)
+        lock (_runningAttempts)
         {
-            List<HandlerAttempt> others = _running.FindAll(attempt.IsSibling);
-            others.ForEach(other => other.Overlaps = attempt.Overlaps = true);
-            _running.Add(attempt);
+            List<HandlerAttempt> others = _runningAttempts.FindAll(attempt.IsSibling);
+            others.ForEach(other => other.HasOverlapped = attempt.HasOverlapped = true);
+            _runningAttempts.Add(attempt);
             return others.Append(_lastSuccess).Any(
                 other => other is not null && attempt.IsSibling(other) && other.Request == attempt.Request);
         }

@@ -17,7 +17,7 @@ internal sealed class HandlerAttempt(Type requestType, object request, HandlerCo
     internal Action? DiscardMessages { get; } = (context.OutboxSession as OutboxSession)?.CreateSavepoint(requestType);
 
     /// <summary>Whether another attempt has run concurrently, as with hedging. An undo would erase both.</summary>
-    internal bool Overlaps { get; set; }
+    internal bool HasOverlapped { get; set; }
 
     private HandlerContext Context => context;
 

@@ -22,7 +22,7 @@ internal sealed class InMemoryOutboxStore(
 
     private readonly Lock _lock = new();
     private readonly PendingMessages _pending = new();
-    private readonly HashSet<Guid> _claimed = [];
+    private readonly HashSet<Guid> _claimedIds = [];
     private readonly List<ListedMessage> _dead = [];
     private readonly ChangeSignal _change = new();
     private readonly InMemoryOutboxOptions _options = options.Value;
@@ -41,7 +41,7 @@ internal sealed class InMemoryOutboxStore(
         {
             ThrowIfIdsExist(messages);
             if (_pending.Count + messages.Count > _options.Capacity)
-                return ValueTask.FromResult<CatgaResult<Unit>>(Full());
+                return ValueTask.FromResult<CatgaResult<Unit>>(FullError());
 
             DateTimeOffset now = clock.GetUtcNow();
             foreach ((MessageEnvelope envelope, TimeSpan delay) in messages)
@@ -175,7 +175,7 @@ internal sealed class InMemoryOutboxStore(
             if (place < 0)
                 return ValueTask.FromResult<CatgaResult<Unit>>(CatgaError.NotFound($"dead letter {messageId}"));
             if (_pending.Count >= _options.Capacity)
-                return ValueTask.FromResult<CatgaResult<Unit>>(Full());
+                return ValueTask.FromResult<CatgaResult<Unit>>(FullError());
 
             OutboxMessage message = _dead[place].Message;
             _dead.RemoveAt(place);
@@ -225,7 +225,7 @@ internal sealed class InMemoryOutboxStore(
                 $"The fencing token {token} is no longer valid: another relay uses the token {_newestToken}.")
             : null;
 
-    private CatgaError Full() => CatgaError.Unavailable(
+    private CatgaError FullError() => CatgaError.Unavailable(
         $"The outbox holds {_pending.Count} messages, and InMemoryOutboxOptions.Capacity allows {_options.Capacity}.");
 
     private void ThrowIfIdsExist(IReadOnlyList<EnqueuedMessage> messages)
@@ -242,7 +242,7 @@ internal sealed class InMemoryOutboxStore(
 
     private OutboxMessage Claim(OutboxMessage message)
     {
-        bool isFirstClaim = _claimed.Add(message.Id);
+        bool isFirstClaim = _claimedIds.Add(message.Id);
         return isFirstClaim
             ? message
             : message with { Headers = message.HeadersWith(MessageHeaders.Redelivered, "true") };
@@ -251,7 +251,7 @@ internal sealed class InMemoryOutboxStore(
     private void Remove(Guid messageId)
     {
         _pending.Remove(messageId);
-        _claimed.Remove(messageId);
+        _claimedIds.Remove(messageId);
     }
 
     private void RecordFailure(OutboxFailure failure)

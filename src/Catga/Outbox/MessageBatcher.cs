@@ -9,9 +9,9 @@ internal sealed class MessageBatcher(TimeSpan linger, TimeProvider clock)
     internal const int Few = 20;
 
     private readonly Lock _lock = new();
-    private List<OutboxMessage>? _held;
+    private List<OutboxMessage>? _heldMessages;
     private long _periodStart;
-    private int _passed;
+    private int _passedCount;
 
     /// <summary>Holds a message back, if many others have arrived just before it.</summary>
     /// <param name="message">The message.</param>
@@ -21,28 +21,28 @@ internal sealed class MessageBatcher(TimeSpan linger, TimeProvider clock)
     {
         lock (_lock)
         {
-            if (_held is null)
+            if (_heldMessages is null)
             {
                 if (clock.GetElapsedTime(_periodStart) >= linger)
-                    (_periodStart, _passed) = (clock.GetTimestamp(), 0);
-                if (++_passed <= Few)
+                    (_periodStart, _passedCount) = (clock.GetTimestamp(), 0);
+                if (++_passedCount <= Few)
                     return false;
                 StartPeriod(release);
             }
 
-            _held!.Add(message);
+            _heldMessages!.Add(message);
             return true;
         }
     }
 
-    private void StartPeriod(Action<List<OutboxMessage>> release) => _ = ReleaseLaterAsync(_held = [], release);
+    private void StartPeriod(Action<List<OutboxMessage>> release) => _ = ReleaseLaterAsync(_heldMessages = [], release);
 
     private async Task ReleaseLaterAsync(List<OutboxMessage> held, Action<List<OutboxMessage>> release)
     {
         await Task.Delay(linger, clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         lock (_lock)
         {
-            _held = null;
+            _heldMessages = null;
             if (held.Count > Few)
                 StartPeriod(release);
         }

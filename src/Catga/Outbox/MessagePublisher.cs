@@ -28,7 +28,7 @@ internal sealed class MessagePublisher(
     internal bool CannotPublish { get; set; }
 
     /// <summary>When the running relay has begun.</summary>
-    internal DateTimeOffset Since { get; set; }
+    internal DateTimeOffset RelayStartedAt { get; set; }
 
     private AttemptPolicy Policy =>
         AttemptPolicy.Exponential(options.MaxAttempts, options.FirstRetryDelay, options.MaxRetryDelay)
@@ -46,7 +46,7 @@ internal sealed class MessagePublisher(
     internal async ValueTask<OutboxFailure?> PublishAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (bus is IDeliversInProcess && message.Attempts == 0 && message.CreatedAt < Since
+        if (bus is IDeliversInProcess && message.Attempts == 0 && message.CreatedAt < RelayStartedAt
             && message.Headers.ContainsKey(MessageHeaders.Redelivered)
             && !message.Headers.ContainsKey(MessageHeaders.Replayed))
         {

@@ -80,7 +80,7 @@ public sealed class OutboxRelay(
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         RelayQueue queue = new(Publisher, _options, end.Token);
         RelayLoop loop = new(store, queue, token, _options, clock, Progress) { Resigns = () => HasResigned };
-        (Publisher.CannotPublish, Publisher.Since) = (false, clock.GetUtcNow());
+        (Publisher.CannotPublish, Publisher.RelayStartedAt) = (false, clock.GetUtcNow());
         var relayed = store as IRelayedOutbox;
         relayed?.Connect(queue);
         try

@@ -9,7 +9,7 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
 {
     private readonly Lock _lock = new();
     private List<EnqueuedMessage> _messages = [];
-    private (List<EnqueuedMessage>? List, int Count, Dictionary<string, string> Names) _byKey;
+    private (List<EnqueuedMessage>? List, int Count, Dictionary<string, string> Names) _keyIndex;
     private bool _isClosed;
 
     internal OutboxSession? Outer => outer;
@@ -38,15 +38,15 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
                 return null;
 
             // An import can search once per message. A list only grows until it is replaced.
-            if (_byKey.List != _messages)
-                _byKey = (_messages, 0, new(StringComparer.Ordinal));
-            for (; _byKey.Count < _messages.Count; _byKey.Count++)
+            if (_keyIndex.List != _messages)
+                _keyIndex = (_messages, 0, new(StringComparer.Ordinal));
+            for (; _keyIndex.Count < _messages.Count; _keyIndex.Count++)
             {
-                if (_messages[_byKey.Count] is { Delay.Ticks: 0, Envelope: { Key: { } added } envelope })
-                    _byKey.Names[added] = envelope.Name;
+                if (_messages[_keyIndex.Count] is { Delay.Ticks: 0, Envelope: { Key: { } added } envelope })
+                    _keyIndex.Names[added] = envelope.Name;
             }
 
-            if (_byKey.Names.TryGetValue(key, out string? name))
+            if (_keyIndex.Names.TryGetValue(key, out string? name))
                 return name;
         }
 

@@ -12,65 +12,65 @@ namespace Catga.Outbox;
 /// </remarks>
 internal sealed class PendingMessages
 {
-    private readonly Dictionary<Guid, Entry> _byId = [];
-    private readonly Dictionary<string, Line> _byKey = new(StringComparer.Ordinal);
+    private readonly Dictionary<Guid, Entry> _entries = [];
+    private readonly Dictionary<string, Line> _linesByKey = new(StringComparer.Ordinal);
 
     // The lines whose first message can be published, by the position of that message.
     private readonly SortedDictionary<long, Line> _free = [];
 
     // The messages that are delayed or have failed, by the time at which they are due.
-    private readonly SortedDictionary<(DateTimeOffset DueAt, long Position), Entry> _waiting = [];
+    private readonly SortedDictionary<(DateTimeOffset DueAt, long Position), Entry> _waitingEntries = [];
     private long _lastPosition;
 
-    internal int Count => _byId.Count;
+    internal int Count => _entries.Count;
 
     /// <summary>When the oldest message was stored; null when there is none.</summary>
-    internal DateTimeOffset? Oldest => _byId.Values.Min(entry => (DateTimeOffset?)entry.Message.CreatedAt);
+    internal DateTimeOffset? Oldest => _entries.Values.Min(entry => (DateTimeOffset?)entry.Message.CreatedAt);
 
-    internal bool Contains(Guid messageId) => _byId.ContainsKey(messageId);
+    internal bool Contains(Guid messageId) => _entries.ContainsKey(messageId);
 
     internal void Add(OutboxMessage message)
     {
         Entry entry = new(++_lastPosition, message);
-        _byId.Add(message.Id, entry);
+        _entries.Add(message.Id, entry);
         if (message.DueAt is { } due)
-            _waiting.Add((due, entry.Position), entry);
+            _waitingEntries.Add((due, entry.Position), entry);
         else
             JoinLine(entry);
     }
 
     internal bool TryGet(Guid messageId, [NotNullWhen(true)] out OutboxMessage? message)
     {
-        message = _byId.GetValueOrDefault(messageId)?.Message;
+        message = _entries.GetValueOrDefault(messageId)?.Message;
         return message is not null;
     }
 
     internal ListedMessage? Find(Guid messageId) =>
-        _byId.TryGetValue(messageId, out Entry? entry) ? ListedMessage.Pending(entry.Message, entry.Position) : null;
+        _entries.TryGetValue(messageId, out Entry? entry) ? ListedMessage.Pending(entry.Message, entry.Position) : null;
 
     /// <summary>Lists the messages in a state that come after a position, in any order.</summary>
-    internal IEnumerable<ListedMessage> ListAfter(long position, MessageState state) => _byId.Values
+    internal IEnumerable<ListedMessage> ListAfter(long position, MessageState state) => _entries.Values
         .Where(entry => entry.Position > position && (entry.Message.Attempts > 0) == (state == MessageState.Retried))
         .Select(entry => ListedMessage.Pending(entry.Message, entry.Position));
 
     /// <summary>Delays a failed message. It keeps its position, and later ones with its key wait too.</summary>
     internal void Hold(OutboxMessage failed)
     {
-        Entry entry = _byId[failed.Id];
+        Entry entry = _entries[failed.Id];
         LeaveLine(entry);
         if (entry.Message.DueAt is { } earlier)
-            _waiting.Remove((earlier, entry.Position));
+            _waitingEntries.Remove((earlier, entry.Position));
         entry.Message = failed;
         JoinLine(entry, isHeld: true);
-        _waiting[(failed.DueAt!.Value, entry.Position)] = entry;
+        _waitingEntries[(failed.DueAt!.Value, entry.Position)] = entry;
     }
 
     internal void Remove(Guid messageId)
     {
-        if (!_byId.Remove(messageId, out Entry? entry))
+        if (!_entries.Remove(messageId, out Entry? entry))
             return;
         if (entry.Message.DueAt is { } due)
-            _waiting.Remove((due, entry.Position));
+            _waitingEntries.Remove((due, entry.Position));
         LeaveLine(entry);
     }
 
@@ -106,14 +106,14 @@ internal sealed class PendingMessages
     internal DateTimeOffset? NextDueAfter(DateTimeOffset now)
     {
         Wake(now);
-        return _waiting.Count == 0 ? null : _waiting.First().Key.DueAt;
+        return _waitingEntries.Count == 0 ? null : _waitingEntries.First().Key.DueAt;
     }
 
     private void Wake(DateTimeOffset now)
     {
-        while (_waiting.Count > 0 && _waiting.First() is { Key.DueAt: var due } first && due <= now)
+        while (_waitingEntries.Count > 0 && _waitingEntries.First() is { Key.DueAt: var due } first && due <= now)
         {
-            _waiting.Remove(first.Key);
+            _waitingEntries.Remove(first.Key);
             LeaveLine(first.Value);
             JoinLine(first.Value);
         }
@@ -122,8 +122,8 @@ internal sealed class PendingMessages
     private void JoinLine(Entry entry, bool isHeld = false)
     {
         Line? line = null;
-        if (entry.Message.Key is { } key && !_byKey.TryGetValue(key, out line))
-            _byKey.Add(key, line = new Line());
+        if (entry.Message.Key is { } key && !_linesByKey.TryGetValue(key, out line))
+            _linesByKey.Add(key, line = new Line());
         entry.IsHeld = isHeld;
         entry.Line = line ?? new Line();
         Change(entry.Line, entries => entries.Add(entry.Position, entry));
@@ -136,7 +136,7 @@ internal sealed class PendingMessages
         entry.Line = null;
         Change(line, entries => entries.Remove(entry.Position));
         if (line.Entries.Count == 0 && entry.Message.Key is { } key)
-            _byKey.Remove(key);
+            _linesByKey.Remove(key);
     }
 
     private void Change(Line line, Action<SortedDictionary<long, Entry>> change)

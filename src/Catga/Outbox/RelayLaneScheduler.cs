@@ -9,10 +9,10 @@ namespace Catga.Outbox;
 internal sealed class RelayLaneScheduler(int parallelism)
 {
     private readonly Dictionary<Lane, Line> _lines = [];
-    private long _taken;
+    private long _takenCount;
 
     /// <summary>How many messages were taken, and have not ended.</summary>
-    internal int Running { get; private set; }
+    internal int RunningCount { get; private set; }
 
     internal void Add(OutboxMessage message)
     {
@@ -25,20 +25,20 @@ internal sealed class RelayLaneScheduler(int parallelism)
     /// <summary>Takes the next message to publish; null if none may start.</summary>
     internal OutboxMessage? Take()
     {
-        if (Running == parallelism || FindNext() is not { } line)
+        if (RunningCount == parallelism || FindNext() is not { } line)
             return null;
 
-        (line.Running, line.LastTaken) = (line.Running + 1, ++_taken);
-        Running++;
+        (line.RunningCount, line.LastTaken) = (line.RunningCount + 1, ++_takenCount);
+        RunningCount++;
         return line.Waiting.Dequeue();
     }
 
     internal void End(OutboxMessage message, bool hasFailed)
     {
         Line line = _lines[LaneOf(message)];
-        (line.Running, line.HasFailed) = (line.Running - 1, hasFailed);
-        Running--;
-        if (line is { Running: 0, Waiting.Count: 0, HasFailed: false })
+        (line.RunningCount, line.HasFailed) = (line.RunningCount - 1, hasFailed);
+        RunningCount--;
+        if (line is { RunningCount: 0, Waiting.Count: 0, HasFailed: false })
             _lines.Remove(LaneOf(message));
     }
 
@@ -48,13 +48,14 @@ internal sealed class RelayLaneScheduler(int parallelism)
     {
         int failing = 0;
         foreach (Line line in _lines.Values)
-            failing += line.HasFailed ? line.Running : 0;
+            failing += line.HasFailed ? line.RunningCount : 0;
 
         Line? next = null;
         foreach (Line line in _lines.Values)
         {
             if (line.Waiting.Count > 0 && (!line.HasFailed || failing < parallelism - (parallelism / 4))
-                && (next is null || (line.Running, line.LastTaken).CompareTo((next.Running, next.LastTaken)) < 0))
+                && (next is null
+                    || (line.RunningCount, line.LastTaken).CompareTo((next.RunningCount, next.LastTaken)) < 0))
             {
                 next = line;
             }
@@ -67,7 +68,7 @@ internal sealed class RelayLaneScheduler(int parallelism)
     {
         internal Queue<OutboxMessage> Waiting { get; } = [];
 
-        internal int Running { get; set; }
+        internal int RunningCount { get; set; }
 
         internal long LastTaken { get; set; }
 

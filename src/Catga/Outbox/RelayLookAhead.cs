@@ -18,7 +18,7 @@ internal sealed class RelayLookAhead(
 
     private long _delayStart = clock.GetTimestamp();
     private TimeSpan _delay = DefaultDelay;
-    private Task _waiting = Task.CompletedTask;
+    private Task _waitTask = Task.CompletedTask;
 
     internal bool IsDue => clock.GetElapsedTime(_delayStart) >= _delay;
 
@@ -29,9 +29,9 @@ internal sealed class RelayLookAhead(
     {
         // Timers count whole milliseconds, so round up.
         double rest = Math.Ceiling(double.Max((_delay - clock.GetElapsedTime(_delayStart)).TotalMilliseconds, 0));
-        return _waiting.IsCompleted
-            ? _waiting = Task.Delay(TimeSpan.FromMilliseconds(rest), clock, cancellationToken)
-            : _waiting;
+        return _waitTask.IsCompleted
+            ? _waitTask = Task.Delay(TimeSpan.FromMilliseconds(rest), clock, cancellationToken)
+            : _waitTask;
     }
 
     /// <summary>Adds the next messages of unsaturated keys and lanes, and schedules the next pass.</summary>
@@ -53,7 +53,7 @@ internal sealed class RelayLookAhead(
         long elapsed = clock.GetElapsedTime(start).Ticks;
         long wanted = long.Max(added > 0 ? MinDelay.Ticks : _delay.Ticks * 2, elapsed * DelayFactor);
         _delay = TimeSpan.FromTicks(long.Max(long.Min(wanted, DefaultDelay.Ticks), elapsed));
-        (_delayStart, _waiting) = (clock.GetTimestamp(), Task.CompletedTask);
+        (_delayStart, _waitTask) = (clock.GetTimestamp(), Task.CompletedTask);
         return false;
     }
 }

@@ -30,7 +30,7 @@ internal sealed class RelayLoop(
     /// <summary>The read interval for a store that does not signal its changes.</summary>
     private static readonly TimeSpan ShortReadInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly IRelayedOutbox? _relayed = store as IRelayedOutbox;
+    private readonly IRelayedOutbox? _relayedOutbox = store as IRelayedOutbox;
     private readonly TimeProvider _real = clock.Real();
 
     // With a parallelism of 1, applications rely on the order of all messages, so do not read ahead.
@@ -58,7 +58,7 @@ internal sealed class RelayLoop(
     // Several groups of gathered messages share a report, unless the next claim waits for it.
     private TimeSpan ReportDelay => _mayHaveMore ? ReportInterval : ReportInterval + (3 * options.Linger);
 
-    private TimeSpan MaxReadInterval => _relayed is null ? ShortReadInterval : ReadInterval;
+    private TimeSpan MaxReadInterval => _relayedOutbox is null ? ShortReadInterval : ReadInterval;
 
     // A claim returns the messages of the queue again, so it should bring at least as many new ones.
     private bool IsHalfEmpty => queue.Count <= options.BatchSize / 2;
@@ -77,7 +77,7 @@ internal sealed class RelayLoop(
         while (isIdle is { IsSuccess: true, Value: false } && Resigns?.Invoke() != true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Task finished = queue.Finished.Next;
+            Task finished = queue.MessageFinished.Next;
             NoticeChange();
             bool collects = queue.HasOutcome && IsHalfEmpty && MillisecondsUntilReport > 0;
             if (queue.Count == 0 && !_mayHaveMore)
@@ -86,7 +86,7 @@ internal sealed class RelayLoop(
                 isIdle = await _lookAhead.FetchAsync(cancellationToken).ConfigureAwait(false);
             else if (collects && !(_mayHaveMore && queue.IsNearlyIdle))
                 await CollectAsync(_mayHaveMore ? finished : _nextChange, cancellationToken).ConfigureAwait(false);
-            else if (collects && _relayed is not null && queue.Count < RelayQueue.Few)
+            else if (collects && _relayedOutbox is not null && queue.Count < RelayQueue.Few)
                 isIdle = await ClaimAsync(cancellationToken).ConfigureAwait(false);
             else if (queue.HasOutcome || (_mayHaveMore && IsHalfEmpty))
                 isIdle = await ReportAndClaimAsync(cancellationToken).ConfigureAwait(false);
@@ -162,10 +162,10 @@ internal sealed class RelayLoop(
     {
         if (clock.GetElapsedTime(_lastRead) >= MaxReadInterval)
             _mayHaveMore = true;
-        if (_relayed is null || _nextChange is { IsCompleted: false })
+        if (_relayedOutbox is null || _nextChange is { IsCompleted: false })
             return;
         _mayHaveMore = true;
-        _nextChange = _relayed.Changed.Next;
+        _nextChange = _relayedOutbox.Changed.Next;
     }
 
     /// <summary>Waits until the outcomes have to be reported, or until a claim may be useful.</summary>

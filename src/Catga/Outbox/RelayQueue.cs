@@ -20,7 +20,7 @@ internal sealed class RelayQueue(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, OutboxMessage> _messages = [];
-    private readonly HashSet<Guid> _reserved = [];
+    private readonly HashSet<Guid> _reservedIds = [];
     private readonly PreclaimedMessages _preclaimed = new();
 
     // The messages that wait behind the one being published, by key; null after a failure, until it is reported.
@@ -35,11 +35,11 @@ internal sealed class RelayQueue(
     private RelayOutcome _outcome = new();
 
     // The messages that may have been published, and that the store still has.
-    private int _begun;
+    private int _begunCount;
     private bool _isClosed;
 
     /// <summary>Fires when a message was published or has failed.</summary>
-    internal ChangeSignal Finished { get; } = new();
+    internal ChangeSignal MessageFinished { get; } = new();
 
     internal int Count
     {
@@ -51,10 +51,10 @@ internal sealed class RelayQueue(
     }
 
     /// <summary>How many messages have no outcome yet.</summary>
-    internal int Unfinished => Count - Outcomes;
+    internal int UnfinishedCount => Count - Outcomes;
 
     /// <summary>Whether so few messages wait that the relay reads new ones immediately.</summary>
-    internal bool IsNearlyIdle => Unfinished < Few;
+    internal bool IsNearlyIdle => UnfinishedCount < Few;
 
     /// <summary>Whether a commit should check its message's key, and then call <see cref="TryAddExpected"/>.</summary>
     /// <remarks>
@@ -84,7 +84,7 @@ internal sealed class RelayQueue(
             int before = _messages.Count;
             foreach (OutboxMessage message in claimed)
             {
-                if (_reserved.Remove(message.Id))
+                if (_reservedIds.Remove(message.Id))
                     _lanes.Add(_messages[message.Id]);
                 else if (!_messages.ContainsKey(message.Id))
                     AddInOrder(_preclaimed.Receive(message));
@@ -103,7 +103,7 @@ internal sealed class RelayQueue(
             IEnumerable<Guid> behind = _keys.Values.SelectMany(line => line ?? []).Select(message => message.Id);
             int many = int.Max(2, int.Min(options.BatchSize / 10, options.Parallelism));
             var saturated =
-                SaturatedKeys.Among(_messages.Values, _messages.Values.ExceptBy(behind, message => message.Id), many);
+                SaturatedKeys.FindIn(_messages.Values, _messages.Values.ExceptBy(behind, message => message.Id), many);
             return (saturated, _messages.Values.Count(message => !saturated.Contains(message)));
         }
     }
@@ -119,7 +119,7 @@ internal sealed class RelayQueue(
         {
             return !_isClosed && _messages.Count < options.BatchSize
                 && _messages.TryAdd(message.Envelope.Id, new(message.Envelope) { CreatedAt = now, IsFirst = true })
-                && _reserved.Add(message.Envelope.Id);
+                && _reservedIds.Add(message.Envelope.Id);
         }
     }
 
@@ -166,7 +166,7 @@ internal sealed class RelayQueue(
     {
         lock (_lock)
         {
-            if (!_reserved.Remove(messageId))
+            if (!_reservedIds.Remove(messageId))
                 return true;
             if (!isStored || _isClosed)
                 _messages.Remove(messageId);
@@ -202,7 +202,7 @@ internal sealed class RelayQueue(
                     _keys.Remove(message.Key);
             }
 
-            _begun -= outcome.Count;
+            _begunCount -= outcome.Count;
             StartPublishers();
         }
     }
@@ -219,11 +219,11 @@ internal sealed class RelayQueue(
     {
         while (true)
         {
-            Task finished = Finished.Next;
+            Task finished = MessageFinished.Next;
             lock (_lock)
             {
                 _isClosed = true;
-                if (_lanes.Running == 0)
+                if (_lanes.RunningCount == 0)
                     return;
             }
 
@@ -270,7 +270,7 @@ internal sealed class RelayQueue(
 
     private async Task PublishAsync(OutboxMessage first)
     {
-        for (OutboxMessage? next = first; next is { } message; Finished.Fire())
+        for (OutboxMessage? next = first; next is { } message; MessageFinished.Fire())
         {
             try
             {
@@ -291,8 +291,8 @@ internal sealed class RelayQueue(
     private OutboxMessage? TakeNext()
     {
         OutboxMessage? next =
-            _begun < options.BatchSize && !cancellationToken.IsCancellationRequested ? _lanes.Take() : null;
-        _begun += next is null ? 0 : 1;
+            _begunCount < options.BatchSize && !cancellationToken.IsCancellationRequested ? _lanes.Take() : null;
+        _begunCount += next is null ? 0 : 1;
         return next;
     }
 
@@ -303,7 +303,7 @@ internal sealed class RelayQueue(
         {
             _outcome.Add(message, failure);
             if (message.Key is not null)
-                Continue(message.Key, isHeldBack: failure?.RetryAfter is not null);
+                ContinueKey(message.Key, isHeldBack: failure?.RetryAfter is not null);
             _lanes.End(message, hasFailed: failure is not null);
             OutboxMessage? next = TakeNext();
             StartPublishers();
@@ -312,7 +312,7 @@ internal sealed class RelayQueue(
     }
 
     /// <summary>Starts the next message of a key, or drops the queued ones if they must wait in the store.</summary>
-    private void Continue(string key, bool isHeldBack)
+    private void ContinueKey(string key, bool isHeldBack)
     {
         Queue<OutboxMessage> behind = _keys[key]!;
         if (isHeldBack)

@@ -34,7 +34,7 @@ internal sealed class RelayRegistration(IServiceCollection services)
         if (registration.IsCustom)
             return;
 
-        ProcessRole.AddTo(services, ProcessRoleKind.Relay, _ => description);
+        ProcessPart.AddTo(services, ProcessPartKind.Relay, _ => description);
         int before = services.Count;
         addHostedService();
         registration._builtIn.AddRange(services.Skip(before).Where(each => each.ServiceType == typeof(IHostedService)));
@@ -47,6 +47,6 @@ internal sealed class RelayRegistration(IServiceCollection services)
         registration.IsCustom = true;
         foreach (ServiceDescriptor relay in registration._builtIn)
             services.Remove(relay);
-        ProcessRole.AddTo(services, ProcessRoleKind.Relay, _ => description);
+        ProcessPart.AddTo(services, ProcessPartKind.Relay, _ => description);
     }
 }

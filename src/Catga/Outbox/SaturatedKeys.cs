@@ -13,7 +13,7 @@ internal sealed record SaturatedKeys(IReadOnlySet<string> Keys, IReadOnlySet<Lan
     /// <param name="all">All messages.</param>
     /// <param name="started">The messages that do not wait for another one with the same key.</param>
     /// <param name="laneThreshold">How many of those messages saturate their lane.</param>
-    internal static SaturatedKeys Among(
+    internal static SaturatedKeys FindIn(
         IEnumerable<OutboxMessage> all, IEnumerable<OutboxMessage> started, int laneThreshold)
     {
         HashSet<string> keys = all.Select(message => message.Key).OfType<string>().CountBy(key => key)

@@ -20,7 +20,7 @@ internal sealed class UndeliverableMessageCheck(
             from route in catalog.Routes.OfType<HandlerRoute>()
             from handler in catalog.HandlersOf(route)
             where handler.Needs.Contains(typeof(IOutbox))
-            select (Handler: handler, HasOutbox: catalog.Has(route, typeof(OutboxBehavior<,>))))
+            select (Handler: handler, HasOutbox: catalog.HasBehavior(route, typeof(OutboxBehavior<,>))))
             .ToLookup(sender => sender.HasOutbox, sender => sender.Handler);
 
         // One class can handle several requests, of which only some enqueue messages.
@@ -33,7 +33,7 @@ internal sealed class UndeliverableMessageCheck(
                 + $"{StartupReport.List(withoutOutbox)}. Add [UsesOutbox] to them.");
         }
 
-        if (senders[true].Any() && report.Has(ProcessRoleKind.Store) && !report.Has(ProcessRoleKind.Relay))
+        if (senders[true].Any() && report.HasPart(ProcessPartKind.Store) && !report.HasPart(ProcessPartKind.Relay))
         {
             report.Warn(
                 WarningCode.MissingRelay,
@@ -53,7 +53,7 @@ internal sealed class UndeliverableMessageCheck(
         CheckTransactions(report);
         if (bus is not null)
             CheckOwnHandlers(report, bus);
-        else if (report.Has(ProcessRoleKind.Store) && report.Has(ProcessRoleKind.Relay) && DeliversInProcess)
+        else if (report.HasPart(ProcessPartKind.Store) && report.HasPart(ProcessPartKind.Relay) && DeliversInProcess)
             CheckMissingHandlers(report);
 
         return default;
@@ -67,8 +67,8 @@ internal sealed class UndeliverableMessageCheck(
         [
             .. from route in catalog.Routes.OfType<HandlerRoute>()
                let handler = catalog.HandlersOf(route).First()
-               where report.Has(ProcessRoleKind.Store) && handler.Needs.Contains(typeof(IOutbox))
-               where catalog.Has(route, typeof(OutboxBehavior<,>))
+               where report.HasPart(ProcessPartKind.Store) && handler.Needs.Contains(typeof(IOutbox))
+               where catalog.HasBehavior(route, typeof(OutboxBehavior<,>))
                where !Array.Exists(
                    catalog.BehaviorsOf(route), part => part.Type.Name.Contains("Transaction", StringComparison.Ordinal))
                where !handler.Type.IsDefined(typeof(NotTransactionalAttribute), inherit: false)

@@ -11,7 +11,7 @@ internal sealed class ArdalisResult(Type type) : ResultType(type)
     internal override object? ValueOf(object result) =>
         Read(result, "PagedInfo") is null ? base.ValueOf(result) : result;
 
-    internal override bool Lacks(object result, PropertyInfo member) => false;
+    internal override bool LacksValue(object result, PropertyInfo member) => false;
 
     protected override CatgaError? ReadError(object result)
     {

@@ -11,7 +11,7 @@ internal sealed class ErrorOrResult(Type type) : ResultType(type)
     internal static string[] CodesOf(object result) =>
         Array.ConvertAll(ReadAll(result, "Errors"), error => $"{Read(error, "Code")}");
 
-    internal override bool Lacks(object result, PropertyInfo member) =>
+    internal override bool LacksValue(object result, PropertyInfo member) =>
         Read(result, "IsError") is true ? member.Name is "Value" : member.Name is "Errors" or "FirstError";
 
     protected override CatgaError? ReadError(object result)

@@ -14,7 +14,7 @@ internal sealed class FluentResult(Type type) : ResultType(type)
     internal override bool HasOwnJson => true;
 
     // These two lists are subsets of Reasons.
-    internal override bool Lacks(object result, PropertyInfo member) =>
+    internal override bool LacksValue(object result, PropertyInfo member) =>
         member.Name is "Errors" or "Successes"
         || (member.Name is "Value" && IsFailed(result) && !NeedsValue(result, member.PropertyType));
 

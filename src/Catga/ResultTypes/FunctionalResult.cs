@@ -5,7 +5,7 @@ namespace Catga.ResultTypes;
 /// <summary>The results of the package CSharpFunctionalExtensions.</summary>
 internal sealed class FunctionalResult(Type type) : ResultType(type)
 {
-    internal override bool Lacks(object result, PropertyInfo member) =>
+    internal override bool LacksValue(object result, PropertyInfo member) =>
         member.Name == (Read(result, "IsFailure") is true ? "Value" : "Error");
 
     protected override CatgaError? ReadError(object result) =>

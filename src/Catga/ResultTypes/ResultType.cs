@@ -74,7 +74,7 @@ internal class ResultType(Type type)
         : ValueType == type ? result : Read(result, "Value");
 
     /// <summary>Whether a property has no value for this result. Its getter would throw, or return a dummy.</summary>
-    internal virtual bool Lacks(object result, PropertyInfo member)
+    internal virtual bool LacksValue(object result, PropertyInfo member)
     {
         try
         {

@@ -29,7 +29,7 @@ internal static class ResultTypeJsonContracts
             Func<object, object?> read = kind is FluentResult && property.Name is "Value"
                 ? result => FluentResult.IsFailed(result) ? FluentResult.GetValue(result) : get(result)
                 : get;
-            OmitWhereLacking(member, read, result => kind.Lacks(result, property));
+            OmitWhereLacking(member, read, result => kind.LacksValue(result, property));
         }
 
         if (kind is FluentResult)

@@ -9,14 +9,14 @@ namespace Catga.Startup;
 /// <remarks>It is registered with the mediator, so it starts before the other services of Catga.</remarks>
 internal sealed class StartupCheckRunner(
     IEnumerable<IStartupCheck> checks,
-    IEnumerable<ProcessRole> parts,
+    IEnumerable<ProcessPart> parts,
     IServiceProvider services,
     CoreDefaults defaults,
     OneCallServiceRegistration? setup = null,
     IConfiguration? configuration = null,
     ILogger<Starting.StartCheck>? logger = null) : IHostedService
 {
-    private readonly ProcessRole[] _parts = [.. parts];
+    private readonly ProcessPart[] _parts = [.. parts];
     private readonly ILogger _logger = logger ?? NullLogger<Starting.StartCheck>.Instance;
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -44,16 +44,16 @@ internal sealed class StartupCheckRunner(
             StartupLog.OldDefaults(_logger, newest: 2);
         if (_parts.Length > 0 && _logger.IsEnabled(LogLevel.Information))
         {
-            string lines = string.Concat(Enum.GetValues<ProcessRoleKind>().Select(Describe));
+            string lines = string.Concat(Enum.GetValues<ProcessPartKind>().Select(Describe));
             StartupLog.Parts(_logger, lines);
         }
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private string Describe(ProcessRoleKind kind)
+    private string Describe(ProcessPartKind kind)
     {
-        ProcessRole? part = _parts.LastOrDefault(each => each.Kind == kind);
+        ProcessPart? part = _parts.LastOrDefault(each => each.Kind == kind);
         return $"{Environment.NewLine}  {kind}: {part?.Describe(services) ?? "none"}";
     }
 }

@@ -3,7 +3,7 @@ namespace Catga.Startup;
 /// <summary>Collects the findings of the startup checks. Each text states a cause and its remedy.</summary>
 /// <param name="parts">What this process does.</param>
 /// <param name="setup">The one call that has set up the service; null if there is none.</param>
-internal sealed class StartupReport(IReadOnlyCollection<ProcessRole> parts, OneCallServiceRegistration? setup)
+internal sealed class StartupReport(IReadOnlyCollection<ProcessPart> parts, OneCallServiceRegistration? setup)
 {
     internal bool IsStrict => setup is not null;
 
@@ -22,7 +22,7 @@ internal sealed class StartupReport(IReadOnlyCollection<ProcessRole> parts, OneC
             + (all.Length > MaxCount ? $" and {all.Length - MaxCount} more" : "");
     }
 
-    internal bool Has(ProcessRoleKind kind) => parts.Any(part => part.Kind == kind);
+    internal bool HasPart(ProcessPartKind kind) => parts.Any(part => part.Kind == kind);
 
     /// <summary>Fails startup in every application.</summary>
     internal void Refuse(string text) => Refusals.Add(text);

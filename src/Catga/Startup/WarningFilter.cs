@@ -45,7 +45,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.DrainedNodeKeepsClaims,
     ];
 
-    private readonly HashSet<string> _suppressed =
+    private readonly HashSet<string> _suppressedCodes =
         Read(services, nameof(CatgaOptions.NoWarn), static options => options.NoWarn);
 
     private readonly HashSet<string> _errors =
@@ -61,7 +61,7 @@ internal sealed class WarningFilter(IServiceProvider services)
     /// <summary>Reports the listed codes that have no effect.</summary>
     internal void CheckLists(StartupReport report)
     {
-        CheckUnknown(report, _suppressed, nameof(CatgaOptions.NoWarn));
+        CheckUnknown(report, _suppressedCodes, nameof(CatgaOptions.NoWarn));
         CheckUnknown(report, _errors, nameof(CatgaOptions.WarningsAsErrors));
         if (LogOnly.Select(NameOf).Where(_errors.Contains).ToArray() is [_, ..] late)
         {
@@ -73,7 +73,7 @@ internal sealed class WarningFilter(IServiceProvider services)
     }
 
     /// <summary>Whether to log a warning that has its own event ID and can't be an error.</summary>
-    internal bool Allows(WarningCode code) => !_suppressed.Contains(NameOf(code));
+    internal bool Allows(WarningCode code) => !_suppressedCodes.Contains(NameOf(code));
 
     /// <summary>Whether a warning must stop the startup or reject its operation, each time that it occurs.</summary>
     internal bool IsError(WarningCode code) =>

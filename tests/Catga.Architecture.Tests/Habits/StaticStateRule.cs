@@ -9,7 +9,7 @@ namespace Catga.Architecture.Tests.Habits;
 internal static class StaticStateRule
 {
     // This counter assigns the slot numbers of chains. The chains themselves belong to containers and scopes.
-    private static readonly string[] Allowed = ["ChainTypeIndexAllocator._taken"];
+    private static readonly string[] Allowed = ["ChainTypeIndexAllocator._takenCount"];
 
     private static readonly string[] Changing =
     [

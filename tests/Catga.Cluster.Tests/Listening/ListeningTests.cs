@@ -71,7 +71,7 @@ public sealed class ListeningTests
     [InlineData("https://localhost:5000", "http://localhost:5000", false)]
     [InlineData("http://unix:/run/shop.sock", "http://localhost:5000", false)]
     public void Covers_detects_whether_a_bound_address_includes_the_node_address(string bound, string local, bool covers) =>
-        Assert.Equal(covers, ListenAddressClassifier.Covers(bound, new Uri(local)));
+        Assert.Equal(covers, ListenAddressClassifier.IsReachableAt(bound, new Uri(local)));
 
     [Theory]
     [InlineData("http://127.0.0.1:5001")]

@@ -19,7 +19,7 @@ public sealed class MirrorTests : IDisposable
     [Fact]
     public async Task The_first_batch_waits_for_a_leader_and_arrives_even_if_it_is_empty()
     {
-        await _store.Transact(transaction => transaction.Put(StoreKeys.Reserved + "hidden", 1));
+        await _store.Transact(transaction => transaction.Put(StoreKeys.ReservedPrefix + "hidden", 1));
         _store.Log.StepDown();
         await using IAsyncEnumerator<IReadOnlyList<StoreChange<int>>> mirror = Open(_store, "");
 

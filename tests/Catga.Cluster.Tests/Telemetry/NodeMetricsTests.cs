@@ -45,7 +45,7 @@ public sealed class NodeMetricsTests
         foreach ((int wait, long term) in new[] { (0, 1), (100, 1), (101, 1), (500, 2L), (50, 2) })
         {
             clock.Advance(TimeSpan.FromMilliseconds(wait));
-            metrics.Received(leader, new AppendEntries(new Term(term), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, Round: 1));
+            metrics.RecordReceived(leader, new AppendEntries(new Term(term), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, Round: 1));
         }
 
         Assert.Single(late.Taken, taken => taken.Tags == $"{RaftTelemetry.Node}={Node}");

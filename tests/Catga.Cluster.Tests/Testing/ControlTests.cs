@@ -255,7 +255,7 @@ public sealed class ControlTests
 
         public async Task<CatgaError?> RaiseAsync(KeyFence fence, CancellationToken cancellationToken)
         {
-            CatgaError? refusal = _isPaused ? KeyFence.Paused : null;
+            CatgaError? refusal = _isPaused ? KeyFence.PausedError : null;
             _isAsked = true;
             await Answer.Task.WaitAsync(cancellationToken);
             return refusal;

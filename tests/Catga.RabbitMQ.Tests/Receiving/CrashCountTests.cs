@@ -27,7 +27,7 @@ public sealed class CrashCountTests(TestBroker broker)
         {
             await shop.WaitForHealthAsync(HealthStatus.Healthy);
             await channel.BasicPublishAsync("", shop.Name, mandatory: true, blamed, "{}"u8.ToArray(), Cancelled);
-            await Poll.UntilAsync("the handler runs", () => Task.FromResult(shop.Get<ConsumedQueueRegistry>().Find(shop.Name)!.Running == 1));
+            await Poll.UntilAsync("the handler runs", () => Task.FromResult(shop.Get<ConsumedQueueRegistry>().Find(shop.Name)!.RunningCount == 1));
         }
 
         BasicGetResult waiting =

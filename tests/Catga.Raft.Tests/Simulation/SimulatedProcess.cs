@@ -104,7 +104,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
         bool isHasty = _world.Bug.AnswersBeforeSync && !batch.Any(effect => effect is RaftEffect.InstallSnapshot);
         _disk.Enqueue(SyncTime(), () => Write(batch), () => Sync(batch, isHasty));
         if (isHasty)
-            _driver!.Stored();
+            _driver!.OnStored();
     }
 
     public void Send(MemberId to, RaftMessage message)
@@ -247,7 +247,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
         }
 
         if (!isHasty)
-            _driver!.Stored();
+            _driver!.OnStored();
     }
 
     private void Apply(IReadOnlyList<LogEntry> entries)

@@ -27,7 +27,7 @@ public sealed class KeyedAsyncLockTests
 
             KeyedAsyncLock<int>.Ticket[] oldest = [.. open.DistinctBy(ticket => ticket.Key)];
             Assert.Equal(oldest, open.Where(ticket => ticket.Acquired.IsCompleted));
-            Assert.Equal(open.Count, oldest.Sum(holder => holder.Waiting + 1));
+            Assert.Equal(open.Count, oldest.Sum(holder => holder.WaitingCount + 1));
             for (int key = 0; key < 3; key++)
                 Assert.Same(Array.Find(oldest, ticket => ticket.Key == key), locks.FindHolder(key));
         }

@@ -148,11 +148,11 @@ public class OutboxRelayTests
     {
         OutboxRelayOptions options = new();
 
-        Assert.Equal(TimeSpan.FromSeconds(1), ExponentialBackoff.After(1, options.FirstRetryDelay, options.MaxRetryDelay));
-        Assert.Equal(TimeSpan.FromSeconds(2), ExponentialBackoff.After(2, options.FirstRetryDelay, options.MaxRetryDelay));
-        Assert.Equal(TimeSpan.FromSeconds(8), ExponentialBackoff.After(4, options.FirstRetryDelay, options.MaxRetryDelay));
-        Assert.Equal(TimeSpan.FromMinutes(5), ExponentialBackoff.After(10, options.FirstRetryDelay, options.MaxRetryDelay));
-        Assert.Equal(TimeSpan.FromMinutes(5), ExponentialBackoff.After(1_000, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromSeconds(1), ExponentialBackoff.Delay(1, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromSeconds(2), ExponentialBackoff.Delay(2, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromSeconds(8), ExponentialBackoff.Delay(4, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromMinutes(5), ExponentialBackoff.Delay(10, options.FirstRetryDelay, options.MaxRetryDelay));
+        Assert.Equal(TimeSpan.FromMinutes(5), ExponentialBackoff.Delay(1_000, options.FirstRetryDelay, options.MaxRetryDelay));
     }
 
     [Fact]

@@ -45,7 +45,7 @@ internal sealed class CustomForwarderAdapter(
         if (request!.Recipient != signer.Number)
             return CustomForwarderMessageCodec.WriteReply(
                 signer, request, ReplyKind.Number, Encoding.ASCII.GetBytes(signer.Number));
-        if (!RequestSigner.Covers(request, body.Span))
+        if (!RequestSigner.MatchesDigest(request, body.Span))
             return Reject("its body does not match its signature");
         if (!signer.IsNew(request))
             return Reject("it is a replay of an earlier request");

@@ -76,7 +76,7 @@ internal sealed class CommandEndpoint(
         }
 
         byte[] body = reason is null ? await ReadBodyAsync(context).ConfigureAwait(false) : [];
-        if (reason is null && !RequestSigner.Covers(request!, body))
+        if (reason is null && !RequestSigner.MatchesDigest(request!, body))
             reason = "its body does not match its signature";
         if (reason is null)
             await AnswerAsync(context, body, request!).ConfigureAwait(false);

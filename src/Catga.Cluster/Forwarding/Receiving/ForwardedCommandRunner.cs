@@ -33,7 +33,7 @@ internal sealed class ForwardedCommandRunner(
     private readonly ResponseCache _answersOfOwners = new(term: 0, cluster.Value.Forwarding, clock);
     private readonly ForwardedResponseFactory _factory = new(environment, exceptions, logger);
     private ResponseCache? _cache;
-    private int _running;
+    private int _runningCount;
 
     /// <summary>Runs a command, or returns its recorded response if it has already run.</summary>
     /// <param name="command">The command.</param>
@@ -88,7 +88,7 @@ internal sealed class ForwardedCommandRunner(
     {
         try
         {
-            if (Interlocked.Increment(ref _running) > _options.MaxConcurrentRequests)
+            if (Interlocked.Increment(ref _runningCount) > _options.MaxConcurrentRequests)
             {
                 return ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
                     $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the "
@@ -110,7 +110,7 @@ internal sealed class ForwardedCommandRunner(
         }
         finally
         {
-            Interlocked.Decrement(ref _running);
+            Interlocked.Decrement(ref _runningCount);
         }
     }
 

@@ -19,9 +19,9 @@ internal sealed class NetworkGuard(
     private const string Networks = nameof(RaftClusterConfiguration.AllowedNetworks);
 
     // The stream between nodes, forwarded commands and backups are all below this path.
-    private static readonly PathString Guarded = "/.catga";
+    private static readonly PathString GuardedPath = "/.catga";
 
-    private readonly IPNetwork[] _allowed = [.. cluster.Value.AllowedNetworks.Select(IPNetwork.Parse)];
+    private readonly IPNetwork[] _allowedNetworks = [.. cluster.Value.AllowedNetworks.Select(IPNetwork.Parse)];
 
     /// <summary>Checks the connection's address before any middleware replaces it from a header.</summary>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
@@ -29,10 +29,10 @@ internal sealed class NetworkGuard(
         application.Use(following => context =>
         {
             // An endpoint below a path base calls Refuses later, when UseForwardedHeaders may have changed the address.
-            if (_allowed.Length > 0)
+            if (_allowedNetworks.Length > 0)
                 context.Features.Set(new OriginalAddress(context.Connection.RemoteIpAddress));
-            return context.Request.Path.StartsWithSegments(Guarded, StringComparison.OrdinalIgnoreCase)
-                && Refuses(context)
+            return context.Request.Path.StartsWithSegments(GuardedPath, StringComparison.OrdinalIgnoreCase)
+                && TryReject(context)
                     ? Task.CompletedTask
                     : following(context);
         });
@@ -41,7 +41,7 @@ internal sealed class NetworkGuard(
 
     /// <summary>Responds with 404 on a port that is not allowed, and 403 for a network that is not.</summary>
     /// <returns>True if the request was rejected.</returns>
-    public bool Refuses(HttpContext context)
+    public bool TryReject(HttpContext context)
     {
         string? own = FindRestriction(context);
         string? restriction = own ?? (string?)context.Request.Headers[RestrictionHeader];
@@ -74,13 +74,13 @@ internal sealed class NetworkGuard(
         IPAddress? address = context.Features.Get<OriginalAddress>() is { } original
             ? original.Value
             : context.Connection.RemoteIpAddress;
-        return _allowed.Length == 0 || IsAllowed(address) ? null : Networks;
+        return _allowedNetworks.Length == 0 || IsAllowed(address) ? null : Networks;
     }
 
     // A server that listens on IPv6 reports an IPv4 address as ::ffff:10.0.0.1.
     private bool IsAllowed(IPAddress? address) =>
         address is not null
-        && Array.Exists(_allowed, network =>
+        && Array.Exists(_allowedNetworks, network =>
             network.Contains(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address));
 
     private sealed record OriginalAddress(IPAddress? Value);

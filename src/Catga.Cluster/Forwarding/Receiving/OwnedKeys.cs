@@ -5,7 +5,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// <summary>The keys for which this node accepts commands, by the names of their locks.</summary>
 internal sealed class OwnedKeys
 {
-    private readonly ConcurrentDictionary<string, KeyOwnershipSession> _byResource = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, KeyOwnershipSession> _sessions = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Func<ForwardedCommandResponse?>> _refusals =
         new(StringComparer.Ordinal);
     private readonly AsyncLocal<(string Resource, Func<KeyedTaskTransition> Read)?> _caller = new();
@@ -14,11 +14,11 @@ internal sealed class OwnedKeys
     public required bool HaveHandlers { get; init; }
 
     public KeyOwnershipSession? Find(string resource) =>
-        _byResource.TryGetValue(resource, out KeyOwnershipSession? owner) && owner.IsOpen ? owner : null;
+        _sessions.TryGetValue(resource, out KeyOwnershipSession? owner) && owner.IsOpen ? owner : null;
 
-    public void Add(KeyOwnershipSession owner) => _byResource[owner.Resource] = owner;
+    public void Add(KeyOwnershipSession owner) => _sessions[owner.Resource] = owner;
 
-    public void Remove(KeyOwnershipSession owner) => _byResource.TryRemove(KeyValuePair.Create(owner.Resource, owner));
+    public void Remove(KeyOwnershipSession owner) => _sessions.TryRemove(KeyValuePair.Create(owner.Resource, owner));
 
     /// <summary>Says why this node rejects the commands for a key that it holds; null if no reason is known.</summary>
     public ForwardedCommandResponse? FindRefusal(string resource) => _refusals.GetValueOrDefault(resource)?.Invoke();

@@ -17,11 +17,11 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     private static readonly TimeSpan MaxNetworkDelay = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<InboxKey, CachedResponse> _running = [];
+    private readonly Dictionary<InboxKey, CachedResponse> _runningCommands = [];
 
     // Ended commands outlive several garbage collections, so they are structs instead of linked objects.
-    private readonly Dictionary<Identity, EndedCommand> _ended = [];
-    private readonly Queue<Expiration> _byEnd = [];
+    private readonly Dictionary<Identity, EndedCommand> _endedCommands = [];
+    private readonly Queue<Expiration> _expirations = [];
     private long _bytes;
 
     // An earlier process on this node may have run a command, and its record is gone. A leader's cache does not need
@@ -55,7 +55,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
                 return false;
             }
 
-            _running[key] = cached = new(key, now);
+            _runningCommands[key] = cached = new(key, now);
             cached.AddSend(command);
             MakeRoom();
             return true;
@@ -76,7 +76,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     {
         lock (_lock)
         {
-            _running.Remove(cached.Key);
+            _runningCommands.Remove(cached.Key);
             AddEnded(cached.Key, cached, answer);
         }
 
@@ -98,7 +98,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
     public void Withdraw(CachedResponse cached, ForwardedCommandResponse refusal)
     {
         lock (_lock)
-            _running.Remove(cached.Key);
+            _runningCommands.Remove(cached.Key);
 
         cached.Complete(refusal);
     }
@@ -108,22 +108,22 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
         if (command.SendId is { } send && FindEnded(key with { MessageId = send }) is { } own)
             return own;
 
-        CachedResponse? cached = _running.GetValueOrDefault(key);
+        CachedResponse? cached = _runningCommands.GetValueOrDefault(key);
         cached?.AddSend(command);
         return cached ?? FindEnded(key);
     }
 
     private CachedResponse? FindEnded(InboxKey key) =>
-        _ended.TryGetValue(Identity.Of(key), out EndedCommand ended) ? ended.ToRecord(key) : null;
+        _endedCommands.TryGetValue(Identity.Of(key), out EndedCommand ended) ? ended.ToRecord(key) : null;
 
     // The new response stays until the next command, even if it exceeds the size limit by itself.
     private void AddEnded(InboxKey key, CachedResponse cached, ForwardedCommandResponse answer)
     {
         int bytes = answer.Value?.Length ?? FailureDetails.TraceIn(answer.Error)?.Length ?? 0;
-        _ended[Identity.Of(key)] = new(cached, answer);
+        _endedCommands[Identity.Of(key)] = new(cached, answer);
         _bytes += bytes;
         MakeRoom();
-        _byEnd.Enqueue(new(Identity.Of(key), cached.BegunAt, clock.GetTimestamp(), bytes));
+        _expirations.Enqueue(new(Identity.Of(key), cached.BegunAt, clock.GetTimestamp(), bytes));
     }
 
     private bool IsForgotten(TimeSpan age, long now) =>
@@ -131,14 +131,18 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
 
     private void ForgetOld(long now)
     {
-        while (_byEnd.TryPeek(out Expiration oldest) && clock.GetElapsedTime(oldest.EndedAt, now) > options.ReplyWindow)
+        while (_expirations.TryPeek(out Expiration oldest)
+            && clock.GetElapsedTime(oldest.EndedAt, now) > options.ReplyWindow)
+        {
             ForgetOldest();
+        }
     }
 
     private void MakeRoom()
     {
-        while (_byEnd.Count > 0
-            && (_running.Count + _ended.Count > options.MaxRecordedReplies || _bytes > options.MaxRecordedBytes))
+        while (_expirations.Count > 0
+            && (_runningCommands.Count + _endedCommands.Count > options.MaxRecordedReplies
+                || _bytes > options.MaxRecordedBytes))
         {
             ForgetOldest();
         }
@@ -146,8 +150,8 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
 
     private void ForgetOldest()
     {
-        Expiration oldest = _byEnd.Dequeue();
-        _ended.Remove(oldest.Command);
+        Expiration oldest = _expirations.Dequeue();
+        _endedCommands.Remove(oldest.Command);
         _bytes -= oldest.Bytes;
         _forgottenUntil = Math.Max(_forgottenUntil, oldest.BegunAt);
     }

@@ -57,7 +57,7 @@ internal sealed class CommandSender(
         ForwardedCommandResponse answer;
         do
         {
-            attempts.NewLeader = leaderChanges.Next;
+            attempts.NewLeader = leaderChanges.NextChangeToken;
             answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false);
             if (!answer.MayRetry || _options.MaxRetries == 0)
                 break;
@@ -124,11 +124,11 @@ internal sealed class CommandSender(
     private async ValueTask<ForwardedCommandResponse> AskOwnerAsync(
         RetryState attempts, IOwnerRoute route, CancellationToken cancellationToken)
     {
-        if (attempts.Left <= TimeSpan.Zero)
+        if (attempts.TimeLeft <= TimeSpan.Zero)
             return OutOfTime(attempts);
 
-        FoundOwner found = await route.FindAsync(attempts.Left, cancellationToken).ConfigureAwait(false);
-        if (attempts.Left <= TimeSpan.Zero)
+        FoundOwner found = await route.FindAsync(attempts.TimeLeft, cancellationToken).ConfigureAwait(false);
+        if (attempts.TimeLeft <= TimeSpan.Zero)
             return OutOfTime(attempts);
 
         // Without a recorded reply, no other node may get a command that may have begun.
@@ -137,7 +137,7 @@ internal sealed class CommandSender(
             return attempts.RecordAttempt(refusal, isLast: refusal.IsLate);
 
         attempts.Endpoint = pinned ?? found.Endpoint;
-        ForwardedCommand command = attempts.Next(coordinator.Status);
+        ForwardedCommand command = attempts.NextCommand(coordinator.Status);
         ForwardedCommandResponse answer = attempts.Endpoint is { } endpoint
             ? await PostAsync(attempts, endpoint, cancellationToken).ConfigureAwait(false)
             : await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
@@ -154,14 +154,14 @@ internal sealed class CommandSender(
     }
 
     private static ForwardedCommandResponse OutOfTime(RetryState attempts) => ForwardedCommandResponse.NotExecuted(
-        attempts.Last is { Outcome: ForwardedOutcome.NotExecuted, Error: { } error }
+        attempts.LastResponse is { Outcome: ForwardedOutcome.NotExecuted, Error: { } error }
             ? error
             : CatgaError.Unavailable("No owner accepted the command in time. Nothing was done; try again."));
 
     private async ValueTask<ForwardedCommandResponse> AskLeaderAsync(
         RetryState attempts, CancellationToken cancellationToken)
     {
-        if (attempts.Left <= TimeSpan.Zero)
+        if (attempts.TimeLeft <= TimeSpan.Zero)
             return attempts.GiveUp("No leader accepted the command in time.");
 
         ClusterStatus? view = coordinator.Status;
@@ -171,13 +171,13 @@ internal sealed class CommandSender(
             return found;
         if (attempts.Endpoint is null)
         {
-            view = await queue.WaitAsync(attempts.Left, cancellationToken).ConfigureAwait(false);
+            view = await queue.WaitAsync(attempts.TimeLeft, cancellationToken).ConfigureAwait(false);
             if (view is null)
                 return attempts.GiveUp(coordinator.Status.NoLeaderReason);
             attempts.UpdateLeader(view);
         }
 
-        ForwardedCommand command = attempts.Next(view);
+        ForwardedCommand command = attempts.NextCommand(view);
         ForwardedCommandResponse answer;
         if (attempts.Endpoint is { } leader)
         {
@@ -205,11 +205,11 @@ internal sealed class CommandSender(
         if (attempts.TakeFormerLeader() is not { } former)
             return null;
 
-        attempts.Next(view);
+        attempts.NextCommand(view);
         ForwardedCommandResponse answer = await PostAsync(attempts, former, cancellationToken).ConfigureAwait(false);
         if (answer is { Failure: null, Outcome: not ForwardedOutcome.NotExecuted })
             return RecordAttempt(attempts, answer);
-        return attempts.Left > TimeSpan.Zero ? null : attempts.GiveUp("No leader accepted the command in time.");
+        return attempts.TimeLeft > TimeSpan.Zero ? null : attempts.GiveUp("No leader accepted the command in time.");
     }
 
     private async ValueTask<ForwardedCommandResponse> PostAsync(

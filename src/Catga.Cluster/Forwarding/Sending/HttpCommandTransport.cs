@@ -11,7 +11,7 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
     private readonly RequestSigner _signer;
     private readonly ForwardingOptions _options;
     private readonly TimeProvider _clock;
-    private readonly CertificateRejectionLogger? _refused;
+    private readonly CertificateRejectionLogger? _rejectionLogger;
 
     public HttpCommandTransport(
         IHttpClientFactory clients,
@@ -25,7 +25,7 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
         _signer = signer;
         _options = cluster.Value.Forwarding;
         _clock = clock;
-        _refused = refused;
+        _rejectionLogger = refused;
     }
 
     public async Task<ForwardedCommandResponse> SendAsync(
@@ -59,5 +59,5 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
         _nodes.GetOrAdd(endpoint, static (endpoint, transport) => transport.Create(endpoint), this);
 
     private RequestBatcher Create(string endpoint) =>
-        new(new NodeConnection(endpoint, _http, _signer, _refused), _signer, _options, _clock);
+        new(new NodeConnection(endpoint, _http, _signer, _rejectionLogger), _signer, _options, _clock);
 }

@@ -34,7 +34,7 @@ internal sealed class LeaderProbe(
         while (!stoppingToken.IsCancellationRequested)
         {
             using CancellationTokenSource change =
-                CancellationTokenSource.CreateLinkedTokenSource(changes.Next, stoppingToken);
+                CancellationTokenSource.CreateLinkedTokenSource(changes.NextChangeToken, stoppingToken);
             if (coordinator.Status is { IsSelf: false, LeaderEndpoint: { } leader })
             {
                 string? reason = await ProbeAsync(leader, change.Token).ConfigureAwait(false);

@@ -16,8 +16,8 @@ internal sealed class RequestBatcher(
     private const int EnoughBytes = 64 * 1024;
 
     private readonly Lock _lock = new();
-    private readonly List<WaitingCommand> _waiting = [];
-    private int _starting;
+    private readonly List<WaitingCommand> _queue = [];
+    private int _startingCount;
     private bool _isGathering;
     private volatile bool _wasShared;
 
@@ -28,7 +28,7 @@ internal sealed class RequestBatcher(
     {
         lock (_lock)
         {
-            _waiting.Add(command);
+            _queue.Add(command);
             if (command.Command.RecordedSince is not null || _wasShared)
             {
                 // One disk write or response completes many commands at once, and their senders continue together.
@@ -56,7 +56,7 @@ internal sealed class RequestBatcher(
     public bool TryRemove(WaitingCommand command)
     {
         lock (_lock)
-            return _waiting.Remove(command);
+            return _queue.Remove(command);
     }
 
     private void PostNext()
@@ -64,14 +64,14 @@ internal sealed class RequestBatcher(
         WaitingCommand[] batch;
         lock (_lock)
         {
-            if (_waiting.Count == 0 || _starting == MaxStartingRequests)
+            if (_queue.Count == 0 || _startingCount == MaxStartingRequests)
                 return;
-            _starting++;
+            _startingCount++;
             int count = 0;
-            for (int bytes = 0; count < Math.Min(_waiting.Count, MaxBatchSize) && bytes < EnoughBytes; count++)
-                bytes += _waiting[count].Command.Body.Length + (_waiting[count].Command.User?.TextLength ?? 0);
-            batch = CollectionsMarshal.AsSpan(_waiting)[..count].ToArray();
-            _waiting.RemoveRange(0, count);
+            for (int bytes = 0; count < Math.Min(_queue.Count, MaxBatchSize) && bytes < EnoughBytes; count++)
+                bytes += _queue[count].Command.Body.Length + (_queue[count].Command.User?.TextLength ?? 0);
+            batch = CollectionsMarshal.AsSpan(_queue)[..count].ToArray();
+            _queue.RemoveRange(0, count);
         }
 
         _ = PostAsync(batch);
@@ -151,14 +151,14 @@ internal sealed class RequestBatcher(
     private void OnRequestStarted()
     {
         lock (_lock)
-            _starting--;
+            _startingCount--;
         PostNext();
     }
 
     private void Requeue(WaitingCommand[] batch)
     {
         lock (_lock)
-            _waiting.AddRange(batch);
+            _queue.AddRange(batch);
     }
 
     /// <summary>Handles a signed rejection, which confirms that no command of the request has run.</summary>

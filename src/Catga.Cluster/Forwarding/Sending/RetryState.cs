@@ -20,7 +20,7 @@ internal sealed class RetryState(
     private string? _loss;
 
     // The node that received that attempt, until it has been asked for the response.
-    private string? _begunAt;
+    private string? _nodeOfOpenAttempt;
 
     public ForwardedCommand Command { get; private set; } = command;
 
@@ -34,10 +34,10 @@ internal sealed class RetryState(
     public IOwnerRoute? Route { get; init; }
 
     /// <summary>The response to the most recent attempt that did not merely time out.</summary>
-    public ForwardedCommandResponse? Last { get; private set; }
+    public ForwardedCommandResponse? LastResponse { get; private set; }
 
     /// <summary>The only node that can know the command's outcome; null if any node can run the command.</summary>
-    public string? PinnedEndpoint => Command.RecordedSince is null ? _begunAt : null;
+    public string? PinnedEndpoint => Command.RecordedSince is null ? _nodeOfOpenAttempt : null;
 
     public bool IsRetry { get; private set; }
 
@@ -50,7 +50,7 @@ internal sealed class RetryState(
     /// <summary>Where the next attempt goes; null when no other node is known to lead, or to own the key.</summary>
     public string? Endpoint { get; set; } = leader;
 
-    public TimeSpan Left => _timeout - clock.GetElapsedTime(_start);
+    public TimeSpan TimeLeft => _timeout - clock.GetElapsedTime(_start);
 
     public void UpdateLeader(ClusterStatus view)
     {
@@ -64,14 +64,14 @@ internal sealed class RetryState(
     /// <remarks>Unless a transaction has recorded the reply, no other node has it.</remarks>
     public string? TakeFormerLeader()
     {
-        if (_begunAt is not { } former || former == Endpoint || Command.RecordedSince is not null)
+        if (_nodeOfOpenAttempt is not { } former || former == Endpoint || Command.RecordedSince is not null)
             return null;
-        _begunAt = null;
+        _nodeOfOpenAttempt = null;
         return former;
     }
 
     /// <summary>Returns the command with the age and timeout for the next attempt.</summary>
-    public ForwardedCommand Next(ClusterStatus view)
+    public ForwardedCommand NextCommand(ClusterStatus view)
     {
         // While no attempt can have run, no reply can be recorded before the newest index, so RecordedSince advances.
         bool isRecorded = Command.RecordedSince is not null;
@@ -79,7 +79,7 @@ internal sealed class RetryState(
         return Command = Command with
         {
             Age = clock.GetElapsedTime(_start),
-            Timeout = Left,
+            Timeout = TimeLeft,
             RecordedSince = isRecorded && Command.BegunTerm is null ? view.CommitIndex : Command.RecordedSince,
         };
     }
@@ -91,7 +91,7 @@ internal sealed class RetryState(
     public ForwardedCommandResponse RecordAttempt(ForwardedCommandResponse answer, bool isLast)
     {
         if (!answer.IsLate || !isLast)
-            Last = answer;
+            LastResponse = answer;
         if (!answer.IsLate)
             _cause = answer.Failure ?? answer.Error?.Message;
         else if (_cause is null || !isLast)
@@ -104,7 +104,7 @@ internal sealed class RetryState(
             if (!Command.IsRepeatable)
                 Command = Command with { BegunTerm = Command.BegunTerm ?? _leaderTerm };
             if (!Command.IsRepeatable && answer.Failure is not null)
-                (_loss, _begunAt) = (answer.Failure, Endpoint);
+                (_loss, _nodeOfOpenAttempt) = (answer.Failure, Endpoint);
 
             // If the command ran, its reply is recorded and a later leader finds it, so a retry is safe.
             bool isSafe = (Command.RecordedSince is not null || Command.IsRepeatable) && !answer.IsFinal;
@@ -141,7 +141,7 @@ internal sealed class RetryState(
         if (last.Outcome != ForwardedOutcome.NotExecuted || Command.BegunTerm is null)
             return last;
 
-        string reason = Left <= TimeSpan.Zero
+        string reason = TimeLeft <= TimeSpan.Zero
             ? $"No response arrived within {Command.Limit}."
             : _loss ?? "An earlier attempt may have run.";
         ForwardedCommandResponse unknown = ForwardedCommandResponse.Unknown(Command, reason);

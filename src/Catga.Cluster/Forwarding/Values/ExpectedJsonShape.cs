@@ -10,24 +10,24 @@ namespace Catga.Cluster.Forwarding.Values;
 internal sealed class ExpectedJsonShape
 {
     private readonly JsonTypeInfo _contract;
-    private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> _known;
+    private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> _shapes;
     private readonly JsonPropertyInfo[] _members;
     private readonly byte[][] _names;
 
     // These are resolved lazily, because a type can contain itself.
     private readonly Lazy<ExpectedJsonShape?>[] _contents;
     private readonly Lazy<ExpectedJsonShape?> _items;
-    private readonly Lazy<JsonPropertyInfo[]> _needed;
+    private readonly Lazy<JsonPropertyInfo[]> _neededMembers;
 
     private ExpectedJsonShape(JsonTypeInfo contract, ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> known)
     {
-        (_contract, _known) = (contract, known);
+        (_contract, _shapes) = (contract, known);
         _members = [.. contract.Properties.Where(member => !member.IsExtensionData)];
         _names = [.. _members.Select(member => Encoding.UTF8.GetBytes(member.Name))];
         _contents = [.. _members.Select(member => new Lazy<ExpectedJsonShape?>(
             () => member.CustomConverter is null ? Find(member.PropertyType) : null))];
         _items = new(() => contract.ElementType is { } item ? Find(item) : null);
-        _needed = new(() => new DeserializableMembers(contract).Needed);
+        _neededMembers = new(() => new DeserializableMembers(contract).Needed);
         TakesAnyMember = _members.Length < contract.Properties.Count;
     }
 
@@ -57,7 +57,7 @@ internal sealed class ExpectedJsonShape
     public ExpectedJsonShape? ContentOf(int member) => _contents[member].Value;
 
     /// <summary>Whether a member has no default value, so that the sender must not leave it out.</summary>
-    public bool IsNeeded(int member) => _needed.Value.Contains(_members[member]);
+    public bool IsNeeded(int member) => _neededMembers.Value.Contains(_members[member]);
 
     /// <summary>Returns the index of the member at the reader's current property name; -1 if none.</summary>
     /// <param name="reader">The reader.</param>
@@ -86,6 +86,6 @@ internal sealed class ExpectedJsonShape
 
     private ExpectedJsonShape? Find(Type type) =>
         _contract.Options.TryGetTypeInfo(type, out JsonTypeInfo? contract) && contract.Kind != JsonTypeInfoKind.None
-            ? Of(contract, _known)
+            ? Of(contract, _shapes)
             : null;
 }

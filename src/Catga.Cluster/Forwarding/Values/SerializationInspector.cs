@@ -49,7 +49,7 @@ internal struct SerializationInspector(ValueShapes shapes)
             ReadOnlyMemory<byte> bytes => bytes.Length * 4.0 / 3,
             Guid => 38,
             DateTime or DateTimeOffset => 22,
-            _ when shape is { ItemType: null, Sent: [], Hidden: [] } => Scalar,
+            _ when shape is { ItemType: null, SentMembers: [], Hidden: [] } => Scalar,
             _ when owners?.Contains(value) == true => ReportCycle(name),
             IEnumerable items when shape.ItemType is { } item => VisitItems(items, item, name, new(value, owners)),
             _ => VisitMembers(value, shape, new(value, owners)),
@@ -69,7 +69,7 @@ internal struct SerializationInspector(ValueShapes shapes)
         }
 
         double bytes = 1;
-        foreach (SentMember member in shape.Sent)
+        foreach (SentMember member in shape.SentMembers)
         {
             object? held = member.Type.IsPrimitive ? null : member.Field.GetValue(value);
             bytes += member.NameBytes + 4 + Visit(held, member.Type, member.Name, owners);

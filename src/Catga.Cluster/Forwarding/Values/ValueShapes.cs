@@ -15,16 +15,16 @@ namespace Catga.Cluster.Forwarding.Values;
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed member only gets no warning.")]
 internal sealed class ValueShapes(JsonSerializerOptions json)
 {
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    private readonly ConcurrentDictionary<(Type, Type), ValueShape> _known = new();
+    private readonly ConcurrentDictionary<(Type, Type), ValueShape> _shapes = new();
 
     public bool RefusesCycles => json.ReferenceHandler is null;
 
     /// <summary>Describes how a value of the actual type is serialized in a member of the declared type.</summary>
     public ValueShape Of(Type declared, Type actual) =>
-        _known.GetOrAdd((declared, actual), static (types, self) => self.Describe(types.Item1, types.Item2), this);
+        _shapes.GetOrAdd((declared, actual), static (types, self) => self.Describe(types.Item1, types.Item2), this);
 
     private ValueShape Describe(Type declared, Type actual)
     {
@@ -92,7 +92,7 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
             && RoundTripAnalysis.CanBeRead(member)
             && member.AttributeProvider is PropertyInfo { GetMethod: { } getter }
             && !getter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
-        return new() { Sent = [.. sent], Hidden = mayCarryMore ? [] : [.. FindHidden(contract.Type, named)] };
+        return new() { SentMembers = [.. sent], Hidden = mayCarryMore ? [] : [.. FindHidden(contract.Type, named)] };
     }
 
     // A member that only its own type can set is internal state, such as a cache. A sender can set the others.
@@ -100,7 +100,7 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
     {
         for (Type? each = type; each is not null && !BackingFieldAccessor.IsOfTheFramework(each); each = each.BaseType)
         {
-            foreach (MemberInfo member in each.GetMembers(Declared))
+            foreach (MemberInfo member in each.GetMembers(DeclaredMembers))
             {
                 bool isOpen = member is FieldInfo { IsInitOnly: false, IsPrivate: false, IsFamily: false }
                     or PropertyInfo { SetMethod: { IsPrivate: false, IsFamily: false } };
@@ -124,7 +124,7 @@ internal sealed record ValueShape
     /// <summary>Why such a value would not arrive intact, as a sentence without a subject; null if it would.</summary>
     public string? Problem { get; init; }
 
-    public SentMember[] Sent { get; init; } = [];
+    public SentMember[] SentMembers { get; init; } = [];
 
     public HiddenMember[] Hidden { get; init; } = [];
 

@@ -10,7 +10,7 @@ internal sealed class VersionMismatchReporter(
     IOptions<MessageSerializerOptions> messageOptions, WarningDeduplicator warnings, ILogger<ReleaseCheck> logger)
 {
     private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
-    private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> _expected = new();
+    private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> _expectedShapes = new();
 
     /// <summary>The error for a command that has <see cref="RefuseLostValuesAttribute"/>.</summary>
     public static CatgaError Refuse(string message, IReadOnlyList<string> differences) => new(
@@ -43,5 +43,5 @@ internal sealed class VersionMismatchReporter(
     private List<string>? Compare(string message, JsonTypeInfo contract, ReadOnlySpan<byte> json) =>
         contract.Kind == JsonTypeInfoKind.None || message.StartsWith("catga.", StringComparison.Ordinal)
             ? null
-            : JsonMemberMismatchFinder.Run(json, ExpectedJsonShape.Of(contract, _expected));
+            : JsonMemberMismatchFinder.Run(json, ExpectedJsonShape.Of(contract, _expectedShapes));
 }

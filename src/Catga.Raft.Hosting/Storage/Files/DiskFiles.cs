@@ -13,7 +13,7 @@ internal sealed class DiskFiles : IFileSystem
     // A virus scanner that has the lock file open looks like a second node, which must be rejected promptly.
     private static readonly TimeSpan LockLimit = TimeSpan.FromSeconds(1);
 
-    private readonly List<string> _renamed = [];
+    private readonly List<string> _renamedFiles = [];
     private readonly SafeFileHandle? _folderHandle;
     private readonly SafeFileHandle _lockHandle;
 
@@ -85,7 +85,7 @@ internal sealed class DiskFiles : IFileSystem
     {
         File.Move(PathOf(from), PathOf(to), overwrite: true);
         if (OperatingSystem.IsWindows())
-            _renamed.Add(to);
+            _renamedFiles.Add(to);
     }
 
     public void Delete(string name) => File.Delete(PathOf(name));
@@ -93,9 +93,9 @@ internal sealed class DiskFiles : IFileSystem
     public void SyncNames(DiskSyncReason reason)
     {
         NativeSync.SyncNames(_folderHandle, Folder);
-        foreach (string name in _renamed)
+        foreach (string name in _renamedFiles)
             Open(name).Dispose();
-        _renamed.Clear();
+        _renamedFiles.Clear();
     }
 
     public void Dispose()

@@ -53,7 +53,7 @@ internal static partial class NativeSync
             }
 
             if (error != InterruptedError)
-                throw Failed("sync", name, error);
+                throw CreateFailure("sync", name, error);
         }
 
         return true;
@@ -71,7 +71,7 @@ internal static partial class NativeSync
 
         int error = Marshal.GetLastPInvokeError();
         folder.Dispose();
-        throw Failed("open", path, error);
+        throw CreateFailure("open", path, error);
     }
 
     // After an interrupted sync, the call can be repeated. After any other failure, the operating system may have
@@ -82,11 +82,11 @@ internal static partial class NativeSync
         {
             int error = Marshal.GetLastPInvokeError();
             if (error != InterruptedError)
-                throw Failed("sync", name, error);
+                throw CreateFailure("sync", name, error);
         }
     }
 
-    private static IOException Failed(string call, string name, int error) =>
+    private static IOException CreateFailure(string call, string name, int error) =>
         new($"Could not {call} {name}: {Marshal.GetPInvokeErrorMessage(error)} (error {error}).");
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]

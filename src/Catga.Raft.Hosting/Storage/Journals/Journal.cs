@@ -27,15 +27,15 @@ internal sealed class Journal : IDisposable
         _settings = settings;
         _segments = segments;
         _map = found.Map;
-        (LastVote, Committed) = (found.LastVote, found.Committed);
+        (LastVote, CommitIndex) = (found.LastVote, found.CommitIndex);
         _batch.Begin(nextBatch, Tail.Number, Tail.End);
     }
 
     public RaftEffect.PersistVote LastVote { get; private set; }
 
-    public LogIndex Committed { get; private set; }
+    public LogIndex CommitIndex { get; private set; }
 
-    public LogIndex Last => _map.Last;
+    public LogIndex LastIndex => _map.LastIndex;
 
     public int SegmentCount => _segments.Count;
 
@@ -55,7 +55,7 @@ internal sealed class Journal : IDisposable
         Segment.Create(files, new SegmentHeader(1, settings.GrowBytes, 1, LogIndex.Zero, Term.Zero), batch).Dispose();
     }
 
-    public bool Agrees(LogIndex index, Term term) => _map.Agrees(index, term);
+    public bool MatchesTerm(LogIndex index, Term term) => _map.MatchesTerm(index, term);
 
     public void Vote(RaftEffect.PersistVote vote)
     {
@@ -67,11 +67,11 @@ internal sealed class Journal : IDisposable
     {
         for (int i = 0; i < write.Entries.Count; i++)
             Append(write.Entries[i]);
-        if (write.Committed <= Committed)
+        if (write.Committed <= CommitIndex)
             return;
 
-        Committed = write.Committed;
-        _batch.BeginRecord(RecordKind.Commit).Index(Committed);
+        CommitIndex = write.Committed;
+        _batch.BeginRecord(RecordKind.Commit).Index(CommitIndex);
         EndRecord();
     }
 
@@ -80,7 +80,7 @@ internal sealed class Journal : IDisposable
         if (_map.TermAt(index.Previous) is not { } termBefore)
         {
             throw new InvalidOperationException(
-                $"The log cannot be truncated at {index}: it goes from {_map.Start} to {_map.Last}.");
+                $"The log cannot be truncated at {index}: it goes from {_map.Start} to {_map.LastIndex}.");
         }
 
         _map.TruncateFrom(index, termBefore);
@@ -173,8 +173,8 @@ internal sealed class Journal : IDisposable
 
     private void Append(LogEntry entry)
     {
-        if (entry.Index != _map.Last.Next)
-            throw new InvalidOperationException($"Entry {entry.Index} cannot follow entry {_map.Last}.");
+        if (entry.Index != _map.LastIndex.Next)
+            throw new InvalidOperationException($"Entry {entry.Index} cannot follow entry {_map.LastIndex}.");
 
         _map.Append(new RecordLocation(entry.Term, Tail.Number, _batch.Position));
         _batch.BeginRecord(RecordKind.Entry).Entry(entry);
@@ -198,7 +198,7 @@ internal sealed class Journal : IDisposable
         SectorBatch first = new();
         first.Begin(_batch.Number + 1, number, Sector.Bytes);
         WriteVote(first, LastVote);
-        SegmentHeader header = new(number, _settings.GrowBytes, first.Number, _map.Last, _map.LastTerm);
+        SegmentHeader header = new(number, _settings.GrowBytes, first.Number, _map.LastIndex, _map.LastTerm);
         try
         {
             Segment next = Segment.Create(_files, header, first);

@@ -141,7 +141,7 @@ internal sealed class JournalOpener(IFileSystem files, StorageSettings settings,
                 + $"{map.Start}. A segment or a snapshot is missing.", Segment.NameOf(firstSegment - 1), 0);
         }
 
-        if (!isSnapshot && !map.Agrees(start.Index, start.Term) && (!map.IsEmpty || map.Start > LogIndex.Zero))
+        if (!isSnapshot && !map.MatchesTerm(start.Index, start.Term) && (!map.IsEmpty || map.Start > LogIndex.Zero))
         {
             throw new NodeStorageException(
                 $"The log does not contain entry {start.Index} of term {start.Term}, where its cluster started. It "

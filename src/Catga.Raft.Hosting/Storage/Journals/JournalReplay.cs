@@ -10,7 +10,7 @@ internal sealed class JournalReplay
 
     public RaftEffect.PersistVote LastVote { get; private set; } = new(Term.Zero, VotedFor: null);
 
-    public LogIndex Committed { get; private set; }
+    public LogIndex CommitIndex { get; private set; }
 
     /// <summary>The segment in which the log continues, if the last record specifies one.</summary>
     public long? Successor { get; private set; }
@@ -23,11 +23,11 @@ internal sealed class JournalReplay
         {
             Map.Reset(header.Start, header.StartTerm);
         }
-        else if (header.FirstBatch != nextBatch || header.Start != Map.Last || header.StartTerm != Map.LastTerm)
+        else if (header.FirstBatch != nextBatch || header.Start != Map.LastIndex || header.StartTerm != Map.LastTerm)
         {
             throw new NodeStorageException(
                 $"It begins after entry {header.Start} of term {header.StartTerm}, and the previous segment ends with "
-                + $"{Map.Last} of term {Map.LastTerm}.", segment.Name, 0);
+                + $"{Map.LastIndex} of term {Map.LastTerm}.", segment.Name, 0);
         }
 
         Successor = null;
@@ -76,8 +76,8 @@ internal sealed class JournalReplay
                 break;
             case RecordKind.Entry:
                 LogEntry entry = record.Entry();
-                if (entry.Index != Map.Last.Next)
-                    throw new InvalidDataException($"Entry {entry.Index} cannot follow entry {Map.Last}.");
+                if (entry.Index != Map.LastIndex.Next)
+                    throw new InvalidDataException($"Entry {entry.Index} cannot follow entry {Map.LastIndex}.");
                 Map.Append(location with { Term = entry.Term });
                 break;
             case RecordKind.Truncation:
@@ -89,7 +89,7 @@ internal sealed class JournalReplay
                 Map.Reset(start.Index, start.Term);
                 break;
             case RecordKind.Commit:
-                Committed = record.Index();
+                CommitIndex = record.Index();
                 break;
             case RecordKind.Successor:
                 Successor = record.Unsigned();

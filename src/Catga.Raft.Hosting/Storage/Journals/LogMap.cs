@@ -6,26 +6,26 @@ namespace Catga.Raft.Hosting.Storage.Journals;
 internal sealed class LogMap
 {
     private readonly List<RecordLocation> _locations = [];
-    private int _dropped;
+    private int _droppedCount;
 
     /// <summary>The index before the first entry.</summary>
     public LogIndex Start { get; private set; }
 
     public Term StartTerm { get; private set; }
 
-    public LogIndex Last => new(Start.Value + Count);
+    public LogIndex LastIndex => new(Start.Value + Count);
 
     public Term LastTerm => IsEmpty ? StartTerm : _locations[^1].Term;
 
     public bool IsEmpty => Count == 0;
 
-    private int Count => _locations.Count - _dropped;
+    private int Count => _locations.Count - _droppedCount;
 
-    public RecordLocation this[LogIndex index] => _locations[_dropped + (int)(index.Value - Start.Value) - 1];
+    public RecordLocation this[LogIndex index] => _locations[_droppedCount + (int)(index.Value - Start.Value) - 1];
 
-    public bool Has(LogIndex index) => index > Start && index <= Last;
+    public bool Has(LogIndex index) => index > Start && index <= LastIndex;
 
-    public bool Agrees(LogIndex index, Term term) =>
+    public bool MatchesTerm(LogIndex index, Term term) =>
         index == Start ? StartTerm == term : Has(index) && this[index].Term == term;
 
     public Term? TermAt(LogIndex index) => index == Start ? StartTerm : Has(index) ? this[index].Term : null;
@@ -41,7 +41,7 @@ internal sealed class LogMap
             return;
         }
 
-        int first = _dropped + (int)(index.Value - Start.Value) - 1;
+        int first = _droppedCount + (int)(index.Value - Start.Value) - 1;
         if (first < _locations.Count)
             _locations.RemoveRange(first, _locations.Count - first);
     }
@@ -49,7 +49,7 @@ internal sealed class LogMap
     public void Reset(LogIndex start, Term startTerm)
     {
         _locations.Clear();
-        (_dropped, Start, StartTerm) = (0, start, startTerm);
+        (_droppedCount, Start, StartTerm) = (0, start, startTerm);
     }
 
     public void DropUpTo(LogIndex index)
@@ -57,14 +57,14 @@ internal sealed class LogMap
         if (index <= Start)
             return;
 
-        index = LogIndex.Min(index, Last);
+        index = LogIndex.Min(index, LastIndex);
         Term term = TermAt(index)!.Value;
-        _dropped += (int)(index.Value - Start.Value);
+        _droppedCount += (int)(index.Value - Start.Value);
         (Start, StartTerm) = (index, term);
-        if (_dropped > 1024 && _dropped > _locations.Count / 2)
+        if (_droppedCount > 1024 && _droppedCount > _locations.Count / 2)
         {
-            _locations.RemoveRange(0, _dropped);
-            _dropped = 0;
+            _locations.RemoveRange(0, _droppedCount);
+            _droppedCount = 0;
         }
     }
 }

@@ -13,8 +13,8 @@ internal sealed class SnapshotStore : IDisposable
 
     private readonly IFileSystem _files;
     private SnapshotReader? _newest;
-    private LocalSnapshotWriteStream? _own;
-    private SnapshotWriter? _incoming;
+    private LocalSnapshotWriteStream? _localStream;
+    private SnapshotWriter? _incomingWriter;
     private bool _isOwnSkipped;
 
     /// <summary>Opens the newest snapshot, and deletes older and incomplete ones.</summary>
@@ -52,28 +52,28 @@ internal sealed class SnapshotStore : IDisposable
 
     public Stream CreateOwn(SnapshotPoint point)
     {
-        _own?.Dispose();
+        _localStream?.Dispose();
         try
         {
-            _own = SkipsOwn ? null : new LocalSnapshotWriteStream(Begin(OwnName, point));
+            _localStream = SkipsOwn ? null : new LocalSnapshotWriteStream(Begin(OwnName, point));
         }
         catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
         {
-            _own = null; // The folder was deleted after its last check.
+            _localStream = null; // The folder was deleted after its last check.
         }
 
-        _isOwnSkipped = _own is null;
-        return _own ?? Stream.Null;
+        _isOwnSkipped = _localStream is null;
+        return _localStream ?? Stream.Null;
     }
 
     public bool PublishOwn(SnapshotPoint point)
     {
         if (_isOwnSkipped || SkipsOwn)
             return false;
-        if (_own is not { IsComplete: true } own || own.Point != point)
+        if (_localStream is not { IsComplete: true } own || own.Point != point)
             throw new InvalidOperationException($"There is no complete snapshot of entry {point.Index}.");
 
-        _own = null;
+        _localStream = null;
         own.ThrowIfFailed();
         try
         {
@@ -97,35 +97,35 @@ internal sealed class SnapshotStore : IDisposable
     {
         if (offset == 0)
         {
-            _incoming?.Dispose();
-            _incoming = Begin(IncomingName, point);
+            _incomingWriter?.Dispose();
+            _incomingWriter = Begin(IncomingName, point);
         }
 
-        if (_incoming is null || _incoming.Point != point || _incoming.ContentLength != offset)
+        if (_incomingWriter is null || _incomingWriter.Point != point || _incomingWriter.ContentLength != offset)
         {
             throw new InvalidOperationException(
                 $"The snapshot of entry {point.Index} cannot continue at offset {offset}.");
         }
 
-        _incoming.Write(content);
+        _incomingWriter.Write(content);
     }
 
     public void Install(SnapshotPoint point)
     {
-        if (_incoming is null || _incoming.Point != point)
+        if (_incomingWriter is null || _incomingWriter.Point != point)
             throw new InvalidOperationException($"No snapshot of entry {point.Index} has been received.");
 
-        _incoming.Complete();
-        _incoming.Dispose();
-        _incoming = null;
+        _incomingWriter.Complete();
+        _incomingWriter.Dispose();
+        _incomingWriter = null;
         Publish(IncomingName, point);
     }
 
     public void Dispose()
     {
         _newest?.Dispose();
-        _own?.Dispose();
-        _incoming?.Dispose();
+        _localStream?.Dispose();
+        _incomingWriter?.Dispose();
     }
 
     private SnapshotReader Open(string name)

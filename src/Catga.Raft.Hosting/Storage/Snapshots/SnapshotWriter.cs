@@ -13,7 +13,7 @@ internal sealed class SnapshotWriter : OneWayStream
     private int _length = SnapshotLayout.BlockHeaderBytes;
     private long _number;
     private long _offset;
-    private long _synced;
+    private long _syncedBytes;
 
     public SnapshotWriter(IFile file, SnapshotHeader header)
         : base(isRead: false)
@@ -65,11 +65,11 @@ internal sealed class SnapshotWriter : OneWayStream
         _offset += _length;
         _number++;
         _length = SnapshotLayout.BlockHeaderBytes;
-        if (isLast || _offset - _synced < BytesBetweenSyncs)
+        if (isLast || _offset - _syncedBytes < BytesBetweenSyncs)
             return;
 
         _file.Sync(DiskSyncReason.Snapshot);
-        _synced = _offset;
+        _syncedBytes = _offset;
     }
 }
 

@@ -7,21 +7,21 @@ namespace Catga.Cluster.Leadership;
 internal sealed class FormerLeaderCommandCheck(
     CommandScope commands, RouteCatalog catalog, RuntimeWarnings runtimeWarnings, IServiceProvider services)
 {
-    private readonly bool _warns = new WarningFilter(services).Allows(WarningCode.LateLeaderCommand);
+    private readonly bool _shouldWarn = new WarningFilter(services).Allows(WarningCode.LateLeaderCommand);
 
     /// <summary>Whether the running code belongs to a leadership term.</summary>
-    public bool Applies => commands.LeaderWork is not null;
+    public bool IsInLeaderTerm => commands.LeaderWork is not null;
 
     /// <summary>Warns if the term of the running code has ended.</summary>
     /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
     public ValueTask CheckAsync(Type request) =>
         // A former leader must still be able to release its locks.
-        !Applies || catalog.Find(request) is { IsInternal: true } ? default : CheckAsync(request.Name);
+        !IsInLeaderTerm || catalog.Find(request) is { IsInternal: true } ? default : CheckAsync(request.Name);
 
     /// <inheritdoc cref="CheckAsync(Type)"/>
     public async ValueTask CheckAsync(string command)
     {
-        if (!_warns || commands.LeaderWork is not { } work || await work.Term.IsHeldAsync().ConfigureAwait(false))
+        if (!_shouldWarn || commands.LeaderWork is not { } work || await work.Term.IsHeldAsync().ConfigureAwait(false))
             return;
 
         runtimeWarnings.Warn(

@@ -5,7 +5,7 @@ namespace Catga.Cluster.Leadership;
 /// <summary>Lets requests wait for a leader, up to a maximum number of them.</summary>
 internal sealed class LeaderWaitQueue(IClusterCoordinator coordinator, int capacity, TimeProvider clock)
 {
-    private int _waiting;
+    private int _waitingCount;
 
     /// <summary>Waits at most <paramref name="timeout"/> until a leader is known.</summary>
     /// <returns>
@@ -18,7 +18,7 @@ internal sealed class LeaderWaitQueue(IClusterCoordinator coordinator, int capac
 
         try
         {
-            if (Interlocked.Increment(ref _waiting) > capacity)
+            if (Interlocked.Increment(ref _waitingCount) > capacity)
                 return null;
 
             using TimeLimit limit = new(timeout, clock, cancellationToken);
@@ -30,7 +30,7 @@ internal sealed class LeaderWaitQueue(IClusterCoordinator coordinator, int capac
         }
         finally
         {
-            Interlocked.Decrement(ref _waiting);
+            Interlocked.Decrement(ref _waitingCount);
         }
     }
 }

@@ -9,34 +9,34 @@ namespace Catga.Jobs.Entries;
 /// </remarks>
 internal static class JobKeys
 {
-    internal const string Jobs = Reserved + "job/";
-    internal const string NextJobs = Reserved + "next-job/";
-    internal const string Handlers = Reserved + "handler/";
-    internal const string CoordinationRecords = Reserved + "work-mark/";
+    internal const string Jobs = ReservedPrefix + "job/";
+    internal const string NextJobs = ReservedPrefix + "next-job/";
+    internal const string Handlers = ReservedPrefix + "handler/";
+    internal const string CoordinationRecords = ReservedPrefix + "work-mark/";
 
-    private const string Reserved = "\0catga/";
+    private const string ReservedPrefix = "\0catga/";
     private const int IdLength = 36;
     private const int TimeLength = 19;
 
-    internal static string OfRun(Guid id, bool isQueued) => $"{Reserved}{(isQueued ? "work" : "run")}/{id}";
+    internal static string OfRun(Guid id, bool isQueued) => $"{ReservedPrefix}{(isQueued ? "work" : "run")}/{id}";
 
     internal static string OfNext(string job, DateTimeOffset next) => $"{NextJobs}{Digits(next.UtcTicks)}/{job}";
 
-    internal static string OfState(JobRunState state) => $"{Reserved}run-state/{state}/";
+    internal static string OfState(JobRunState state) => $"{ReservedPrefix}run-state/{state}/";
 
     internal static string OfQueuedState(JobRunState state, bool isRetried) =>
-        $"{Reserved}work-state/{(isRetried ? "Retried" : state)}/";
+        $"{ReservedPrefix}work-state/{(isRetried ? "Retried" : state)}/";
 
     internal static string OfHistory(string job, bool isQueued) =>
-        $"{Reserved}{(isQueued ? "work" : "job")}-history/{job}\0";
+        $"{ReservedPrefix}{(isQueued ? "work" : "job")}-history/{job}\0";
 
     // The newest run has the lowest number, so that it comes first.
     internal static string OfDue(DateTimeOffset due) => Digits(long.MaxValue - due.UtcTicks);
 
-    internal static string OfStage(RunStage stage) => $"{Reserved}work-line/{(int)stage}/";
+    internal static string OfStage(RunStage stage) => $"{ReservedPrefix}work-line/{(int)stage}/";
 
     internal static string OfQueueStage(string queue, RunStage stage, string? key = null) =>
-        key is null ? $"{OfStage(stage)}{queue}/" : $"{Reserved}work-key/{queue}/{key}/{(int)stage}/";
+        key is null ? $"{OfStage(stage)}{queue}/" : $"{ReservedPrefix}work-key/{queue}/{key}/{(int)stage}/";
 
     /// <summary>Returns the entries of the indexes. Each key ends with a time and the id.</summary>
     internal static IEnumerable<(string Key, string Value)> IndexesOf(JobRun run)

@@ -16,7 +16,7 @@ internal sealed class ForeignJsonRewriter(
 {
     private const int MaxProblems = 10;
 
-    private static readonly JsonWriterOptions Unescaped =
+    private static readonly JsonWriterOptions UnescapedJson =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
     // Inside a polymorphic value, the old defaults neither reject nor change what the serializer reads correctly.
@@ -58,7 +58,7 @@ internal sealed class ForeignJsonRewriter(
                 Refusal = FindRefusal(document.RootElement, contract);
 
             ArrayBufferWriter<byte> buffer = new(content.Length + 1);
-            using (Utf8JsonWriter writer = new(buffer, Unescaped))
+            using (Utf8JsonWriter writer = new(buffer, UnescapedJson))
                 Write(writer, document.RootElement, contract.Type, "$");
 
             return buffer.WrittenMemory;

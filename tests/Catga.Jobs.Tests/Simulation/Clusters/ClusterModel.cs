@@ -15,7 +15,7 @@ internal abstract class ClusterModel(World world)
     internal CatgaError? Raise(KeyFence fence)
     {
         if (_fences.GetValueOrDefault((fence.Task, fence.Key)) is var newest && newest > fence.Token)
-            return newest == KeyFence.PausedToken ? KeyFence.Paused : new(CatgaErrorCodes.Fenced, "There is a newer token.");
+            return newest == KeyFence.PausedToken ? KeyFence.PausedError : new(CatgaErrorCodes.Fenced, "There is a newer token.");
         _fences[(fence.Task, fence.Key)] = fence.Token;
         return null;
     }

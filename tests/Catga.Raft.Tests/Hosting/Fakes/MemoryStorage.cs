@@ -12,7 +12,7 @@ internal sealed class MemoryStorage(MemoryDisk disk) : IRaftStorage
     public StoredIdentity? Identity => disk.Identity;
 
     private (SnapshotPoint Point, byte[] Content) Newest =>
-        disk.Snapshot ?? (FoundingRecordFactory.BeginningFor(disk.Identity!.Self, disk.Identity.Founding!), []);
+        disk.Snapshot ?? (FoundingRecordFactory.LogStartFor(disk.Identity!.Self, disk.Identity.Founding!), []);
 
     public void SaveIdentity(StoredIdentity identity)
     {

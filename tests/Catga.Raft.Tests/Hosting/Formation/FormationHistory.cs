@@ -26,7 +26,7 @@ internal sealed class FormationHistory
         [.. _nodes.Where(node => node.Founding is not null).Select(node => node.Founding!).Distinct()];
 
     /// <summary>Whether every node has founded the cluster or knows which cluster to wait for.</summary>
-    public bool IsSettled => _nodes.All(node => node.Founding is not null || node.Forming.Existing is not null);
+    public bool IsSettled => _nodes.All(node => node.Founding is not null || node.Forming.ExistingCluster is not null);
 
     /// <summary>Performs one random event.</summary>
     public void Step()

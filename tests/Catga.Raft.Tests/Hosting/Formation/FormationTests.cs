@@ -80,7 +80,7 @@ public sealed class FormationTests
         IReadOnlyList<FormationStep> steps = forming.Meet(Hellos.Of("b", 1) with { Founding = founding });
 
         Assert.Empty(steps);
-        Assert.Equal(founding, forming.Existing);
+        Assert.Equal(founding, forming.ExistingCluster);
         Assert.Empty(forming.Meet(Hellos.Of("c", 1)));
     }
 

@@ -12,7 +12,7 @@ public sealed class FirstStatusTests
         RaftHostOptions options = new() { NodeId = "own", LocalEndpoint = new Uri("http://localhost:5001") };
         options.Members.Add(new Uri("http://localhost:5002"));
 
-        RaftHostStatus status = StatusPublisher.BeforeStart(options);
+        RaftHostStatus status = StatusPublisher.InitialStatus(options);
 
         Assert.Equal(["own", null], status.Members.Select(member => member.Node?.Value));
     }

@@ -5,16 +5,16 @@ namespace Catga.Startup;
 /// <summary>A part of Catga that this process runs, such as the store or the relay. Startup logs them all.</summary>
 /// <param name="Kind">What the part is for. A process has at most one of each kind.</param>
 /// <param name="Describe">Says in a few words how the process does it.</param>
-internal sealed record ProcessRole(ProcessRoleKind Kind, Func<IServiceProvider, string> Describe)
+internal sealed record ProcessPart(ProcessPartKind Kind, Func<IServiceProvider, string> Describe)
 {
     /// <summary>Registers a part. A later one of the same kind replaces it.</summary>
     internal static void AddTo(
-        IServiceCollection services, ProcessRoleKind kind, Func<IServiceProvider, string> describe) =>
-        services.AddSingleton(new ProcessRole(kind, describe));
+        IServiceCollection services, ProcessPartKind kind, Func<IServiceProvider, string> describe) =>
+        services.AddSingleton(new ProcessPart(kind, describe));
 }
 
 /// <summary>The parts that a process can have, in the order of the log.</summary>
-internal enum ProcessRoleKind
+internal enum ProcessPartKind
 {
     Store,
     Engine,
