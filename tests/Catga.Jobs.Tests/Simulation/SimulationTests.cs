@@ -52,9 +52,9 @@ public sealed class SimulationTests(TestServers servers)
             ? new ClusterDeployment(world)
             : new DatabaseDeployment(world, store switch
             {
-                "PostgreSQL" => options => options.UseNpgsql($"{servers.Postgres};Database={name}"),
-                "MariaDB" => options => options.UseMySql($"{servers.MariaDb};Database={name}", new MariaDbServerVersion("10.11")),
-                _ => options => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, name)}"),
+                "PostgreSQL" => (options, pool) => options.UseNpgsql($"{servers.Postgres};Database={name};Application Name={pool}"),
+                "MariaDB" => (options, pool) => options.UseMySql($"{servers.MariaDb};Database={name};Application Name={pool}", new MariaDbServerVersion("10.11")),
+                _ => (options, _) => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, name)}"),
             });
 
         await Task.Run(new Scenario(world, deployment, new()).RunAsync, TestContext.Current.CancellationToken);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 namespace Catga.Jobs.Tests.Simulation.Real;
 
 /// <summary>Hosts with <c>UseDatabase</c>. Their calls fail when a connection opens, and after it has closed.</summary>
-internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBuilder> connect) : RealDeployment(world)
+internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBuilder, string> connect) : RealDeployment(world)
 {
     private readonly ConcurrentDictionary<Replica, (IHost Host, Task Removed)> _hosts = new();
 
@@ -28,7 +28,7 @@ internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBui
             .AddSingleton(replica)
             .AddSingleton<TimeProvider>(replica.Clock)
             .AddScoped<IEffects, Effects>()
-            .AddDbContext<WorkshopContext>(options => connect(options.AddInterceptors(connections)))
+            .AddDbContext<WorkshopContext>(options => connect(options.AddInterceptors(connections), "replicas"))
             .AddWorkshop(replica.Release)
             .UseDatabase<WorkshopContext>();
         IHost host = builder.Build();
@@ -70,10 +70,11 @@ internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBui
 
     protected override Task KeepPaceAsync() => ReadEffectsAsync();
 
+    // The test has its own connection pool, because replicas terminate the sessions of an unresponsive one.
     private WorkshopContext Open()
     {
         DbContextOptionsBuilder<WorkshopContext> options = new();
-        connect(options);
+        connect(options, "test");
         return new(options.Options);
     }
 
