@@ -13,7 +13,7 @@ internal static class TimerOverlapDetector
         where active is { Timer: not null, IsWorking: true }
         group active by active.Timer into timer
         where timer.Skip(1).Any()
-        let waitingSince = timer.Max(each => each.NextFiring)
+        let waitingSince = timer.Max(each => each.NextFiring > each.Run.BeganAt ? each.NextFiring : each.Run.BeganAt)
         from each in timer
         group (each.Run.Message, WaitingSince: waitingSince) by each.Run.Queue! into queue
         let limit = FindLimit(options, queue.Key)

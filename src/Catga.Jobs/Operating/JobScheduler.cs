@@ -96,8 +96,8 @@ internal sealed class JobScheduler(
     {
         ChangeTimer change = DescribeTimer(owner, name);
         CatgaResult<JobRun> run = newRuns.CreateTimer(command, time, change.Ids[0], services);
-        if (change.CallerId is { } callerId && change.Ids.Contains(callerId) && current.Active is { } active)
-            (active.NextFiring, active.Timer) = (time, change.Ids[0]);
+        ActiveRun? firing = change.CallerId is { } callerId && change.Ids.Contains(callerId) ? current.Active : null;
+        firing?.Timer = change.Ids[0];
 
         // Later runs have taken the timer over. A retry of this one must not move it, or revive it once it is canceled.
         if (run.IsSuccess && current.Run is { } own && DetachedTimerRuns.IsCopy(own, change.Ids))
@@ -106,6 +106,7 @@ internal sealed class JobScheduler(
             return Unit.Value;
         }
 
+        firing?.NextFiring = time;
         CatgaResult<Unit> result = run.IsSuccess
             ? await SendAsync<ChangeTimer, Unit>(timers, change with { Run = run.Value }, cancellationToken)
                 .ConfigureAwait(false)
