@@ -77,7 +77,9 @@ public sealed class FollowingUpOnWork(Browser browser)
     [InlineData("https://logs.example/{runId}", "contains {runId}")]
     public void An_invalid_link_template_stops_startup(string template, string reason)
     {
-        using WebApplication application = WebApplication.Create([$"--Catga:DashboardLinks:Logs={template}"]);
+        WebApplicationBuilder builder = WebApplication.CreateBuilder([$"--Catga:DashboardLinks:Logs={template}"]);
+        builder.Services.AddRequestHandler<Weld, Unit, WeldHandler>();
+        using WebApplication application = builder.Build();
 
         InvalidOperationException refusal = Assert.Throws<InvalidOperationException>(() => application.MapCatgaDashboard());
 
