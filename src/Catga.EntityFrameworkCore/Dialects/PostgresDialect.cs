@@ -172,7 +172,7 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
 
     public string Listen(string channel) => $"LISTEN {channel}";
 
-    // With multiplexing, a connection has no session of its own, so it counts as being behind a pooler.
+    // With multiplexing, a connection has no dedicated session, so it counts as being behind a pooler.
     public int SessionOf(DbConnection connection) =>
         connection is NpgsqlConnection session && !HasAny(session, "Multiplexing") ? session.ProcessID : 0;
 

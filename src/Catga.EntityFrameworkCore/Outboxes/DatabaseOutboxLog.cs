@@ -20,7 +20,7 @@ internal static partial class DatabaseOutboxLog
 
     [LoggerMessage(EventId = 4104, Level = LogLevel.Warning,
         Message = "Messages are waiting in the outbox, but nothing publishes them. Call AddOutboxRelay() when you "
-            + "register services, or AddOutboxProcessor() in a cluster. If a task of your own publishes them, "
+            + "register services, or AddOutboxProcessor() in a cluster. If your own task publishes them, "
             + "register it with AddOutboxProcessor<TTask>() instead")]
     internal static partial void HasNoRelay(ILogger logger);
 }

@@ -15,7 +15,7 @@ internal sealed class MissingOutboxRelayDetector(
 {
     internal const string Advice =
         "Messages are waiting in the outbox, but nothing is sending them. Call AddOutboxProcessor() where you "
-        + "register the services. If a task of your own sends them, register it with AddOutboxProcessor<TTask>() "
+        + "register the services. If your own task sends them, register it with AddOutboxProcessor<TTask>() "
         + "instead";
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
