@@ -14,6 +14,7 @@ internal sealed class ActiveRuns
     private readonly ConcurrentDictionary<ActiveRun, long> _all = new();
     private readonly ChangeSignal _runRemoved = new();
     private readonly FailureStreaks _givenUpStreaks;
+    private readonly JobOptions _options;
     private ActiveRun? _suspect;
     private long _addedCount;
     private int _hasUsedQueue;
@@ -21,12 +22,10 @@ internal sealed class ActiveRuns
 
     public ActiveRuns(StalledWorkMonitor monitor, IOptions<JobOptions> options, TimeProvider clock)
     {
-        JobOptions jobs = options.Value;
-        Worker = Guid.NewGuid().ToString("N") + (jobs.DetachesTimerRuns ? DetachedTimerRuns.WorkerSuffix : "");
+        _options = options.Value;
+        Worker = Guid.NewGuid().ToString("N") + (_options.DetachesTimerRuns ? DetachedTimerRuns.WorkerSuffix : "");
         _givenUpStreaks = new(TimeToForget, clock);
         monitor.ProblemSources.Enqueue(FindProblems);
-        if (jobs.DetachesTimerRuns)
-            monitor.ProblemSources.Enqueue(() => TimerOverlapDetector.FindProblems(All, jobs, clock.GetUtcNow()));
     }
 
     /// <summary>Identifies this process instance in the store.</summary>
@@ -64,6 +63,10 @@ internal sealed class ActiveRuns
     /// <summary>Finds the runs that have set their timer again and still work, including detached ones.</summary>
     internal IEnumerable<JobRun> FindRunsOfTimer(Guid timer) =>
         _all.Where(each => each.Key.Timer == timer && each.Key.IsWorking).Select(each => each.Key.Run);
+
+    /// <summary>Whether overlapping timer runs occupy all slots in the queue of a run that sets its timer.</summary>
+    internal bool IsQueueFilledByTimers(ActiveRun firing) =>
+        _options.DetachesTimerRuns && TimerOverlapDetector.FillsQueue(firing, _all.Select(each => each.Key), _options);
 
     internal void Cancel(Func<JobRun, bool> isMeant)
     {
@@ -123,8 +126,6 @@ internal sealed class ActiveRun(JobRun run)
 
     /// <summary>The first ID of the run's timer, once the handler has set that timer again; otherwise null.</summary>
     internal Guid? Timer { get; set; }
-
-    internal DateTimeOffset NextFiring { get; set; }
 
     internal bool IsWorking => !Execution.IsCompleted && !_cancellation.IsCancellationRequested;
 

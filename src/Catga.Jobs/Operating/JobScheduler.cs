@@ -106,7 +106,9 @@ internal sealed class JobScheduler(
             return Unit.Value;
         }
 
-        firing?.NextFiring = time;
+        if (firing is not null)
+            timers.CheckOverlap(firing);
+
         CatgaResult<Unit> result = run.IsSuccess
             ? await SendAsync<ChangeTimer, Unit>(timers, change with { Run = run.Value }, cancellationToken)
                 .ConfigureAwait(false)

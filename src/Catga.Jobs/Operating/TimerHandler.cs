@@ -66,8 +66,21 @@ internal sealed class TimerHandler(
             ]),
             cancellationToken);
 
+    // In a transaction, the next firing is stored only when this one ends.
+    internal void CheckOverlap(ActiveRun firing)
+    {
+        if (!store.IsInTransaction && activeRuns.IsQueueFilledByTimers(firing))
+        {
+            runtimeWarnings.Warn(
+                WarningCode.DetachedTimerRuns,
+                $"Timer runs of {firing.Run.Message} pile up: overlapping runs occupy all slots in the queue "
+                + $"{firing.Run.Queue}. Set the next timer as the handler's last step, or set "
+                + "Catga:Jobs:DetachesTimerRuns to false.");
+        }
+    }
+
     internal void WarnOfDetachedRetry(JobRun run) => runtimeWarnings.Warn(
-        WarningCode.DetachedRunRetried,
+        WarningCode.DetachedTimerRuns,
         $"A run of {run.Message} is retried although later runs have taken over its timer. CancelTimerAsync does not "
         + "stop such retries, but StopRunsAsync does. To prevent them, set the next timer as the handler's last step, "
         + "or set Catga:Jobs:DetachesTimerRuns to false.");

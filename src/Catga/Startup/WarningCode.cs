@@ -363,8 +363,8 @@ internal enum WarningCode
     /// <summary>A handler schedules its command with the same message ID, so the run counts as a duplicate.</summary>
     PostponedWithOwnId = 7611,
 
-    /// <summary>A detached run of a timer is retried, even if the timer has been canceled.</summary>
-    DetachedRunRetried = 7612,
+    /// <summary>Detached runs fill a queue, or are retried even if their timer has been canceled.</summary>
+    DetachedTimerRuns = 7612,
 
     /// <summary>A new run has the ID of a failed run.</summary>
     IdOfFailedRun = 7613,

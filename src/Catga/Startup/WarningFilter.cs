@@ -32,7 +32,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.ResultWithoutRequest,
         WarningCode.EnqueuedBeforeSave,
         WarningCode.TimerAlreadyRunning,
-        WarningCode.DetachedRunRetried,
+        WarningCode.DetachedTimerRuns,
         WarningCode.FailureRepeated,
         WarningCode.CommandWaitsForPausedKey,
         WarningCode.LeaderCommandChangesSenderContext,

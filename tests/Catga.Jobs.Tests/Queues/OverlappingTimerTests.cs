@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Tests.Harness;
 using Catga.TestKit.Databases;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using WorkNode;
 
 namespace Catga.Jobs.Tests.Queues;
@@ -18,23 +17,21 @@ public sealed class OverlappingTimerTests(TestServers servers)
     private static CancellationToken Cancelled => Site.Cancelled;
 
     [Fact]
-    public async Task Health_names_the_command_whose_runs_pile_up_and_a_cancellation_warns_of_them()
+    public async Task A_warning_names_the_command_whose_runs_pile_up_and_a_cancellation_warns_of_them()
     {
         await using Site site = await StartAsync(detaches: true);
-        await FireAsync(site, times: 10);
-        Assert.DoesNotContain("pile up", await ReadHealthAsync(site), StringComparison.Ordinal);
+        await FireAsync(site, times: 9);
+        Assert.DoesNotContain("pile up", site.Log, StringComparison.Ordinal);
 
-        site.Clock.Advance(Period + TimeSpan.FromMinutes(1));
+        await FireAsync(site, times: 1);
 
-        await site.UntilAsync("the report", async () => (await ReadHealthAsync(site))!
-            .Contains("Timer runs of WorkNode.Mail pile up: they occupy 10 of 10 slots", StringComparison.Ordinal));
+        Assert.Contains("CATGA7612: Timer runs of WorkNode.Mail pile up", site.Log, StringComparison.Ordinal);
         (await site.Jobs.CancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow();
         Assert.Contains("CATGA7608", site.Log, StringComparison.Ordinal);
         site.Gate.SetResult();
         await site.RunUntilIdleAsync();
-        Assert.Contains("CATGA7612", site.Log, StringComparison.Ordinal);
+        Assert.Contains("CATGA7612: A run of WorkNode.Mail is retried", site.Log, StringComparison.Ordinal);
         await WaitForHandlersAsync(site);
-        Assert.DoesNotContain("pile up", await ReadHealthAsync(site), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -54,10 +51,6 @@ public sealed class OverlappingTimerTests(TestServers servers)
 
     private static Task WaitForHandlersAsync(Site site) => site.AdvanceUntilAsync(
         "the end of the attempts", () => Task.FromResult(site.Replicas[0].GetRequiredService<ActiveRuns>().All.Count == 0));
-
-    private static async Task<string?> ReadHealthAsync(Site site) =>
-        (await site.Replicas[0].GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == "catga-work", Cancelled))
-        .Entries["catga-work"].Description;
 
     private static async Task SetAsync(Site site, IJobScheduler jobs) =>
         (await jobs.SetTimerAsync("feed/7", "poll", new Mail("poll"), site.Clock.GetUtcNow() + Period, Cancelled)).GetValueOrThrow();
@@ -80,7 +73,6 @@ public sealed class OverlappingTimerTests(TestServers servers)
         Site site = new(servers, StoreKind.Sqlite, defaults: 2)
         {
             Configure = (_, jobs) => jobs.DetachesTimerRuns = detaches,
-            More = static services => services.AddHealthChecks(),
         };
         site.Act = async call =>
         {
