@@ -49,8 +49,8 @@ internal sealed class RestartingTaskRunner(
                 if (permit is not null && !end.IsCancellationRequested)
                     await work(permit, end.Token).ConfigureAwait(false);
             }
-            catch (Exception failure) when (Cancellations.IsCancellation(failure)
-                && (end.IsCancellationRequested || cancellationToken.IsCancellationRequested))
+            catch (OperationCanceledException)
+                when (end.IsCancellationRequested || cancellationToken.IsCancellationRequested)
             {
                 // The work stopped as requested. A linked token is canceled slightly later than its source.
             }

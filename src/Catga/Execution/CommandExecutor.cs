@@ -68,8 +68,6 @@ internal sealed class CommandExecutor(
         catch (Exception failure)
             when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            if (Cancellations.IsCancellation(failure) && cancellationToken.IsCancellationRequested)
-                throw new OperationCanceledException(failure.Message, failure, cancellationToken);
             return new(CommandOutcomeKind.Threw, Describe(failure, context), command.HasCertainResult, failure);
         }
     }

@@ -38,7 +38,7 @@ internal readonly struct RequestObservation : IDisposable
     internal void Fail(Exception failure, CancellationToken cancellationToken)
     {
         // A request that its caller cancelled is not an error.
-        if (Cancellations.IsCancellation(failure) && cancellationToken.IsCancellationRequested)
+        if (failure is OperationCanceledException && cancellationToken.IsCancellationRequested)
         {
             RecordOutcome("cancelled", errorType: null);
             return;

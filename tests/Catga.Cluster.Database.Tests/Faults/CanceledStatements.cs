@@ -42,9 +42,9 @@ public sealed class CanceledStatements(TestServers servers)
     }
 
     [Theory]
-    [InlineData("0", false)]
-    [InlineData("2627", true)]
-    public async Task Stopping_work_logs_only_real_database_errors(string number, bool isFailure)
+    [InlineData("0")]
+    [InlineData("2627")]
+    public async Task Stopping_work_logs_every_database_error(string number)
     {
         using CancellationTokenSource stop = new();
         bool isLogged = false;
@@ -57,7 +57,7 @@ public sealed class CanceledStatements(TestServers servers)
             },
             stop.Token);
 
-        Assert.Equal(isFailure, isLogged);
+        Assert.True(isLogged);
     }
 
     private static DbUpdateException CreateError(string number) =>
