@@ -102,9 +102,6 @@ internal sealed class DuplicateRunIdPolicy(
         _ when stored.DueAt - run.DueAt > TimeOfRetry
             || (run.StartAt == run.DueAt && run.DueAt - stored.DueAt > TimeOfRetry) =>
             (WarningCode.IdWithOtherTime, "a run that is due at another time. To reschedule, call CancelAsync first."),
-        { State: JobRunState.Failed, HasFailureEvent: true } =>
-            (WarningCode.IdOfFailedRun,
-                "a run that has failed. To run the command again, call DiscardRunAsync first, or use another ID."),
         _ => null,
     };
 

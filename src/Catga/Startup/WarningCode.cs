@@ -366,9 +366,6 @@ internal enum WarningCode
     /// <summary>Detached runs fill a queue, or are retried even if their timer has been canceled.</summary>
     DetachedTimerRuns = 7612,
 
-    /// <summary>A new run has the ID of a failed run.</summary>
-    IdOfFailedRun = 7613,
-
     /// <summary>The result of a run is read as a type with members that the response lacks.</summary>
     UnrelatedResultType = 7614,
 

@@ -44,7 +44,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     [Theory]
     [InlineData(StoreKind.Sqlite)]
     [InlineData(StoreKind.Replicated)]
-    public async Task The_id_of_a_failed_run_warns_and_works_again_after_a_discard(StoreKind store)
+    public async Task The_id_of_a_failed_run_is_a_duplicate_until_the_run_is_discarded(StoreKind store)
     {
         await using Site site = await StartAsync(store, static services => services.AddNotificationHandler<RunFailed<Book>, Listener>());
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
@@ -54,7 +54,8 @@ public sealed class DroppedWorkTests(TestServers servers)
 
         await site.EnqueueAsync(new Book("charge"), id);
 
-        Assert.Contains("CATGA7613", site.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("was not added", site.Log, StringComparison.Ordinal);
+        Assert.Equal(JobRunState.Failed, (await site.FindAsync(id)).State);
         (await site.Jobs.DiscardRunAsync(id, Cancelled)).GetValueOrThrow();
         await site.EnqueueAsync(new Book("charge"), id);
         await site.RunUntilIdleAsync();
