@@ -35,6 +35,7 @@ public static class BackgroundWork
         if (jobs is null && outbox is null)
             throw new InvalidOperationException("The application has no jobs and no outbox. Call AddJobs().");
 
+        CustomRelayMonitor? monitor = services.GetService<CustomRelayMonitor>();
         TimeProvider clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
         long start = Stopwatch.GetTimestamp();
         using PeriodicTimer steps = new(RunningClock.Step);
@@ -42,7 +43,7 @@ public static class BackgroundWork
         // Require three idle checks, because work can move between the outbox, queues and scheduler as they are read.
         for (int idle = 0; idle < 3;)
         {
-            List<string> busy = await FindBusyAsync(jobs, outbox, clock.GetUtcNow()).ConfigureAwait(false);
+            List<string> busy = await FindBusyAsync(jobs, outbox, monitor, clock.GetUtcNow()).ConfigureAwait(false);
             idle = busy.Count == 0 ? idle + 1 : 0;
             if (busy.Count > 0 && Stopwatch.GetElapsedTime(start) > (timeout ?? DefaultTimeout))
                 throw new TimeoutException($"Some runs did not finish. Was the host started? {string.Join(' ', busy)}");
@@ -70,9 +71,12 @@ public static class BackgroundWork
             ? services.GetService<IOutboxStore>()
             : null;
 
-    private static async Task<List<string>> FindBusyAsync(IJobScheduler? jobs, IOutboxStore? outbox, DateTimeOffset now)
+    private static async Task<List<string>> FindBusyAsync(
+        IJobScheduler? jobs, IOutboxStore? outbox, CustomRelayMonitor? monitor, DateTimeOffset now)
     {
-        IReadOnlyList<OutboxMessage> due = outbox is null ? [] : await outbox.GetPendingAsync(1).ConfigureAwait(false);
+        IReadOnlyList<OutboxMessage> due = outbox is null
+            ? []
+            : await CustomRelayMonitor.InspectAsync(monitor, outbox, 1, CancellationToken.None).ConfigureAwait(false);
         IReadOnlyList<QueueStatus> queues =
             jobs is null ? [] : (await jobs.ReadQueuesAsync().ConfigureAwait(false)).GetValueOrThrow();
         return

@@ -120,7 +120,8 @@ public sealed class RecordingMessageBus : IMessageBus
         if (await DescribeFailuresAsync(before.Failed, cancellationToken).ConfigureAwait(false) is { } failures)
             return failures;
         IReadOnlyList<OutboxMessage> pending = _services?.GetService<IOutboxStore>() is { } outbox
-            ? await outbox.GetPendingAsync(MaxNamed, cancellationToken).ConfigureAwait(false)
+            ? await CustomRelayMonitor.InspectAsync(
+                _services.GetService<CustomRelayMonitor>(), outbox, MaxNamed, cancellationToken).ConfigureAwait(false)
             : [];
         if (pending.Count > 0)
             return $"{string.Join(", ", pending.Select(message => message.Name))} is waiting in the outbox.";

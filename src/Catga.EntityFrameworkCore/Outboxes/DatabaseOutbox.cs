@@ -100,6 +100,7 @@ internal sealed class DatabaseOutbox(
         int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        customRelay.RecordFetch();
 
         // The application publishes the messages itself.
         poller.StartRelay();

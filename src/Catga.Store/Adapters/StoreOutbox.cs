@@ -153,6 +153,7 @@ internal sealed class StoreOutbox(
         int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        customRelay.RecordFetch();
         detector.MarkAsRead();
         StoreState state = await ReadAsync(cancellationToken).ConfigureAwait(false);
 

@@ -143,6 +143,7 @@ internal sealed class InMemoryOutboxStore(
         int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        customRelay?.RecordFetch();
         cancellationToken.ThrowIfCancellationRequested();
         lock (_lock)
             return ValueTask.FromResult<IReadOnlyList<OutboxMessage>>([.. _pending.DueAt(clock.GetUtcNow()).Take(max)]);

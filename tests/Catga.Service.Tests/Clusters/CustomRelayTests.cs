@@ -6,6 +6,7 @@ using Catga.Messaging;
 using Catga.Service.Tests.Shop;
 using Catga.Store;
 using Catga.Telemetry;
+using Catga.Testing;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -45,10 +46,14 @@ public sealed class CustomRelayTests(Databases databases)
     [InlineData("database")]
     [InlineData("store")]
     [InlineData("memory")]
-    public async Task Marking_a_message_beside_the_built_in_relay_warns_once_and_never_throws(string store)
+    public async Task Fetching_and_marking_beside_the_built_in_relay_warns_once_and_never_throws(string store)
     {
         await using TestService service = await StartAsync(services => AddStore(services, store), "Catga:WarningsAsErrors=CATGA7211");
+        await service.Services.RunUntilIdleAsync();
+        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
+        Assert.DoesNotContain("CATGA7211: ", service.Log, StringComparison.Ordinal);
 
+        await service.Services.Get<IOutboxStore>().GetPendingAsync(max: 1, Cancelled);
         await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
         await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
 
@@ -77,6 +82,7 @@ public sealed class CustomRelayTests(Databases databases)
         await using TestService service = await StartAsync(services =>
             AddStore(services, "store without a relay").AddInProcessMessageBus().AddSingletonTask<PollingRelay>());
 
+        await service.Services.Get<IOutboxStore>().GetPendingAsync(max: 1, Cancelled);
         await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
 
         Assert.Matches("CATGA7202.*AddOutboxProcessor<TTask>", service.Warnings);
