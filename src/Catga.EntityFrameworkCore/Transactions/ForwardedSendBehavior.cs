@@ -21,10 +21,6 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         AllowsWarning(WarningCode.LeaderCommandWithUnsavedChanges)
         || AllowsWarning(WarningCode.LeaderCommandChangesSenderContext);
 
-    // An application that refuses such commands relies on the check, also if the handler finds its context indirectly.
-    private bool GuardsAllContexts => routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges)
-        && !typeof(TRequest).IsAssignableTo(typeof(IQuery<TResponse>));
-
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
@@ -93,12 +89,11 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
                 return sender;
             }
 
-            bool readsAll = !isAfterSend && GuardsAllContexts;
             scope.GetRequiredService<TransactionRunner>().Inspect(() =>
             {
                 sender.HasTransaction = shared.Callers.Find(scope) is not null;
                 if (!route.IsForOwner && !sender.HasTransaction && ReadsEntities)
-                    sender.Read(readsAll ? contexts.All : contexts.All.Where(route.SharesContext), HasEvents);
+                    sender.Read(contexts.All.Where(IsRead), HasEvents);
             });
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
@@ -107,7 +102,15 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         }
 
         return sender;
+
+        bool IsRead(DbContext context) => route.SharesContext(context) || (!isAfterSend && IsGuarded(context));
     }
+
+    // An application that refuses such requests relies on the check, also if the handler finds its context indirectly.
+    // The sender of a query may run its own query in parallel.
+    private bool IsGuarded(DbContext context) => routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges)
+        && (!typeof(TRequest).IsAssignableTo(typeof(IQuery<TResponse>))
+            || (ScopeContexts.IsAlive(context) && !ContextInspection.MayBeBusy(context)));
 
     private bool HasEvents(DbContext context) => shared.Options.DomainEvents.Exists(each => each.HasEvents(context));
 

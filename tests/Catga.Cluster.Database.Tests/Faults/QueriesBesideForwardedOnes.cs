@@ -58,11 +58,22 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
         Assert.StartsWith("CATGA7908", refusal.Message, StringComparison.Ordinal);
     }
 
-    // The tests above are its faster counterparts.
-    [Fact(Explicit = true)]
-    public async Task Two_thousand_requests_succeed_on_the_leader_and_on_a_follower()
+    [Fact]
+    public async Task CATGA7908_as_an_error_checks_every_idle_context_before_a_query()
     {
-        await using Replicas replicas = await StartAsync<OwnContextHandler>();
+        await using Replicas replicas = await StartAsync<OwnContextHandler>(count: 1, errors: "CATGA7908");
+
+        Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
+        Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
+    }
+
+    // The tests above are its faster counterparts.
+    [Theory(Explicit = true)]
+    [InlineData("")]
+    [InlineData("CATGA7908")]
+    public async Task Two_thousand_requests_succeed_on_the_leader_and_on_a_follower(string errors)
+    {
+        await using Replicas replicas = await StartAsync<OwnContextHandler>(errors: errors);
         List<string> failures = [];
 
         foreach (WebApplication node in replicas.Nodes)
@@ -111,7 +122,7 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
     private static async Task<int> CountAsync(AsyncServiceScope scope) =>
         (await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new CountNotes(), Canceled)).GetValueOrThrow();
 
-    private async Task<Replicas> StartAsync<THandler>(int count = 2, string noWarn = "")
+    private async Task<Replicas> StartAsync<THandler>(int count = 2, string noWarn = "", string errors = "")
         where THandler : class, IRequestHandler<CountNotes, int>
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
@@ -119,6 +130,7 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
         await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") SELECT '', generate_series(1, {Rows})""", Canceled);
         Replicas replicas = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count, services => services
             .Configure<CatgaOptions>(options => options.NoWarn.Add(noWarn))
+            .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(errors))
             .Configure<RaftClusterConfiguration>(options => options.Forwarding.Timeout = TimeSpan.FromSeconds(90))
             .AddRequestHandler<CountNotes, int, THandler>()
             .AddPipelineBehavior<CountNotes, int, ForwardToLeaderBehavior<CountNotes, int>>(BehaviorOrder.Forward));
