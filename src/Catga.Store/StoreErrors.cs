@@ -20,7 +20,7 @@ internal static class StoreErrors
         $"Another transaction changed the entry '{key}' after this transaction read it.");
 
     internal static CatgaError StoreFull(long bytes, long limit) => CatgaError.Unavailable(
-        $"The store is full: it uses {bytes} bytes, and the limit for this transaction is {limit}. Delete entries, "
+        $"The store is full: it uses {bytes} bytes, and this transaction can increase this to {limit}. Delete entries, "
         + "or raise StoreOptions.MaxStoreBytes.");
 
     internal static CatgaError OutboxFull(int count, long capacity) => CatgaError.Unavailable(
