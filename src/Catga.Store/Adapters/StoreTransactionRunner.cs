@@ -61,7 +61,10 @@ internal sealed class StoreTransactionRunner(
                     commands.Leadership?.Lost,
                     cancellationToken);
                 bool isLast = attempt >= options.Value.MaxAttempts;
-                ConflictWaiter? next = isLast || transaction.SkipsTurns ? null : turn;
+
+                // After a cancellation, the wait for a turn could use up the grace period.
+                ConflictWaiter? next =
+                    isLast || transaction.SkipsTurns || cancellationToken.IsCancellationRequested ? null : turn;
                 CatgaError? error =
                     await EndAsync(transaction, hasSucceeded, next, grace, cancellationToken).ConfigureAwait(false);
                 if (error is null && hasSucceeded && transaction.UndoneWriter is { } undone)

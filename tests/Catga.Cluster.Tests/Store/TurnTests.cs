@@ -117,6 +117,24 @@ public sealed class TurnTests : IDisposable
     }
 
     [Fact]
+    public async Task A_handler_that_completes_after_its_cancellation_commits_without_waiting()
+    {
+        using CancellationTokenSource caller = new();
+        using TestStore store = new(new TurnClock(_clock), EnableTurns, more: services => services
+            .AddRequestHandler<Charge, int, ChargeHandler>()
+            .AddPipelineBehavior<Charge, int, TransactionalBehavior<Charge, int>>(BehaviorOrder.Transaction));
+        Task<int> attempts = HoldTurnAsync(store);
+        await using AsyncServiceScope scope = store.Services.CreateAsyncScope();
+
+        CatgaResult<int> result = await scope.ServiceProvider.GetRequiredService<IMediator>()
+            .SendAsync(new Charge(caller.Cancel), caller.Token).InTimeAsync();
+
+        Assert.Equal(2, result.GetValueOrThrow());
+        _release.SetResult();
+        Assert.Equal(3, await attempts);
+    }
+
+    [Fact]
     public async Task A_nested_command_does_not_wait_for_its_sender_and_a_warning_explains_the_conflict()
     {
         using LogLines log = new();
@@ -188,6 +206,19 @@ public sealed class TurnTests : IDisposable
             },
             TestStore.Cancelled).InTimeAsync();
         return result.Value;
+    }
+
+    internal sealed record Charge(Action Disconnect) : ICommand<int>;
+
+    [NotRegistered]
+    [CommitOnCancellation]
+    private sealed class ChargeHandler(IStoreTransaction transaction) : IRequestHandler<Charge, int>
+    {
+        public ValueTask<CatgaResult<int>> HandleAsync(Charge request, CancellationToken cancellationToken)
+        {
+            request.Disconnect();
+            return new(Increment(transaction, "busy"));
+        }
     }
 
     /// <summary>Lets the test control the time limits of turns, which ignore other fake clocks.</summary>
