@@ -30,7 +30,9 @@ jobs:
     with:
       name: faults-${{ matrix.shard }}
       # With CI=true, the contracts on a server that this machine lacks would count as failures.
-      command: eng/install servers && eng/install kubernetes && CI=false eng/faults --shard ${{ matrix.shard }}/6
+      command: >-
+        eng/install servers && eng/install kubernetes && eng/install containers
+        && CI=false eng/faults --shard ${{ matrix.shard }}/6
       minutes: 240
 
   simulations:
