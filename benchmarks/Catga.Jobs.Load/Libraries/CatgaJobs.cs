@@ -7,7 +7,7 @@ namespace Catga.Jobs.Load.Libraries;
 /// <summary>Delayed commands of Catga, with the same setup as its enqueued ones.</summary>
 internal sealed class CatgaJobs(string connection, Runs runs, string name) : IJobLibrary
 {
-    private readonly CatgaQueue _service = new(connection, new(), runs: runs, isRelease: Comparison.IsRelease(name));
+    private readonly CatgaQueue _service = new(connection, new(), runs: runs);
 
     public Task StartAsync() => _service.StartAsync();
 

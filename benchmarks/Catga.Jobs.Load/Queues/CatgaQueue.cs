@@ -16,12 +16,13 @@ internal sealed class CatgaQueue : IQueueLibrary
         Tally tally,
         int places = QueueHosts.Workers,
         Runs? runs = null,
-        bool isRelease = false,
         bool isMariaDb = false,
         bool hasBehaviors = false)
     {
         HostApplicationBuilder builder = QueueHosts.Create(tally);
-        if (!isRelease)
+
+        // Releases before Preview 4 have only one version of the defaults.
+        if (typeof(JobRun).Assembly.ExportedTypes.Any(type => type.GetMember("UseDefaults").Length > 0))
             builder.Configuration["Catga:Defaults"] = "2";
         builder.Services.AddSingleton(runs ?? new()).AddCatga()
             .AddDbContextPool<QueueContext>(options => _ = isMariaDb

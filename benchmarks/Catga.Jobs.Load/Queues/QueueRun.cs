@@ -39,8 +39,7 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
         ["long", "transaction"] => await CompareBesideTransactionAsync(),
         _ => await CompareAsync(_library ??= name switch
         {
-            "catga" => new CatgaQueue(connection, _tally, hasBehaviors: settings.Behaviors),
-            "release" => new CatgaQueue(connection, _tally, isRelease: true),
+            "catga" or "release" => new CatgaQueue(connection, _tally, hasBehaviors: settings.Behaviors),
             "loop" => new LoopQueue(connection, _tally),
             "wolverine" => new WolverineQueue(connection, _tally, settings.Behaviors),
             "hangfire" => new HangfireQueue(connection, _tally),
