@@ -1,6 +1,5 @@
 using Catga.Cluster;
 using Catga.Jobs.Load.Queues;
-using Shared;
 
 namespace Catga.Jobs.Load.Libraries;
 

@@ -6,7 +6,6 @@ using Catga.Messaging;
 using Catga.Service.Tests.Shop;
 using Catga.Store;
 using Catga.Telemetry;
-using Catga.Testing;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -49,7 +48,6 @@ public sealed class CustomRelayTests(Databases databases)
     public async Task Fetching_and_marking_beside_the_built_in_relay_warns_once_and_never_throws(string store)
     {
         await using TestService service = await StartAsync(services => AddStore(services, store), "Catga:WarningsAsErrors=CATGA7211");
-        await service.Services.RunUntilIdleAsync();
         await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
         Assert.DoesNotContain("CATGA7211: ", service.Log, StringComparison.Ordinal);
 
