@@ -56,6 +56,16 @@ public sealed class IgnoredValueTests(Databases databases)
     }
 
     [Fact]
+    public async Task The_check_does_not_enumerate_a_wrapper_whose_list_could_be_lazy()
+    {
+        await using TestService web = await Create().StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/wrapped"));
+
+        Assert.Empty(ReportedBy(web));
+    }
+
+    [Fact]
     public async Task The_check_runs_no_initializer()
     {
         await using TestService web = await Create("Catga:Jobs:QueueLimits:default=0").StartAsync();
@@ -131,6 +141,7 @@ public sealed class IgnoredValueTests(Databases databases)
     private static IServiceCollection Add(IServiceCollection services) => services
         .AddRequestHandler<Nested, string, IgnoredMemberTests.QueuedHandler<Nested>>()
         .AddRequestHandler<Numbered, string, IgnoredMemberTests.QueuedHandler<Numbered>>()
+        .AddRequestHandler<Wrapped, string, IgnoredMemberTests.QueuedHandler<Wrapped>>()
         .AddRequestHandler<Attached, string, IgnoredMemberTests.QueuedHandler<Attached>>()
         .AddRequestHandler<Filtered, string, IgnoredMemberTests.QueuedHandler<Filtered>>();
 
@@ -153,6 +164,7 @@ public sealed class IgnoredValueTests(Databases databases)
             Graph = Enumerable.Range(0, 50).Aggregate(new Fork(null, null), (shared, _) => new(shared, shared)),
         });
         app.MapBackground<Numbered>("/numbered", static (command, _) => command with { Ticket = new() { Tenant = "north", Shop = "tea" } });
+        app.MapBackground<Wrapped>("/wrapped", static (command, _) => command with { Lines = Array.AsReadOnly<Line>([new(1, 7)]) });
         app.MapBackground<Filtered>("/filtered").AddEndpointFilter(static (invocation, next) =>
         {
             if (invocation.Arguments[0] is Filtered command)
@@ -179,6 +191,8 @@ public sealed class IgnoredValueTests(Databases databases)
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] Fork? Graph = null) : ICommand<string>;
 
     internal sealed record Numbered(string Format, Ticket? Ticket = null) : ICommand<string>;
+
+    internal sealed record Wrapped(string Format, IReadOnlyList<Line>? Lines = null) : ICommand<string>;
 
     internal sealed class Ticket
     {

@@ -31,6 +31,20 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
+    public void A_restore_fails_if_its_snapshot_is_deleted_while_it_is_written()
+    {
+        Platform.SkipOnWindows("The test deletes an open file.");
+        _folder.BackUp("one");
+        Restore();
+        (StoredIdentity identity, _, _) = _folder.Load();
+
+        NodeStorageException failure = Assert.Throws<NodeStorageException>(() => RecoveryFolderOperations.Fill(
+            _folder.NodePath, identity, _ => File.Delete(Path.Combine(_folder.NodePath, "own-snapshot.tmp"))));
+
+        Assert.Contains("snapshot was deleted", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_restored_index_and_term_also_exceed_those_issued_after_the_backup()
     {
         _folder.BackUp("one");

@@ -46,6 +46,17 @@ foreach (WebApplication node in (WebApplication[])[leader, await StartReplicaAsy
         });
     }
 
+    foreach (IRequest<int> save in (IRequest<int>[])[new SaveCommand(), new SaveQuery()])
+    {
+        await cases.RunAsync($"Refused on the {role}: {save} finds its context indirectly", async () =>
+        {
+            await using Request request = await node.BeginAsync();
+            request.Write("pending");
+            Exception refused = await Assert.ThrowsAsync<InvalidOperationException>(() => request.Get<ISender>().SendAsync(save).AsTask());
+            Assert.StartsWith("CATGA7908: ", refused.Message);
+        });
+    }
+
     Task AllowAsync(string name, Func<Request, Task> send, params string[] notes) => cases.RunAsync($"Allowed on the {role}: {name}", async () =>
     {
         await using Request request = await node.BeginAsync();
@@ -107,6 +118,21 @@ record Move(List<Trip> Trips) : ICommand;
 record Trip(Seat Seat);
 
 record Ping : IQuery<int>;
+
+record SaveCommand : ICommand<int>;
+
+record SaveQuery : IQuery<int>;
+
+[ForwardToLeader]
+[NotTransactional]
+class IndirectHandler(IServiceProvider services) : IRequestHandler<SaveCommand, int>, IRequestHandler<SaveQuery, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(SaveCommand save, CancellationToken cancellationToken) =>
+        await services.GetRequiredService<Ledger>().SaveChangesAsync(cancellationToken);
+
+    public ValueTask<CatgaResult<int>> HandleAsync(SaveQuery save, CancellationToken cancellationToken) =>
+        HandleAsync(new SaveCommand(), cancellationToken);
+}
 
 [ForwardToLeader]
 class LeaderHandler(Ledger ledger, ISender sender) : IRequestHandler<Checkout>, IRequestHandler<Book>, IRequestHandler<Move>, IRequestHandler<Forget, int>

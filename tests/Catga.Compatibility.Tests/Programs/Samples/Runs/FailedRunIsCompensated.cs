@@ -19,6 +19,13 @@ await app.Jobs().RetryRunAsync(reported).OkAsync();
 await UntilAsync("both reports", async () => (await app.RowsAsync()).Length >= 3);
 Assert.Equal([CatgaErrorCodes.HandlerFailed, CatgaErrorCodes.HandlerFailed], (await app.RowsAsync()).Skip(1));
 
+// A repeated webhook enqueues the ID of a run that has failed. It is a duplicate, and causes no warning.
+Guid webhook = await app.Jobs().EnqueueAsync(new Charge("pots"), id: Guid.NewGuid()).OkAsync();
+await app.EndedAsync(webhook);
+Assert.Equal(webhook, await app.Jobs().EnqueueAsync(new Charge("pots"), id: webhook).OkAsync());
+Assert.Equal(JobRunState.Failed, (await app.FindAsync(webhook)).State);
+Assert.Equal(0, Logged("CATGA76"));
+
 record Charge(string Item) : ICommand;
 
 record Print : ICommand;
