@@ -5,7 +5,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Shared;
 
 namespace Catga.Outbox.Load.Libraries;
 
@@ -20,7 +19,9 @@ internal sealed class CatgaOutbox : IOutboxLibrary
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        if (!Comparison.IsRelease(name))
+
+        // Releases before Preview 4 have only one version of the defaults.
+        if (typeof(IOutboxStore).Assembly.ExportedTypes.Any(type => type.GetMember("UseDefaults").Length > 0))
             builder.Configuration["Catga:Defaults"] = "2";
         builder.Services
             .AddSingleton(deliveries)
