@@ -31,11 +31,7 @@ internal sealed class RequestBatcher(
             _queue.Add(command);
             if (command.Command.RecordedSince is not null || _wasShared)
             {
-                // One disk write or response completes many commands at once, and their senders continue together.
-                // Deferring the send lets their next commands share a request, and so the next disk write.
-                if (!_isGathering)
-                    ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-                _isGathering = true;
+                Gather();
                 return;
             }
         }
@@ -59,6 +55,16 @@ internal sealed class RequestBatcher(
             return _queue.Remove(command);
     }
 
+    // One disk write or response completes many commands at once, and their senders continue together. Deferring the
+    // send lets their next commands share a request, and so the next disk write. The caller holds the lock.
+    private void Gather()
+    {
+        if (_isGathering || _queue.Count == 0)
+            return;
+        _isGathering = true;
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
     private void PostNext()
     {
         WaitingCommand[] batch;
@@ -72,6 +78,10 @@ internal sealed class RequestBatcher(
                 bytes += _queue[count].Command.Body.Length + (_queue[count].Command.User?.TextLength ?? 0);
             batch = CollectionsMarshal.AsSpan(_queue)[..count].ToArray();
             _queue.RemoveRange(0, count);
+
+            // Commands that did not fit must not wait for this request if another one can start.
+            if (_startingCount < MaxStartingRequests)
+                Gather();
         }
 
         _ = PostAsync(batch);
@@ -105,19 +115,30 @@ internal sealed class RequestBatcher(
     {
         try
         {
-            HttpResponseMessage response;
-            string requestProof;
+            Task<NodeFailure?> reading;
             try
             {
                 ForwardedCommand[] commands = Array.ConvertAll(batch, each => each.Command.AsSent());
-                (response, requestProof) =
+                (HttpResponseMessage response, string requestProof) =
                     await connection.SendAsync(commands, peer, cancellationToken).ConfigureAwait(false);
+
+                // Responses that arrive with the headers are read first, so that their senders can join the next batch.
+                reading = ReceiveAsync(response, requestProof);
             }
             finally
             {
                 OnRequestStarted();
             }
 
+            return await reading.ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            return connection.Explain(failure);
+        }
+
+        async Task<NodeFailure?> ReceiveAsync(HttpResponseMessage response, string requestProof)
+        {
             using (response)
             {
                 if (connection.IsRefusal(response, requestProof, peer))
@@ -127,10 +148,6 @@ internal sealed class RequestBatcher(
                     await ReadAnswersAsync(response, requestProof, batch, cancellationToken).ConfigureAwait(false);
                 return Array.TrueForAll(batch, each => each.Answer is not null) ? null : connection.Explain(response);
             }
-        }
-        catch (Exception failure)
-        {
-            return connection.Explain(failure);
         }
     }
 
@@ -151,7 +168,15 @@ internal sealed class RequestBatcher(
     private void OnRequestStarted()
     {
         lock (_lock)
+        {
             _startingCount--;
+            if (_wasShared)
+            {
+                Gather();
+                return;
+            }
+        }
+
         PostNext();
     }
 
@@ -166,8 +191,7 @@ internal sealed class RequestBatcher(
     {
         if (status is HttpStatusCode.OK or HttpStatusCode.Unauthorized)
         {
-            Requeue(batch);
-            PostNext(); // The next request has the node's current process ID.
+            Requeue(batch); // The next request has the node's current process ID.
             return null;
         }
 
