@@ -99,6 +99,12 @@ internal class Dialect
             || error.Data[ServerErrorCode] is MySqlOptionForbids or MySqlReadOnlyMode
             || error.Data[SqlServerErrorNumber] is SqlServerReadOnly);
 
+    /// <summary>Whether the driver sends a savepoint of this transaction together with the next statement.</summary>
+    internal virtual bool DefersSavepoints(DbTransaction transaction) => false;
+
+    /// <summary>Sends a short statement without waiting for it. Returns false if the caller has to send it.</summary>
+    internal virtual bool TrySendWithoutWaiting(DbConnection connection, string statement) => false;
+
     /// <summary>Describes the remedy if the transaction cannot have savepoints; null for other failures.</summary>
     internal virtual string? ExplainRefusedSavepoint(DbException error) => null;
 

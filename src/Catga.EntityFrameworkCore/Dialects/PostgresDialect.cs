@@ -142,6 +142,11 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
     // The pool resets the settings. Leftover prepared statements would slow down each later reset.
     public void EndPreparing(DbConnection connection) => ((NpgsqlConnection)connection).UnprepareAll();
 
+    internal override bool DefersSavepoints(DbTransaction transaction) => transaction is NpgsqlTransaction;
+
+    internal override bool TrySendWithoutWaiting(DbConnection connection, string statement) =>
+        NpgsqlPipeline.TrySend(connection, statement);
+
     // The lock belongs to the transaction, so it also works behind a pooler.
     public string Tag(long process) => $"SELECT pg_advisory_xact_lock_shared({HighBits(process)}, {LowBits(process)})";
 

@@ -3,7 +3,6 @@ using Catga.EntityFrameworkCore.Dialects;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
-using Npgsql;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
@@ -30,8 +29,9 @@ internal sealed class Savepoint(DbContext context, string name)
         Savepoint savepoint = new(context, name);
         try
         {
-            await (mayWait && context.Database.CurrentTransaction?.GetDbTransaction() is NpgsqlTransaction postgres
-                ? postgres.SaveAsync(name, cancellationToken)
+            await (mayWait && context.Database.CurrentTransaction?.GetDbTransaction() is { } transaction
+                && context.Dialect().DefersSavepoints(transaction)
+                ? transaction.SaveAsync(name, cancellationToken)
                 : context.ExecuteInSessionAsync(
                     savepoint.Sql.GenerateCreateSavepointStatement(name), cancellationToken))
                 .ConfigureAwait(false);
@@ -55,7 +55,7 @@ internal sealed class Savepoint(DbContext context, string name)
     internal Task RollBackWithoutReleaseAsync()
     {
         string statement = Sql.GenerateRollbackToSavepointStatement(name);
-        return NpgsqlPipeline.TrySend(context.Database.GetDbConnection(), statement)
+        return context.Dialect().TrySendWithoutWaiting(context.Database.GetDbConnection(), statement)
             ? Task.CompletedTask
             : context.ExecuteInSessionAsync(statement, CancellationToken.None);
     }

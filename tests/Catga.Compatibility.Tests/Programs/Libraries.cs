@@ -52,7 +52,8 @@ internal sealed class Libraries(string root, string configuration = "Release")
                 .SelectMany(folder => self.WithDependencies(Path.GetFileName(folder)))
                 .Distinct(StringComparer.Ordinal)
                 .Where(name => File.Exists(self.PathOf(name)))
-                .ToDictionary(name => name, name => self.PathOf(name), StringComparer.Ordinal)),
+                .ToDictionary(name => name, name => self.PathOf(name), StringComparer.Ordinal),
+            hasNpgsql: pattern == "*"),
         this);
 
     // The dependencies of a package are the references of its project.
@@ -65,14 +66,14 @@ internal sealed class Libraries(string root, string configuration = "Release")
     private string PathOf(string name, string framework = "net10.0") =>
         Path.Combine(root, "src", name, "bin", configuration, framework, $"{name}.dll");
 
-    private sealed class LoadContext(Dictionary<string, string> files) : AssemblyLoadContext
+    private sealed class LoadContext(Dictionary<string, string> files, bool hasNpgsql) : AssemblyLoadContext
     {
         internal MetadataReference[] References { get; } =
             [.. files.Values.Select(file => MetadataReference.CreateFromFile(file))];
 
         // A missing library must not fall back to the copy in the folder of the tests. Other packages come from
         // there, also if a release has asked for a higher version.
-        protected override Assembly? Load(AssemblyName assemblyName) => IsOfCatga(assemblyName.Name!)
+        protected override Assembly? Load(AssemblyName assemblyName) => IsOfCatga(assemblyName.Name!) || (assemblyName.Name == "Npgsql" && !hasNpgsql)
             ? LoadFromAssemblyPath(files.GetValueOrDefault(assemblyName.Name!)
                 ?? throw new FileNotFoundException($"The packages of the program do not bring {assemblyName.Name}."))
             : Default.LoadFromAssemblyName(new() { Name = assemblyName.Name, CultureName = assemblyName.CultureName });
