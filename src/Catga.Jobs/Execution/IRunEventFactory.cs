@@ -6,5 +6,5 @@ internal interface IRunEventFactory
     /// <summary>
     /// For each run that has just failed, stopped or been discarded, adds a run per event handler, in any process.
     /// </summary>
-    ValueTask<JobChanges> AddEventsAsync(JobChanges change, CancellationToken cancellationToken);
+    ValueTask<JobChanges[]> AddEventsAsync(JobChanges[] changes, CancellationToken cancellationToken);
 }

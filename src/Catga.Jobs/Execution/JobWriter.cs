@@ -14,17 +14,15 @@ internal sealed class JobWriter(
         if (!Array.Exists(changes, MayHaveEvents))
             return await SaveTogetherAsync(changes, cancellationToken).ConfigureAwait(false);
 
-        var complete = new JobChanges[changes.Length];
-        for (int index = 0; index < changes.Length; index++)
-            complete[index] = await AddEventsAsync(changes[index], cancellationToken).ConfigureAwait(false);
+        JobChanges[] complete = await events.AddEventsAsync(changes, cancellationToken).ConfigureAwait(false);
         HashSet<Guid> given = [.. changes.SelectMany(change => change.Runs).Select(run => run.Id)];
         IReadOnlyList<JobRun> saved = await SaveTogetherAsync(complete, cancellationToken).ConfigureAwait(false);
         return [.. saved.Where(run => given.Contains(run.Id))];
     }
 
     /// <inheritdoc cref="IRunEventFactory.AddEventsAsync"/>
-    internal ValueTask<JobChanges> AddEventsAsync(JobChanges change, CancellationToken cancellationToken) =>
-        events.AddEventsAsync(change, cancellationToken);
+    internal async ValueTask<JobChanges> AddEventsAsync(JobChanges change, CancellationToken cancellationToken) =>
+        (await events.AddEventsAsync([change], cancellationToken).ConfigureAwait(false))[0];
 
     private static bool MayHaveEvents(JobChanges change) =>
         change.Runs.Any(static run => run.State == JobRunState.Failed || run.NeedsStopEvent)

@@ -52,6 +52,13 @@ internal sealed class HandlerDirectory(
         }
     }
 
+    /// <summary>Reads the list of the caller's database. It can be a tenant's, so the list is not cached.</summary>
+    /// <remarks>Reading needs a second connection, which could wait for the caller's transaction.</remarks>
+    internal async Task<HandlerList> ReadForCallerAsync(CancellationToken cancellationToken) =>
+        IsUsed && !store.IsInTransaction
+            ? new(await store.Handlers!.ExchangeAsync([], [], cancellationToken).ConfigureAwait(false))
+            : LastList;
+
     /// <summary>Changes the list, and waits until no delivery can use an older one.</summary>
     internal async Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {

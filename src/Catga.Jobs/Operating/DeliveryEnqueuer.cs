@@ -33,11 +33,7 @@ internal sealed class DeliveryEnqueuer(
         return await FindAbsentAsync(list, envelope, origin, content, cancellationToken).ConfigureAwait(false);
     }
 
-    public ValueTask<RecordedHandler[]> FindKnownAbsentAsync(
-        MessageEnvelope envelope, Type? content, CancellationToken cancellationToken) =>
-        FindAbsentAsync(directory.LastList, envelope, CommandContext.OutboxOrigin, content, cancellationToken);
-
-    private async ValueTask<RecordedHandler[]> FindAbsentAsync(
+    internal async ValueTask<RecordedHandler[]> FindAbsentAsync(
         HandlerList list, MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken)
     {
         if (list.Handlers.Length == 0)

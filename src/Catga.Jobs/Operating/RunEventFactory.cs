@@ -3,6 +3,7 @@ using System.Text.Json;
 using Catga.Cluster;
 using Catga.Delivery;
 using Catga.Jobs.Execution;
+using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
@@ -22,16 +23,31 @@ internal sealed class RunEventFactory(
     // These services need the mediator, whose handlers need this class, so resolve them lazily.
     private EventTargetResolver Targets => field ??= services.GetRequiredService<EventTargetResolver>();
 
-    private IDeliveryQueue Deliveries => field ??= services.GetRequiredService<IDeliveryQueue>();
+    private DeliveryEnqueuer Deliveries => field ??= services.GetRequiredService<DeliveryEnqueuer>();
 
-    public async ValueTask<JobChanges> AddEventsAsync(JobChanges change, CancellationToken cancellationToken)
+    private HandlerDirectory Directory => field ??= services.GetRequiredService<HandlerDirectory>();
+
+    public async ValueTask<JobChanges[]> AddEventsAsync(JobChanges[] changes, CancellationToken cancellationToken)
+    {
+        // Only workers store failures, but a request of any tenant can stop a run.
+        HandlerList? recorded = changes.Any(each => each.Runs.Concat(each.RemovedRuns).Any(run => run.NeedsStopEvent))
+            ? await Directory.ReadForCallerAsync(cancellationToken).ConfigureAwait(false)
+            : null;
+        var complete = new JobChanges[changes.Length];
+        for (int index = 0; index < changes.Length; index++)
+            complete[index] = await AddEventsAsync(changes[index], recorded, cancellationToken).ConfigureAwait(false);
+        return complete;
+    }
+
+    private async ValueTask<JobChanges> AddEventsAsync(
+        JobChanges change, HandlerList? recorded, CancellationToken cancellationToken)
     {
         List<JobRun> runs = [];
         foreach (JobRun run in change.Runs)
         {
             bool hasFailed = run.State == JobRunState.Failed;
             JobRun[] events = hasFailed || run.NeedsStopEvent
-                ? await CreateAsync(run, run.EndedAt!.Value, cancellationToken).ConfigureAwait(false)
+                ? await CreateAsync(run, run.EndedAt!.Value, recorded, cancellationToken).ConfigureAwait(false)
                 : [];
             JobRun stored = run with { Cause = null, NeedsStopEvent = false };
             runs.Add(hasFailed && events is not [] ? stored.WithHeader(JobRun.FailureEventHeader, "stored") : stored);
@@ -41,7 +57,7 @@ internal sealed class RunEventFactory(
         foreach (JobRun discarded in change.RemovedRuns.Where(run => run.NeedsStopEvent))
         {
             DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
-            runs.AddRange(await CreateAsync(discarded, now, cancellationToken).ConfigureAwait(false));
+            runs.AddRange(await CreateAsync(discarded, now, recorded, cancellationToken).ConfigureAwait(false));
         }
 
         // A custom store can compare a removed run with the stored one.
@@ -51,7 +67,8 @@ internal sealed class RunEventFactory(
         };
     }
 
-    private async ValueTask<JobRun[]> CreateAsync(JobRun ended, DateTimeOffset now, CancellationToken cancellationToken)
+    private async ValueTask<JobRun[]> CreateAsync(
+        JobRun ended, DateTimeOffset now, HandlerList? recorded, CancellationToken cancellationToken)
     {
         // No handler could read the event of an unreadable command, and its run must stay retryable after a fix.
         if (ended is { IsDelivery: true } or { Content: "" } or { Cause.IsUnreadable: true }
@@ -70,12 +87,10 @@ internal sealed class RunEventFactory(
         };
         EventTarget[] local = Targets.Of(envelope.Name);
         Type? type = local.FirstOrDefault()?.Type;
-
-        // Reading the recorded handlers needs a second connection, which could wait for the caller's transaction.
-        RecordedHandler[] absent = store.IsInTransaction
-            ? await Deliveries.FindKnownAbsentAsync(envelope, type, cancellationToken).ConfigureAwait(false)
-            : await Deliveries.FindAbsentAsync(envelope, CommandContext.OutboxOrigin, type, cancellationToken)
-                .ConfigureAwait(false);
+        RecordedHandler[] absent = await (recorded is null
+            ? Deliveries.FindAbsentAsync(envelope, CommandContext.OutboxOrigin, type, cancellationToken)
+            : Deliveries.FindAbsentAsync(recorded, envelope, CommandContext.OutboxOrigin, type, cancellationToken))
+            .ConfigureAwait(false);
         ArrivedMessage message =
             new(envelope, new() { Origin = CommandContext.OutboxOrigin, Sender = ended.Caller }, envelope.Headers);
         return

@@ -13,10 +13,6 @@ internal interface IDeliveryQueue
     ValueTask<RecordedHandler[]> FindAbsentAsync(
         MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken);
 
-    /// <summary>Does the same for an event of this service, with the records that were read last.</summary>
-    ValueTask<RecordedHandler[]> FindKnownAbsentAsync(
-        MessageEnvelope envelope, Type? content, CancellationToken cancellationToken);
-
     /// <summary>Adds a run for the handler of another process. Returns false if the store has no queues.</summary>
     ValueTask<bool> TryEnqueueAsync(ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken);
 

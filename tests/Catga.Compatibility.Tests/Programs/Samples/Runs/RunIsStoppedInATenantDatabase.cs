@@ -1,0 +1,33 @@
+// A stop in a tenant's database does not change which handlers get the events of the main database.
+// Release: 2f4a496
+// Uses: Works
+(string main, string tenant) = (NewSqlite(), NewSqlite());
+AsyncLocal<string?> current = new();
+await (await LaunchWorkerAsync()).StopAsync();
+WebApplication own = await LaunchAsync(tenant, "Catga:Defaults=2");
+Guid run = await own.Jobs().ScheduleAsync(new Place(0, 0, null), DateTimeOffset.UtcNow.AddDays(1)).OkAsync();
+
+WebApplicationBuilder builder = CreateBuilder("Catga:Database:TenantsHaveWorkers=true");
+builder.Services.AddDbContext<Desk>(options => options.UseSqlite(current.Value ?? main));
+builder.Services.AddCatga().AddMessage<Placed>().WithDatabase<Desk>();
+WebApplication web = await StartAsync(builder.Build());
+
+current.Value = tenant;
+await web.Jobs().StopRunAsync(run).OkAsync();
+current.Value = null;
+await web.PlaceAsync(1);
+await web.RelayedAsync();
+
+Assert.Equal(JobRunState.Cancelled, (await own.FindAsync(run)).State);
+Assert.Single(await web.Jobs().FindRunsAsync(new() { State = JobRunState.Waiting }).OkAsync());
+await LaunchWorkerAsync();
+await UntilAsync("the worker handles the event", async () => await web.RowsAsync() is ["shipped 0"]);
+
+Task<WebApplication> LaunchWorkerAsync() => LaunchAsync(
+    main, "Worker", services => services.AddCatga().AddNotificationHandler<Placed, Shipping>(), "Catga:Defaults=2");
+
+[NotRegistered]
+class Shipping(Desk desk) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken) => desk.Write($"shipped {placed.Order}");
+}
