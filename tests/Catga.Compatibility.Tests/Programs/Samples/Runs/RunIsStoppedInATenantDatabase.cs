@@ -5,7 +5,7 @@
 AsyncLocal<string?> current = new();
 await (await LaunchWorkerAsync()).StopAsync();
 WebApplication own = await LaunchAsync(tenant, "Catga:Defaults=2");
-Guid run = await own.Jobs().ScheduleAsync(new Place(0, 0, null), DateTimeOffset.UtcNow.AddDays(1)).OkAsync();
+Guid run = await own.Jobs().SendAtAsync(new Place(0, 0, null), DateTimeOffset.UtcNow.AddDays(1)).OkAsync();
 
 WebApplicationBuilder builder = CreateBuilder("Catga:Database:TenantsHaveWorkers=true");
 builder.Services.AddDbContext<Desk>(options => options.UseSqlite(current.Value ?? main));
