@@ -31,7 +31,7 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
     {
         try
         {
-            return logger?.BeginScope(this);
+            return logger?.BeginScope(this) is { } scope ? new GuardedScope(scope) : null;
         }
         catch (Exception)
         {
@@ -52,4 +52,19 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{name} {id} ({source}, attempt {attempt})")
             .ReplaceLineEndings(" ");
+
+    private sealed class GuardedScope(IDisposable scope) : IDisposable
+    {
+        public void Dispose()
+        {
+            try
+            {
+                scope.Dispose();
+            }
+            catch (Exception failure) when (failure is not OutOfMemoryException)
+            {
+                // The work has ended, and an incomplete logger must not cause it to be repeated.
+            }
+        }
+    }
 }

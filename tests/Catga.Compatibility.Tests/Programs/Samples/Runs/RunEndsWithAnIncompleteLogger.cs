@@ -1,0 +1,45 @@
+// A worker's own logger does not implement scopes. Its runs and events still complete in their first attempt.
+// Release: 2f4a496
+// Uses: Works
+foreach (bool beginsScopes in (bool[])[false, true])
+{
+    WebApplication app = await LaunchAsync(
+        NewSqlite(),
+        "Worker",
+        services => services.AddCatga().AddSingleton<ILoggerProvider>(new IncompleteLogger(beginsScopes)),
+        "Catga:Defaults=2");
+
+    Guid run = await app.Jobs().EnqueueAsync(new Place(First: 7, Count: 1, Key: null)).OkAsync();
+    await app.EndedAsync(run);
+    await app.RelayedAsync();
+
+    Assert.True(await app.FindAsync(run) is { State: JobRunState.Succeeded, Starts: 1 });
+    Assert.Equal(["shipped 7"], await app.RowsAsync());
+}
+
+class Shipping(Desk desk) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken) => desk.Write($"shipped {placed.Order}");
+}
+
+class IncompleteLogger(bool beginsScopes) : ILoggerProvider, ILogger
+{
+    public ILogger CreateLogger(string categoryName) => this;
+
+    public IDisposable BeginScope<TState>(TState state)
+        where TState : notnull => beginsScopes ? new Scope() : throw new NotImplementedException();
+
+    public bool IsEnabled(LogLevel level) => true;
+
+    public void Log<TState>(LogLevel level, EventId id, TState state, Exception? failure, Func<TState, Exception?, string> format) =>
+        Seen.Enqueue(format(state, failure));
+
+    public void Dispose()
+    {
+    }
+
+    class Scope : IDisposable
+    {
+        public void Dispose() => throw new NotImplementedException();
+    }
+}
