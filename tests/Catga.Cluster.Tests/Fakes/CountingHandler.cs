@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 
 namespace Catga.Cluster.Tests.Fakes;
@@ -15,6 +16,8 @@ internal sealed class CountingHandler : DelegatingHandler
 
     internal ConcurrentQueue<HttpStatusCode> Answers { get; } = [];
 
+    internal ConcurrentQueue<ActivityTraceId> Traces { get; } = [];
+
     internal void Close() => _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     internal void Open() => _gate.SetResult();
@@ -23,6 +26,7 @@ internal sealed class CountingHandler : DelegatingHandler
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _requests);
+        Traces.Enqueue(Activity.Current?.TraceId ?? default);
         await _gate.Task.WaitAsync(cancellationToken);
         HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
         Answers.Enqueue(response.StatusCode);

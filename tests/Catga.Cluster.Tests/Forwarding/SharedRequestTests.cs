@@ -33,6 +33,23 @@ public sealed class SharedRequestTests
     }
 
     [Fact]
+    public async Task The_request_of_a_lone_command_after_a_batch_belongs_to_its_senders_trace()
+    {
+        CountingHandler sent = new();
+        await using TwoNodes nodes = await TwoNodes.StartAsync(CountIn(sent));
+        sent.Close();
+        Task[] batch = [.. Enumerable.Range(0, 500).Select(_ => nodes.Follower.Mediator.SendAsync(new Restock(1)).AsTask())];
+        sent.Open();
+        await Task.WhenAll(batch).InTimeAsync();
+        using Activity cause = new("cause");
+        cause.Start();
+
+        _ = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea"));
+
+        Assert.Contains(cause.TraceId, sent.Traces);
+    }
+
+    [Fact]
     public async Task The_first_command_of_a_node_leaves_no_refused_request_in_its_trace()
     {
         CountingHandler sent = new();

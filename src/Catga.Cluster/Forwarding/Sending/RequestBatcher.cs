@@ -84,7 +84,10 @@ internal sealed class RequestBatcher(
                 Gather();
         }
 
-        _ = PostAsync(batch);
+        if (batch[0].Context is { } context)
+            ExecutionContext.Run(context, state => _ = PostAsync((WaitingCommand[])state!), batch);
+        else
+            _ = PostAsync(batch);
     }
 
     private async Task PostAsync(WaitingCommand[] batch)
@@ -265,6 +268,10 @@ internal sealed class WaitingCommand(ForwardedCommand command, TimeSpan limit)
 
     /// <summary>Completes the waiting call. Its continuation runs on this thread.</summary>
     public void Execute() => TrySetResult(Answer!);
+
+    /// <summary>The sender's context, for the HTTP client's span and the application's message handlers.</summary>
+    /// <remarks>Null for a command that records its reply: its request is not part of the sender's trace.</remarks>
+    public ExecutionContext? Context { get; } = command.RecordedSince is null ? ExecutionContext.Capture() : null;
 
     public ForwardedCommand Command => command;
 
