@@ -2,7 +2,6 @@ using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Leadership;
-using Catga.Execution;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -20,8 +19,7 @@ internal sealed class ClusterHealthCheck(
     IClusterEngine engine,
     TimeProvider clock,
     LeaderProbeState? probe = null,
-    DrainedNodes? drained = null,
-    OnlyLeaderWrites? replicatedStore = null)
+    DrainedNodes? drained = null)
     : IHealthCheck
 {
     public const string Name = "cluster";
@@ -54,11 +52,11 @@ internal sealed class ClusterHealthCheck(
             // The wait timed out. The result below reports what is missing.
         }
 
-        // Without the replicated store, the files contain no application data, so the node can stay in service.
+        // A node with lost files stays in service, because all nodes can be affected, and a restart loses their data.
         HealthCheckResult result = Evaluate(coordinator.Status);
         if (engine.Status.AreFilesLost)
         {
-            return replicatedStore is null && result.Status != HealthStatus.Unhealthy
+            return result.Status != HealthStatus.Unhealthy
                 ? HealthCheckResult.Degraded(FilesLost, data: result.Data)
                 : HealthCheckResult.Unhealthy(FilesLost, data: result.Data);
         }

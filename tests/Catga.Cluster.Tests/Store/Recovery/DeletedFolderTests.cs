@@ -74,7 +74,7 @@ public sealed class DeletedFolderTests : IDisposable
 
         DeleteFolder(endpoints[0]);
 
-        await WaitForReportAsync(cluster.Nodes[0], HealthStatus.Degraded);
+        await WaitForReportAsync(cluster.Nodes[0]);
     }
 
     private static IReplicatedStore StoreOf(WebApplication node) => node.Services.GetRequiredService<IReplicatedStore>();
@@ -85,10 +85,10 @@ public sealed class DeletedFolderTests : IDisposable
     private static Task WaitUntilHealthyAsync(WebApplication node) =>
         Poll.UntilAsync("a healthy node", async () => (await CheckAsync(node)).Status == HealthStatus.Healthy);
 
-    private static Task WaitForReportAsync(WebApplication node, HealthStatus status) => Poll.UntilAsync(
+    private static Task WaitForReportAsync(WebApplication node) => Poll.UntilAsync(
         "a report of lost files",
         async () => await CheckAsync(node) is { Description: { } text } entry
-            && entry.Status == status && text.Contains("deleted or replaced", StringComparison.Ordinal));
+            && entry.Status == HealthStatus.Degraded && text.Contains("deleted or replaced", StringComparison.Ordinal));
 
     private async Task<WebApplication[]> DeleteUnderLoadAsync(RealCluster cluster, string[] endpoints)
     {
@@ -97,7 +97,7 @@ public sealed class DeletedFolderTests : IDisposable
         Task load = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => WriteAsync(cluster, 30)));
         await Poll.UntilAsync(() => _acknowledged.Count >= 50);
         Array.ForEach(endpoints, DeleteFolder);
-        await Task.WhenAll(affected.Select(node => WaitForReportAsync(node, HealthStatus.Unhealthy)));
+        await Task.WhenAll(affected.Select(WaitForReportAsync));
         await load;
 
         // A snapshot and a new segment become due, which must not stop the nodes.
