@@ -38,7 +38,8 @@ internal sealed class CustomRelayMonitor(RelayRegistration relays, RuntimeWarnin
                 WarningCode.CustomRelayBesideBuiltIn,
                 "The application calls IOutboxStore.GetPendingAsync and MarkProcessedAsync, but the built-in relay "
                 + "also publishes the outbox. Two relays publish messages twice and out of order. Remove your outbox "
-                + "processor, or register it with AddOutboxProcessor<TTask>(), which replaces the built-in relay.");
+                + "processor, or register it with AddOutboxProcessor<TTask>(), which replaces the built-in relay. To "
+                + "only withdraw a message, pass its ID without calling GetPendingAsync.");
         }
     }
 }
