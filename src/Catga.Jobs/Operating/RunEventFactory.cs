@@ -87,10 +87,11 @@ internal sealed class RunEventFactory(
         };
         EventTarget[] local = Targets.Of(envelope.Name);
         Type? type = local.FirstOrDefault()?.Type;
-        RecordedHandler[] absent = await (recorded is null
-            ? Deliveries.FindAbsentAsync(envelope, CommandContext.OutboxOrigin, type, cancellationToken)
-            : Deliveries.FindAbsentAsync(recorded, envelope, CommandContext.OutboxOrigin, type, cancellationToken))
-            .ConfigureAwait(false);
+        RecordedHandler[] absent = recorded is null
+            ? await Deliveries.FindAbsentAsync(envelope, CommandContext.OutboxOrigin, type, cancellationToken)
+                .ConfigureAwait(false)
+            : await Deliveries.FindAbsentAsync(recorded, envelope, CommandContext.OutboxOrigin, type, cancellationToken)
+                .ConfigureAwait(false);
         ArrivedMessage message =
             new(envelope, new() { Origin = CommandContext.OutboxOrigin, Sender = ended.Caller }, envelope.Headers);
         return
