@@ -103,14 +103,10 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
 
         return sender;
 
-        bool IsRead(DbContext context) => route.SharesContext(context) || (!isAfterSend && IsGuarded(context));
+        // An application that refuses such requests relies on the check for every context.
+        bool IsRead(DbContext context) => route.SharesContext(context)
+            || (!isAfterSend && routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges));
     }
-
-    // An application that refuses such requests relies on the check, also if the handler finds its context indirectly.
-    // The sender of a query may run its own query in parallel.
-    private bool IsGuarded(DbContext context) => routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges)
-        && (!typeof(TRequest).IsAssignableTo(typeof(IQuery<TResponse>))
-            || (ScopeContexts.IsAlive(context) && !ContextInspection.MayBeBusy(context)));
 
     private bool HasEvents(DbContext context) => shared.Options.DomainEvents.Exists(each => each.HasEvents(context));
 

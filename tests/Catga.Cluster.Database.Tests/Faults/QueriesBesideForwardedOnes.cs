@@ -59,11 +59,11 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
     }
 
     [Fact]
-    public async Task CATGA7908_as_an_error_checks_every_idle_context_before_a_query()
+    public async Task CATGA7908_as_an_error_checks_every_context_before_a_query()
     {
         await using Replicas replicas = await StartAsync<OwnContextHandler>(count: 1, errors: "CATGA7908");
 
-        Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
+        Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
         Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
     }
 

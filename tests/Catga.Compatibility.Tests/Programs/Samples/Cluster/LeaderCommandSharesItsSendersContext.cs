@@ -48,9 +48,10 @@ foreach (WebApplication node in (WebApplication[])[leader, await StartReplicaAsy
 
     foreach (IRequest<int> save in (IRequest<int>[])[new SaveCommand(), new SaveQuery()])
     {
-        await cases.RunAsync($"Refused on the {role}: {save} finds its context indirectly", async () =>
+        await cases.RunAsync($"Refused on the {role}: {save} finds its open context indirectly", async () =>
         {
             await using Request request = await node.BeginAsync();
+            await request.Ledger.Database.OpenConnectionAsync();
             request.Write("pending");
             Exception refused = await Assert.ThrowsAsync<InvalidOperationException>(() => request.Get<ISender>().SendAsync(save).AsTask());
             Assert.StartsWith("CATGA7908: ", refused.Message);
