@@ -8,7 +8,7 @@ namespace OrderSystem.Tests.Clusters;
 [Trait("Suite", "Soak")]
 public sealed class StubbornTasks
 {
-    private const string Report = $"Singleton task {nameof(StubbornTask)} was cancelled";
+    private const string Report = $"Singleton task {nameof(StubbornTask)} was canceled";
     private static readonly Dictionary<string, string> Settings = new() { ["Probe__Stubborn"] = "true" };
 
     // Chance decides who wins an election, and on a busy machine each one takes long.
