@@ -51,8 +51,8 @@ internal sealed class Cell : IAsyncDisposable
         TaskCompletionSource stored = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Task<Outcome> sending = SendAsync(Order with { WhenStored = stored.SetResult });
 
-        // A run can begin before the call that stores it has returned, and a test must not interrupt that call.
-        Task begun = Origin.IsRun() ? Task.WhenAll(Account.Begun, stored.Task) : Account.Begun;
+        // A handler can begin before the call that stores its run or event has returned. A test must not interrupt that call.
+        Task begun = Origin.IsRun() || Origin == Origin.OutboxEvent ? Task.WhenAll(Account.Begun, stored.Task) : Account.Begun;
         if (await Task.WhenAny(begun, sending) == sending)
             Assert.Fail($"The handler did not begin: {await sending}");
         return sending;
@@ -107,7 +107,7 @@ internal sealed record Order
     /// <summary>Whether Catga chooses the ID of an enqueued or delayed command's run.</summary>
     internal bool HasNewRunId { get; init; }
 
-    /// <summary>Invoked after the call that stores a run has returned.</summary>
+    /// <summary>Invoked after the call that stores a run or an outbox event has returned.</summary>
     internal Action? WhenStored { get; init; }
 
     internal bool WaitsForRun { get; init; } = true;

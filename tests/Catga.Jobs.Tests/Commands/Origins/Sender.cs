@@ -176,6 +176,9 @@ internal sealed class Sender(Bank bank, Origin origin, Account account)
         if (announced.Failure is not null)
             return announced;
 
+        if (!origin.IsRun())
+            order.WhenStored?.Invoke();
+
         _announced[order.Id] = id = (Guid)announced.Response!;
         IOutboxList outbox = ((IListedOutbox)Node.GetRequiredService<IOutboxStore>()).List;
         ListedMessage? listed = null;
