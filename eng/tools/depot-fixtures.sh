@@ -314,3 +314,53 @@ make_failures() {
     } > "$target/$name.jsonl"
     stop TERM
 }
+
+# Stores the events of stopped and discarded runs: NAME [SETTING=VALUE …]
+store_stops() {
+    local name=$1 never=2126-01-01T00:00:00Z
+    shift
+    mkdir "$work/$name"
+    start Depot "$work/$name" 1 "$@" HasTrouble=true Now=2027-01-01T00:00:00Z
+
+    send POST "/recalls/handled?at=$never&id=$(guid 1)"
+    send POST "/recalls/fails-for-good?at=$never&id=$(guid 2)"
+    send POST "/recalls/waiting?at=$never&id=$(guid 3)"
+    send POST "/recalls/discarded?at=2027-01-01T00:00:00Z&id=$(guid 4)"
+    until_true answer_has '/runs?state=Failed' 'The van has left'
+
+    # One stop event is handled, one is a dead letter, and two wait in a paused queue.
+    send POST "/runs/$(guid 1)/stop"
+    send POST "/runs/$(guid 2)/stop"
+    until_true answer_has /steps 'stopped: handled'
+    until_true answer_has '/runs?state=Failed' 'The shelf is empty'
+    until_true answer_has /idle true
+    send POST /queues/picks/pause
+    send POST "/runs/$(guid 3)/stop"
+    send POST "/runs/$(guid 4)/discard"
+    until_true answer_has '/runs?queue=picks&state=Waiting' '"Waiting".*"Waiting"'
+    stop KILL
+    keep "$name"
+}
+
+# Stores the data, and records what the release finds half an hour later: NAME [SETTING=VALUE …]
+make_stops() {
+    local name=$1
+    shift
+    local settings=("$@" Catga__Defaults=2 HasGates=true HasRefunds=true)
+    store_stops "$name" "${settings[@]}" ${1:+CreatesTables=true}
+
+    start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z
+    until_true answer_has /runs Recall
+    {
+        ask GET /runs
+        ask GET /queues
+
+        # Stopping a whole queue skips the runs that deliver stop events.
+        ask POST /queues/picks/stop
+        ask POST /runs/retry
+        ask POST /queues/picks/resume
+        ask_steps_after 'discarded.*fails-for-good.*handled.*waiting'
+        ask GET /queues
+    } > "$target/$name.jsonl"
+    stop TERM
+}

@@ -259,6 +259,38 @@ public sealed class OpeningReleasedFiles(ReleasedAddresses addresses) : IClassFi
         return RepeatHalfAnHourLaterAsync(release, "failures-in-store");
     }
 
+    [Theory]
+    [EveryRelease(With = "stops-in-database")]
+    public Task A_database_keeps_its_stop_events(Release release)
+    {
+        _settings["Database"] = "Data Source=depot.db";
+        _settings["HasRefunds"] = "true";
+
+        return RepeatHalfAnHourLaterAsync(release, "stops-in-database");
+    }
+
+    [Theory]
+    [EveryRelease(With = "stops-in-store")]
+    public Task The_replicated_store_keeps_its_stop_events_and_recognizes_its_application(Release release)
+    {
+        _settings["HasRefunds"] = "true";
+        _settings["Catga__WarningsAsErrors"] = "CATGA7422";
+
+        return RepeatHalfAnHourLaterAsync(release, "stops-in-store");
+    }
+
+    [Theory]
+    [EveryRelease(With = "stops-in-store")]
+    public async Task Another_application_finds_the_name_that_a_release_wrote_into_its_folder(Release release)
+    {
+        await release.UnpackAsync("stops-in-store", _folder);
+        _settings["Catga__WarningsAsErrors"] = "CATGA7422";
+
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync("OrderSystem"));
+
+        Assert.Contains("OrderSystem is opening the state that Depot has written", refusal.Message);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>Sends the requests to each node in turn.</summary>

@@ -65,4 +65,7 @@ if (now is not null)
 if (settings.GetValue<bool>("HasRefunds"))
     app.MapRefunds();
 #endif
+#if RECALLS
+app.MapRecalls();
+#endif
 await app.RunAsync();

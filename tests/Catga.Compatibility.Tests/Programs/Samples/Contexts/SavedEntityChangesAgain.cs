@@ -1,4 +1,5 @@
 // An interceptor decrypts a column after the save. Catga warns before it stores the plain text, and can omit that save.
+// Release: cc462ac
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
