@@ -121,6 +121,9 @@ public sealed class RaftHostOptions
     /// <summary>True if the node has no endpoint for other nodes.</summary>
     internal bool IsAlone { get; set; }
 
+    /// <summary>Returns the state that the node uses in place of the registered one.</summary>
+    internal Func<IReplicatedState, IReplicatedState> DecorateState { get; set; } = static state => state;
+
     /// <summary>False if the application has suppressed the warning about an even number of members.</summary>
     internal bool WarnsOfEvenCount { get; set; } = true;
 

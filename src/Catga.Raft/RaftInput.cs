@@ -90,4 +90,11 @@ public abstract record RaftInput(TimeSpan At)
 /// <summary>A command that a client wants to append to the log.</summary>
 /// <param name="Id">Identifies the command in the response.</param>
 /// <param name="Command">The bytes of the command.</param>
-public readonly record struct Proposal(long Id, ReadOnlyMemory<byte> Command);
+public readonly record struct Proposal(long Id, ReadOnlyMemory<byte> Command)
+{
+    /// <summary>
+    /// Whether to append an <see cref="EntryKind.NoOp"/> entry instead of the command. Such an entry takes a log index
+    /// without reaching the replicated state.
+    /// </summary>
+    public bool IsNoOp { get; init; }
+}

@@ -32,7 +32,7 @@ public static class RaftRegistrationExtensions
         services.TryAddSingleton<Func<IRaftStorage>>(provider => () => OpenStorage(provider));
         services.TryAddSingleton(provider => new RaftHost(
             provider.GetRequiredService<IOptions<RaftHostOptions>>(),
-            provider.GetRequiredService<IReplicatedState>(),
+            OptionsOf(provider).DecorateState(provider.GetRequiredService<IReplicatedState>()),
             provider.GetRequiredService<Func<IRaftStorage>>(),
             new CampaignGatedTransport(
                 provider.GetRequiredService<IRaftTransport>(),

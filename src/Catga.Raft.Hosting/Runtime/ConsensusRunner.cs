@@ -75,7 +75,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
         foreach (PendingProposal proposal in proposals)
         {
             if (!TryRefuse(proposal) && proposal.TryTake())
-                taken.Add(new Proposal(Register(proposal), proposal.Command));
+                taken.Add(new Proposal(Register(proposal), proposal.Command) { IsNoOp = proposal.IsNoOp });
         }
 
         if (taken.Count == 0)

@@ -35,6 +35,8 @@ internal sealed class PendingProposal(ReadOnlyMemory<byte> command, Action ended
 
     public ReadOnlyMemory<byte> Command => command;
 
+    public bool IsNoOp { get; init; }
+
     public Task<ProposalOutcome> Outcome => _outcome.Task;
 
     /// <summary>

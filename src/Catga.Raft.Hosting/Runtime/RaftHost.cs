@@ -6,7 +6,7 @@ using Catga.Raft.Invariants;
 namespace Catga.Raft.Hosting.Runtime;
 
 /// <summary>A running node. All members are thread-safe.</summary>
-internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportEvents, IAsyncDisposable
+internal sealed class RaftHost : IRaftHost, IAppendsNoOps, IHostedLifecycleService, ITransportEvents, IAsyncDisposable
 {
     private readonly RaftHostOptions _options;
     private readonly IRaftTransport _transport;
@@ -55,7 +55,14 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
 
     public IDisposable OnStatusChanged(Action<RaftHostStatus> changed) => _statusSubscribers.Add(changed);
 
-    public ValueTask<ProposalOutcome> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    public ValueTask<ProposalOutcome> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+        ProposeAsync(command, isNoOp: false, cancellationToken);
+
+    public ValueTask<ProposalOutcome> ProposeNoOpAsync(CancellationToken cancellationToken) =>
+        ProposeAsync(default, isNoOp: true, cancellationToken);
+
+    private ValueTask<ProposalOutcome> ProposeAsync(
+        ReadOnlyMemory<byte> command, bool isNoOp, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<ProposalOutcome>(cancellationToken);
@@ -67,7 +74,7 @@ internal sealed class RaftHost : IRaftHost, IHostedLifecycleService, ITransportE
             return new(new ProposalOutcome.Refused(RefusalNow(RefusalReason.Busy)));
         }
 
-        PendingProposal proposal = new(command, _proposalEnded);
+        PendingProposal proposal = new(command, _proposalEnded) { IsNoOp = isNoOp };
         if (_runningNode?.Services.EventQueue.Perform(proposal) != true)
             proposal.Refuse(RefusalNow(RefusalReason.Stopped));
         return cancellationToken.CanBeCanceled

@@ -29,8 +29,9 @@ internal static class ProposalIntake
         return entries;
     }
 
-    private static LogEntry EntryFor(Proposal proposal, LogIndex index, Term term) =>
-        new() { Index = index, Term = term, Kind = EntryKind.Command, Command = proposal.Command };
+    private static LogEntry EntryFor(Proposal proposal, LogIndex index, Term term) => proposal.IsNoOp
+        ? new() { Index = index, Term = term, Kind = EntryKind.NoOp }
+        : new() { Index = index, Term = term, Kind = EntryKind.Command, Command = proposal.Command };
 
     private static RefusalReason? ReasonToRefuse(NodeState node, Proposal proposal, int sizeBytes, bool isHandingOver)
     {

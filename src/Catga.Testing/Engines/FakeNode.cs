@@ -8,7 +8,7 @@ namespace Catga.Testing.Engines;
 /// <summary>A node that leads when a test says so. It has no disk, no connections and no timers.</summary>
 [SuppressMessage(
     "Design", "CA1001", Justification = "The sources have no timers, so there is nothing to release.")]
-internal sealed class FakeNode : IRaftHost
+internal sealed class FakeNode : IRaftHost, IAppendsNoOps
 {
     private readonly SharedLog _log;
     private readonly Lock _lock = new();
@@ -119,6 +119,12 @@ internal sealed class FakeNode : IRaftHost
     {
         cancellationToken.ThrowIfCancellationRequested();
         return new(_log.Append(this, command));
+    }
+
+    public ValueTask<ProposalOutcome> ProposeNoOpAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return new(_log.Append(this, command: null));
     }
 
     public ValueTask<Refusal?> AwaitReadIndexAsync(CancellationToken cancellationToken) =>

@@ -10,7 +10,7 @@ namespace Catga.Testing.Engines;
 internal sealed class SharedLog
 {
     private readonly Lock _lock = new();
-    private readonly List<ReadOnlyMemory<byte>> _entries = [];
+    private readonly List<ReadOnlyMemory<byte>?> _entries = [];
     private readonly List<FakeNode> _nodes = [];
     private long _term;
 
@@ -61,8 +61,8 @@ internal sealed class SharedLog
             node.Announce();
     }
 
-    /// <summary>Adds an entry and applies it on all nodes.</summary>
-    public ProposalOutcome Append(FakeNode proposer, ReadOnlyMemory<byte> command)
+    /// <summary>Adds an entry and applies it on all nodes. An entry without a command only takes an index.</summary>
+    public ProposalOutcome Append(FakeNode proposer, ReadOnlyMemory<byte>? command)
     {
         lock (_lock)
         {
@@ -90,7 +90,7 @@ internal sealed class SharedLog
             while (node.State is { } state && node.AppliedCount < _entries.Count)
             {
                 int next = node.AppliedCount++;
-                result = state.Apply(new LogIndex(next + 1), _entries[next]);
+                result = _entries[next] is { } command ? state.Apply(new LogIndex(next + 1), command) : null;
             }
 
             return result;
