@@ -46,6 +46,9 @@ public sealed class MembershipClient : IDisposable
             TimeProvider.System);
     }
 
+    /// <summary>Creates a client that uses the connections of this process's node. Do not dispose of it.</summary>
+    internal MembershipClient(string node, HttpCommandTransport transport) => (_node, _transport) = (node, transport);
+
     /// <summary>Gets the members known to the node.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The members, or an error that explains why the node did not respond.</returns>

@@ -49,8 +49,7 @@ public static class StoreRegistrationExtensions
         services.AddOutbox();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<StoreStateMachine>();
-        services.Replace(ServiceDescriptor.Singleton<IReplicatedState>(
-            static provider => provider.GetRequiredService<StoreStateMachine>()));
+        services.AddStoreState(static provider => provider.GetRequiredService<StoreStateMachine>());
         services.TryAddSingleton<ClusterTime>();
         services.TryAddSingleton<StoreLogClient>();
         services.TryAddSingleton<IStoreSerializer, JsonStoreSerializer>();

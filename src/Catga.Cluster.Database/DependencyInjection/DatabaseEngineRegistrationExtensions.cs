@@ -85,6 +85,7 @@ public static class DatabaseEngineRegistrationExtensions
         services.AddHttpClient(EtcdClientName, client => client.BaseAddress = members[0])
             .ConfigurePrimaryHttpMessageHandler(AddCertificates)
             .ConfigurePrimaryHttpMessageHandler(AvoidSlowRefusals)
+            .RemoveDefaultResilienceHandlers()
             .RemoveAllLoggers();
         services.TryAddSingleton<ILeaseStore>(provider => new EtcdLeases(
             new EtcdClient(

@@ -13,7 +13,7 @@ namespace Catga.Cluster.Database.Leases;
 /// </remarks>
 internal sealed class LeaseEngine
     : IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership, IHostedLifecycleService,
-      IDisposable
+      IHasLimits, IDisposable
 {
     private readonly ILeaseStore _store;
     private readonly LeaseLeaderElector _elector;
@@ -89,6 +89,19 @@ internal sealed class LeaseEngine
             return null;
         }
     }
+
+    // Nodes add themselves and do not vote, so no setting for elections or discovery applies.
+    public IEnumerable<EngineLimit> FindLimits(ClusterSettingsInUse settings) =>
+    [
+        .. settings.Ignore(
+            "Members", "JoinsExisting", "KeepMembersInMemory", "ElectionTimeout", "HeartbeatInterval",
+            "PersistentStatePath", "Raft", "Membership:ReloadMembers", "Membership:DnsService",
+            "Membership:CheckInterval", "Membership:RemoveAfter", "Membership:DemoteAfter", "Membership:MinVoters"),
+        .. _policy.Self.SessionLock is null ? settings.Ignore("QuickTakeover") : [],
+        .. settings.Ignore<IMemberSource>(),
+        .. settings.Ignore<IFailureDetector>(),
+        .. settings.IsRegistered<IValidateOptions<EtcdOptions>>() ? [] : settings.Ignore("Etcd"),
+    ];
 
     public async ValueTask<CatgaError?> ChangeMemberAsync(
         MemberChange change, string member, CancellationToken cancellationToken)

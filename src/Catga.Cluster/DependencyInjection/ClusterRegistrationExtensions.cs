@@ -103,6 +103,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, RelativeStatePathCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeartbeatIntervalCheck>());
+        services.AddEngineChecks();
         ProcessPart.AddTo(services, ProcessPartKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();

@@ -65,6 +65,31 @@ public static class EngineRegistrationExtensions
     internal static void RequireNode(this IServiceCollection services) =>
         services.TryAddSingleton<IRaftHost>(MissingNode);
 
+    /// <summary>Makes the replicated store the state of the Raft log.</summary>
+    internal static void AddStoreState(this IServiceCollection services, Func<IServiceProvider, IReplicatedState> state)
+    {
+        if (services.FirstOrDefault(service =>
+            !service.IsKeyedService && service.ImplementationType == typeof(FencingTokenState)) is { } empty)
+        {
+            services.Remove(empty);
+        }
+
+        services.AddSingleton(state).AddSingleton<ReplicatedStoreMarker>();
+    }
+
+    /// <summary>Registers the checks for settings and services that do not fit the engine.</summary>
+    internal static void AddEngineChecks(this IServiceCollection services)
+    {
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, EngineLimitsCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, UnusedReplicatedStateCheck>(
+            provider => new(services, provider.GetRequiredService<IClusterEngine>())));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DotNextSettingsCheck>(provider => new(
+            services,
+            provider.GetRequiredService<IClusterEngine>(),
+            provider.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value,
+            provider.GetService<IConfiguration>())));
+    }
+
     /// <summary>Registers the embedded Raft, unless the application has chosen another engine.</summary>
     internal static void AddEmbeddedRaft(this IServiceCollection services)
     {
@@ -82,7 +107,12 @@ public static class EngineRegistrationExtensions
             .ValidateOnStart()
             .Configure<IOptions<RaftClusterConfiguration>>((host, cluster) => Apply(cluster.Value, host))
             .Configure<IServiceProvider>(static (host, provider) =>
-                host.WarnsOfEvenCount = new WarningFilter(provider).Allows(WarningCode.EvenMemberCount));
+            {
+                host.WarnsOfEvenCount = new WarningFilter(provider).Allows(WarningCode.EvenMemberCount);
+                host.DecorateState = state => state is IBuiltInState
+                    ? state
+                    : new ApplicationState(state, provider.GetRequiredService<ILogger<ApplicationState>>());
+            });
 
         new SettingsSection("Cluster:Raft", typeof(RaftHostOptions)) { Only = LogSettings }
             .AddTo<RaftHostOptions>(services);

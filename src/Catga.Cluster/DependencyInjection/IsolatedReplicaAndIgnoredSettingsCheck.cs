@@ -19,8 +19,12 @@ internal sealed class IsolatedReplicaAndIgnoredSettingsCheck(
             + (settings.IsAlone ? "is the only one"
                 : settings.HasNoServer ? "has no HTTP server"
                 : $"is at {settings.LocalNodeEndpoint}")
-            + (settings.Standby || settings.Observer ? " and never leads" : "");
+            + ((settings.Standby || settings.Observer) && !IgnoresRole(engine, services) ? " and never leads" : "");
     }
+
+    private static bool IgnoresRole(IClusterEngine engine, IServiceProvider services) =>
+        engine is IHasLimits limited && limited.FindLimits(new ClusterSettingsInUse(services))
+            .Any(limit => limit.Name is "Cluster:Standby" or "Cluster:Observer");
 
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {

@@ -7,8 +7,8 @@ using Catga.Raft.Identity;
 namespace Catga.Cluster.Engines;
 
 /// <summary>Makes the embedded Raft available as an engine.</summary>
-internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock)
-    : IClusterEngine, IStartsBeforeHost, IAvoidsLeadership
+internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock, IReplicatedState? state = null)
+    : IClusterEngine, IStartsBeforeHost, IAvoidsLeadership, IHasLimits
 {
     // If a member has failed, its connection is closed within this time.
     private static readonly TimeSpan QuorumRetryTimeout = TimeSpan.FromSeconds(10);
@@ -62,10 +62,15 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock)
     // The index of a committed entry is greater than all earlier ones, on any node and after any restart.
     public async ValueTask<FencingToken?> NextFencingTokenAsync(CancellationToken cancellationToken)
     {
-        byte[] command = [(byte)CommandKind.FencingToken];
-        return await host.ProposeAsync(command, cancellationToken).ConfigureAwait(false)
-            is ProposalOutcome.Applied applied ? new FencingToken(applied.Index.Value) : null;
+        // An application's own state must receive only the application's commands.
+        ProposalOutcome outcome = await (state is not IBuiltInState && host is IAppendsNoOps log
+            ? log.ProposeNoOpAsync(cancellationToken)
+            : host.ProposeAsync(new[] { (byte)CommandKind.FencingToken }, cancellationToken)).ConfigureAwait(false);
+        return outcome is ProposalOutcome.Applied applied ? new FencingToken(applied.Index.Value) : null;
     }
+
+    public IEnumerable<EngineLimit> FindLimits(ClusterSettingsInUse settings) =>
+        settings.Ignore("Lease", "QuickTakeover", "Etcd", "KeepMembersInMemory");
 
     public async ValueTask<CatgaError?> ChangeMemberAsync(
         MemberChange change, string member, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using Catga.Raft.Identity;
 namespace Catga.Cluster.Replication;
 
 /// <summary>The replicated state without a store. It is empty, because the log only provides fencing tokens.</summary>
-internal sealed class FencingTokenState : IReplicatedState, IStateSnapshot
+internal sealed class FencingTokenState : IBuiltInState, IStateSnapshot
 {
     public object? Apply(LogIndex index, ReadOnlyMemory<byte> command) =>
         !command.IsEmpty && command.Span[0] == (byte)CommandKind.FencingToken
@@ -33,6 +33,9 @@ internal sealed class FencingTokenState : IReplicatedState, IStateSnapshot
     {
     }
 }
+
+/// <summary>A replicated state that recognizes each <see cref="CommandKind"/>.</summary>
+internal interface IBuiltInState : IReplicatedState;
 
 /// <summary>The first byte of every command that the cluster itself adds to the log. The values never change.</summary>
 internal enum CommandKind : byte

@@ -13,7 +13,7 @@ namespace Catga.Store.Machine;
 /// Applies the entries of the log. The same log leads to the same state on every node, so this class uses no clock and
 /// no options.
 /// </summary>
-internal sealed class StoreStateMachine : IReplicatedState
+internal sealed class StoreStateMachine : IBuiltInState
 {
     private volatile StoreState _state = StoreState.Empty;
 

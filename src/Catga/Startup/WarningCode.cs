@@ -488,6 +488,15 @@ internal enum WarningCode
     /// <summary>A keyed task sends a command to its own key while it stops.</summary>
     StoppingTaskSendsToOwnKey = 7942,
 
+    /// <summary>A node leads alone, because DotNext's cluster or its member list is not used.</summary>
+    DotNextSetupIgnored = 7943,
+
+    /// <summary>The engine does not provide what a cluster setting or service asks for.</summary>
+    UnsupportedByEngine = 7944,
+
+    /// <summary>An application's IReplicatedState gets no commands, or takes those of the replicated store.</summary>
+    ReplicatedStateUnused = 7945,
+
     // RabbitMQ
 
     /// <summary>The broker refused a second connection.</summary>

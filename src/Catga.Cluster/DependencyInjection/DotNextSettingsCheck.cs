@@ -1,0 +1,58 @@
+using Catga.Cluster.Engines;
+using Catga.Startup;
+
+namespace Catga.Cluster.DependencyInjection;
+
+/// <summary>Reports an embedded Raft node that leads alone, although the application has set up DotNext.</summary>
+/// <remarks>Such an application may not reference Catga's package for DotNext, so this check uses only names.</remarks>
+internal sealed class DotNextSettingsCheck(
+    IServiceCollection services, IClusterEngine engine, RaftClusterConfiguration cluster, IConfiguration? configuration)
+    : IStartupCheck
+{
+    public const string Consequence = "so this node leads a cluster of one, as does every other node";
+
+    private const string AddressKey = "publicEndPoint";
+
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
+    {
+        if (engine is not EmbeddedRaft || !FormsClusterOfOne(cluster))
+            return default;
+
+        if (services.Any(service => service.ServiceType.FullName
+            is "DotNext.Net.Cluster.Consensus.Raft.IRaftCluster" or "DotNext.Net.Cluster.Consensus.Raft.RaftCluster"))
+        {
+            report.Warn(
+                WarningCode.DotNextSetupIgnored,
+                $"The application runs a DotNext cluster, but Catga does not use it, {Consequence}. Call "
+                + "UseDotNextCluster() from the package Catga.Cluster.DotNext.");
+        }
+        else if (FindIgnoredSetting(cluster, configuration) is { } mistake)
+        {
+            report.Warn(WarningCode.DotNextSetupIgnored, mistake);
+        }
+
+        return default;
+    }
+
+    /// <summary>Describes a setting of DotNext that stands in place of <c>Cluster:Members</c>, or returns null.</summary>
+    public static string? FindIgnoredSetting(RaftClusterConfiguration cluster, IConfiguration? configuration) =>
+        configuration is not null && FormsClusterOfOne(cluster)
+        && (FindMemberList(configuration) ?? (configuration[AddressKey] is null ? null : AddressKey)) is { } found
+            ? $"Catga does not read DotNext's setting '{found}', {Consequence}. Set Cluster:LocalNodeEndpoint and "
+                + "Cluster:Members."
+            : null;
+
+    /// <summary>Returns the path of a list of several nodes in the settings of DotNext, or null.</summary>
+    /// <remarks>DotNext's settings are at the root, or in the section that contains the node's address.</remarks>
+    public static string? FindMemberList(IConfiguration configuration) => configuration.AsEnumerable()
+        .Where(setting => setting.Key.EndsWith($":{AddressKey}", StringComparison.OrdinalIgnoreCase))
+        .Select(setting => $"{setting.Key[..^AddressKey.Length]}members")
+        .Prepend("members")
+        .FirstOrDefault(path => configuration.GetSection(path).GetChildren().Count(IsAddress) > 1);
+
+    private static bool FormsClusterOfOne(RaftClusterConfiguration cluster) =>
+        cluster is { Members.Count: 0, JoinsExisting: false, Observer: false };
+
+    private static bool IsAddress(IConfigurationSection member) =>
+        Uri.TryCreate(member.Value, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https";
+}
