@@ -20,11 +20,15 @@ internal sealed class DotNextClusterSetup(
 
     public static void Apply(RaftClusterConfiguration from, HttpClusterMemberConfiguration to)
     {
-        to.PublicEndPoint = AddressOf(from.LocalNodeEndpoint);
+        to.PublicEndPoint = new Uri(from.LocalAddress, Path);
         to.LowerElectionTimeout = (int)from.ElectionTimeout.TotalMilliseconds;
         to.UpperElectionTimeout = to.LowerElectionTimeout * 2;
         to.HeartbeatThreshold = from.EffectiveHeartbeatInterval / from.ElectionTimeout;
         to.ColdStart = false;
+        foreach ((string name, string value) in from.Metadata)
+            to.Metadata[name] = value;
+        if (from.Standby || from.Observer)
+            (to.Standby, to.Metadata[MemberDirectory.RoleKey]) = (true, nameof(MemberRole.Standby));
     }
 
     public static IPersistentState CreateLog(RaftClusterConfiguration settings) =>
@@ -53,7 +57,7 @@ internal sealed class DotNextClusterSetup(
 
         // A joining node becomes a member when the leader adds it. It must know the others before that, because DotNext
         // votes only for known members. Otherwise, a leader that steps down just after the change is never re-elected.
-        Uri self = AddressOf(settings.LocalNodeEndpoint);
+        Uri self = new(settings.LocalAddress, Path);
         Uri[] others = [.. settings.Members.Select(AddressOf).Except([self])];
         if (settings.JoinsExisting && others.Length == 0)
         {
@@ -79,6 +83,6 @@ internal sealed class DotNextClusterSetup(
 
     public static string? FolderOf(RaftClusterConfiguration settings) => settings.PersistentStatePath is { } path
         ? Directory.CreateDirectory(System.IO.Path.Combine(
-            path, $"dotnext-{new Uri(settings.LocalNodeEndpoint).Authority.Replace(':', '-')}")).FullName
+            path, $"dotnext-{settings.LocalAddress.Authority.Replace(':', '-')}")).FullName
         : null;
 }

@@ -1,11 +1,10 @@
+using System.Collections.ObjectModel;
+using System.Net;
 using Catga.Cluster.Engines;
 using Catga.Raft.Hosting.Runtime;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
-using DotNext.Net.Cluster.Consensus.Raft.Http;
-using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
-using Microsoft.AspNetCore.Connections;
 
 namespace Catga.Cluster.DotNext;
 
@@ -13,35 +12,47 @@ namespace Catga.Cluster.DotNext;
 /// Uses a DotNext cluster as the engine. DotNext elects the leader, and this class keeps asking a majority whether this
 /// node still leads.
 /// </summary>
-internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
+internal sealed class DotNextEngine : IClusterEngine, IHasLimits, IHostedLifecycleService, IDisposable
 {
     // Terms and grants share the 63 bits of a token: 134 million terms with 68 billion tokens each.
     private const long TokensPerTerm = 1L << 36;
 
-    private readonly IRaftHttpCluster _raft;
+    private readonly IDotNextTransport _transport;
+    private readonly IRaftCluster _raft;
+    private readonly PeerFailures _failures;
+    private readonly string _endpoint;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger _logger;
-    private readonly DotNextClusterSetup? _ownSetup;
+    private readonly MemberDirectory _directory;
+    private readonly DotNextMembership _membership;
     private readonly TimeSpan _leaseTime;
     private readonly SubscriberNotifier<DotNextEngine> _subscribers;
     private Leader _leader = new(null, 0);
     private Lease? _lease;
     private long _tokens;
+    private volatile bool _hasStopped;
 
     public DotNextEngine(
-        IRaftHttpCluster raft,
-        IOptions<HttpClusterMemberConfiguration> nodeOptions,
+        IDotNextTransport transport,
+        PeerFailures failures,
+        IOptions<RaftClusterConfiguration> cluster,
         IHostApplicationLifetime lifetime,
-        ILogger<DotNextEngine> logger,
-        DotNextClusterSetup? own = null)
+        ILogger<DotNextEngine> logger)
     {
-        (_raft, _lifetime, _logger, _ownSetup) = (raft, lifetime, logger, own);
+        (_transport, _raft, _failures) = (transport, transport.Cluster, failures);
+        (_lifetime, _logger) = (lifetime, logger);
+        _endpoint = transport.FindEndpoint(transport.LocalAddress, ReadOnlyDictionary<string, string>.Empty)
+            ?? cluster.Value.LocalNodeEndpoint;
         _subscribers = new SubscriberNotifier<DotNextEngine>(keepsAll: false, logger);
+        _directory = new MemberDirectory(transport, () => _subscribers.Publish(this));
+        _membership = new DotNextMembership(transport);
 
-        // A node that has received a heartbeat votes for no other node during its election timeout. The factor allows
-        // for clocks that run at different speeds.
-        _leaseTime = TimeSpan.FromMilliseconds(nodeOptions.Value.LowerElectionTimeout) * 0.9;
+        // The factor allows for clocks that run at different speeds.
+        _leaseTime = transport.ElectionTimeout * 0.9;
     }
+
+    /// <summary>Whether this node was the only member of its cluster at startup.</summary>
+    public bool StartsAlone { get; private set; }
 
     public string? FencingRefusal => _raft.AuditTrail is WriteAheadLog
         ? null
@@ -56,20 +67,35 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         get
         {
             Leader leader = Volatile.Read(ref _leader);
-            string? leaderEndpoint = leader.Address is null ? null : Endpoints.Format(leader.Address);
+            string? leaderEndpoint = leader.Member switch
+            {
+                null => null,
+                { IsRemote: false } => _endpoint,
+                var remote => _directory.FindEndpoint(remote.EndPoint),
+            };
+            IReadOnlyList<ClusterMember> members = _directory.Members;
             return new EngineStatus
             {
-                NodeId = _raft.LocalMemberAddress.Authority,
-                Endpoint = Endpoints.Format(_raft.LocalMemberAddress),
-                Role = leader.Address == _raft.LocalMemberAddress ? ClusterRole.Leader : ClusterRole.Follower,
-                Term = leader.Address is null ? _raft.AuditTrail.Term : leader.Term,
-                LeaderNodeId = leader.Address?.Authority,
+                NodeId = _transport.NameOf(_transport.LocalAddress),
+                Endpoint = _endpoint,
+                Role = leader.Member is { IsRemote: false } ? ClusterRole.Leader : ClusterRole.Follower,
+                Term = leader.Member is null ? _raft.AuditTrail.Term : leader.Term,
+                LeaderNodeId = leaderEndpoint is null ? null : _transport.NameOf(leader.Member!.EndPoint),
                 LeaderEndpoint = leaderEndpoint,
-                Members = [.. ((IRaftCluster)_raft).Members.Select(Translate)],
+                Problem = leaderEndpoint is null ? ExplainMissingLeader(leader.Member, members) : null,
+                Members = members,
                 CommitIndex = _raft.AuditTrail.LastCommittedEntryIndex,
             };
         }
     }
+
+    private bool IsOnlyMember => _raft.Members.Count == 1;
+
+    // Several causes can rule out one feature. The first one has the most useful remedy.
+    public IEnumerable<EngineLimit> FindLimits(ClusterSettingsInUse settings) => _transport.FindLimits(settings)
+        .Concat(DotNextLimits.OfEveryCluster(settings))
+        .Concat(FencingRefusal is null ? [] : DotNextLimits.WithoutPersistentLog(settings))
+        .DistinctBy(limit => limit.Name, StringComparer.Ordinal);
 
     public IDisposable OnChanged(Action changed) => _subscribers.Add(_ => changed());
 
@@ -116,33 +142,9 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
     public async ValueTask<CatgaError?> ChangeMemberAsync(
         MemberChange change, string member, CancellationToken cancellationToken)
     {
-        if (change == MemberChange.Demote)
-            return CatgaError.Invalid("DotNext cannot remove a member's vote. Remove the member instead.");
-
-        // Otherwise DotNext reports a success, but the members stay as they are.
-        if (_raft.AuditTrail is not WriteAheadLog)
-        {
-            return CatgaError.Invalid(
-                "DotNext can change its members only with a persistent log. Set Cluster:PersistentStatePath, or call "
-                + "UsePersistentLog if you configure the cluster yourself.");
-        }
-
         try
         {
-            // All nodes have the endpoint of DotNext at the same path.
-            Uri? address = change == MemberChange.Add
-                ? new Uri(new Uri(member), _raft.LocalMemberAddress.AbsolutePath)
-                : ((IRaftCluster)_raft).Members.Select(AddressOf).FirstOrDefault(known => known.Authority == member);
-            bool isDone = address is null || await (change == MemberChange.Add
-                ? _raft.AddMemberAsync(address, cancellationToken)
-                : _raft.RemoveMemberAsync(address, cancellationToken)).ConfigureAwait(false);
-
-            // DotNext also returns false if an earlier attempt has already made the change.
-            bool isAdding = change == MemberChange.Add;
-            isDone = isDone || await IsMemberAsync(address!, cancellationToken).ConfigureAwait(false) == isAdding;
-            return isDone ? null : CatgaError.Unavailable(
-                "DotNext did not change the members. Check that the node is running, and try again. On a busy machine, "
-                + "increase Cluster:ElectionTimeout, which limits how long the leader waits for each response.");
+            return await _membership.ChangeAsync(change, member, cancellationToken).ConfigureAwait(false);
         }
         catch (NotLeaderException)
         {
@@ -150,18 +152,41 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         }
     }
 
-    // Subscribes before DotNext starts, so that no election is missed.
+    // Subscribes before DotNext starts, so that no election is missed. Only a TCP cluster can be running already.
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        if (_ownSetup is not null)
-            await _ownSetup.AddFirstMembersAsync(cancellationToken).ConfigureAwait(false);
+        bool isRunning = _raft.Readiness.IsCompleted;
         _raft.LeaderChanged += (_, leader) => OnLeaderChanged(leader);
+        Leader none = Volatile.Read(ref _leader);
+        if (_raft.Leader is { IsRemote: true } current)
+            Interlocked.CompareExchange(ref _leader, new Leader(current, _raft.AuditTrail.Term), none);
+        await _transport.StartingAsync(cancellationToken).ConfigureAwait(false);
+
+        IReadOnlyCollection<EndPoint> stored =
+            await _transport.LoadMembersAsync(cancellationToken).ConfigureAwait(false);
+        StartsAlone = stored.Count == 0
+            ? _transport.IsColdStart
+            : stored.All(member => _transport.NameOf(member) == Status.NodeId);
+
+        // An only member leads without an election. In its former term, it would repeat its fencing tokens.
+        if (StartsAlone && !isRunning && FencingRefusal is null)
+        {
+            await _raft.AuditTrail
+                .IncrementTermAsync(ClusterMemberId.FromEndPoint(_transport.LocalAddress), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        _ = _directory.RunAsync(_lifetime.ApplicationStopping);
         _ = LeadAsync(_lifetime.ApplicationStopping);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        _directory.Refresh(_lifetime.ApplicationStopping);
+        return _transport.StartedAsync(cancellationToken);
+    }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -169,17 +194,32 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // Reads the storage, because DotNext updates its member list only after a delay.
-    private async ValueTask<bool> IsMemberAsync(Uri address, CancellationToken cancellationToken) =>
-        _raft.AuditTrail.ConfigurationStorage is IClusterConfigurationStorage<UriEndPoint> storage
-        && (await storage.LoadConfigurationAsync(cancellationToken).ConfigureAwait(false)).Members
-            .Any(member => member.Uri == address);
+    public void Dispose() => _membership.Dispose();
+
+    private string? ExplainMissingLeader(IClusterMember? leader, IReadOnlyList<ClusterMember> members)
+    {
+        if (_hasStopped)
+            return "DotNext has stopped after an error. This node cannot lead or follow until you restart it.";
+        if (leader is not null && members.Any(member => member.Endpoint == RaftClusterConfiguration.NoEndpoint
+            && member.NodeId == _transport.NameOf(leader.EndPoint)))
+        {
+            return $"The leader has not sent the address of its server in the metadata '{TcpTransport.EndpointKey}'.";
+        }
+
+        // Over TCP, a member that has never responded has no HTTP address by which to list it.
+        string silent = string.Join(", ", members
+            .Where(member => member is { IsHealthy: false, Endpoint: RaftClusterConfiguration.NoEndpoint })
+            .Select(member => member.NodeId));
+        return silent.Length > 0 ? $"These members do not respond: {silent}." : _failures.Describe(members);
+    }
 
     // DotNext calls this under the lock that guards term changes, so the leader and the term are consistent.
     private void OnLeaderChanged(IClusterMember? leader)
     {
-        Volatile.Write(ref _leader, new Leader(leader is null ? null : AddressOf(leader), _raft.AuditTrail.Term));
+        Volatile.Write(ref _leader, new Leader(leader, _raft.AuditTrail.Term));
         _subscribers.Publish(this);
+        if (leader is not null)
+            ThreadPool.UnsafeQueueUserWorkItem(_ => _directory.Refresh(_lifetime.ApplicationStopping), state: null);
     }
 
     private async Task LeadAsync(CancellationToken cancellationToken)
@@ -200,6 +240,8 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         }
         catch (Exception failure)
         {
+            _hasStopped = true;
+            _subscribers.Publish(this);
             DotNextLog.Stopped(_logger, failure);
         }
     }
@@ -213,10 +255,12 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
             while (true)
             {
                 TimeSpan asked = Now();
-                await AskQuorumAsync(lease?.Remaining ?? _leaseTime, cancellationToken).ConfigureAwait(false);
+                TimeSpan longest = IsOnlyMember ? Timeout.InfiniteTimeSpan : lease?.Remaining ?? _leaseTime;
+                await AskQuorumAsync(longest, cancellationToken).ConfigureAwait(false);
                 if (lease is null)
                 {
-                    Volatile.Write(ref _lease, lease = new Lease(term, Now, asked + _leaseTime, cancellationToken));
+                    lease = new Lease(term, ReadLeaseClock, asked + _leaseTime, cancellationToken);
+                    Volatile.Write(ref _lease, lease);
                     _subscribers.Publish(this);
                 }
                 else if (!lease.TryRenew(asked + _leaseTime))
@@ -250,15 +294,10 @@ internal sealed class DotNextEngine : IClusterEngine, IHostedLifecycleService
         await _raft.ForceReplicationAsync(limit.Token).ConfigureAwait(false);
     }
 
+    // No other node can replace an only member, so its lease does not expire, however long the process pauses.
+    private TimeSpan ReadLeaseClock() => IsOnlyMember ? TimeSpan.Zero : Now();
+
     private static TimeSpan Now() => BootClock.Best.GetElapsedTime(0);
 
-    private static Uri AddressOf(IClusterMember member) => ((UriEndPoint)member.EndPoint).Uri;
-
-    private static ClusterMember Translate(IRaftClusterMember member) => new(
-        AddressOf(member).Authority,
-        Endpoints.Format(AddressOf(member)),
-        MemberRole.Voter,
-        !member.IsRemote || member.Status == ClusterMemberStatus.Available);
-
-    private sealed record Leader(Uri? Address, long Term);
+    private sealed record Leader(IClusterMember? Member, long Term);
 }

@@ -1,6 +1,6 @@
 namespace Catga.Cluster.DotNext;
 
-/// <summary>Log messages of the DotNext engine. Event IDs 3800 to 3899.</summary>
+/// <summary>Log messages of the DotNext engine. Event IDs 3800 to 3879.</summary>
 internal static partial class DotNextLog
 {
     [LoggerMessage(EventId = 3800, Level = LogLevel.Error,
@@ -18,4 +18,11 @@ internal static partial class DotNextLog
             + "majority responds. To tolerate longer pauses, increase Cluster:ElectionTimeout, or lowerElectionTimeout "
             + "if you configure DotNext yourself")]
     internal static partial void LeaseExpired(ILogger logger, double milliseconds, long term);
+
+    [LoggerMessage(EventId = 3803, Level = LogLevel.Warning,
+        Message = "{Member} did not add this node to the cluster. This node keeps trying. {Reason}")]
+    internal static partial void NotAdded(ILogger logger, string member, string reason);
+
+    [LoggerMessage(EventId = 3804, Level = LogLevel.Warning, Message = "DotNext's requests to {Node} fail. {Reason}")]
+    internal static partial void RequestsFail(ILogger logger, string node, string reason);
 }

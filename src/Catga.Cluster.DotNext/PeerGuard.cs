@@ -19,6 +19,10 @@ internal sealed class PeerGuard(
     // that of DotNext, so the path alone does not show where a request ends.
     private const string MessageTypeHeader = "X-Raft-Message-Type";
 
+    /// <summary>Returns the type of one of DotNext's requests, such as <c>PreVote</c>.</summary>
+    public static string? FindMessageType(HttpRequestMessage request) =>
+        request.Headers.TryGetValues(MessageTypeHeader, out IEnumerable<string>? types) ? types.First() : null;
+
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
         ThrowUnlessSigned();

@@ -8,8 +8,7 @@ internal sealed class PreVoteDelayHandler(CampaignGate gate, HttpClusterMemberCo
 {
     protected override Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken) =>
-        request.Headers.TryGetValues("X-Raft-Message-Type", out IEnumerable<string>? types)
-        && types.First() is "PreVote"
+        PeerGuard.FindMessageType(request) is "PreVote"
         && !gate.MayCampaign(TimeSpan.FromMilliseconds(node.LowerElectionTimeout))
             ? Task.FromException<HttpResponseMessage>(
                 new HttpRequestException("This node does not request votes until its server is listening."))

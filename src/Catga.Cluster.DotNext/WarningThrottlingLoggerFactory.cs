@@ -1,30 +1,13 @@
 using Catga.Raft.Hosting.Transport;
-using DotNext.Net.Cluster.Consensus.Raft.Http;
 
 namespace Catga.Cluster.DotNext;
 
 /// <summary>Gives DotNext a logger that writes identical warnings only once a minute.</summary>
 /// <remarks>DotNext logs a warning with a stack trace for each heartbeat that a member misses.</remarks>
-internal sealed class WarningThrottlingLoggerFactory(IServiceProvider services) : IServiceProvider, ILoggerFactory
+internal sealed class WarningThrottlingLoggerFactory(IServiceProvider services) : ILoggerFactory
 {
     private readonly ILoggerFactory _loggers = services.GetRequiredService<ILoggerFactory>();
     private readonly LogThrottle _throttle = new(services.GetRequiredService<TimeProvider>());
-
-    /// <summary>Changes the registration that <c>ConfigureLocalNode</c> has added.</summary>
-    public static void AddTo(IServiceCollection services)
-    {
-        ServiceDescriptor cluster = services.Last(static service =>
-            service.ServiceType.IsClass && service.ServiceType.IsAssignableTo(typeof(IRaftHttpCluster)));
-        if (cluster.ImplementationFactory is { } create)
-        {
-            services[services.IndexOf(cluster)] =
-                ServiceDescriptor.Singleton(cluster.ServiceType,
-                    provider => create(new WarningThrottlingLoggerFactory(provider)));
-        }
-    }
-
-    public object? GetService(Type serviceType) =>
-        serviceType == typeof(ILoggerFactory) ? this : services.GetService(serviceType);
 
     public ILogger CreateLogger(string categoryName) => new Logger(_loggers.CreateLogger(categoryName), _throttle);
 

@@ -2,9 +2,8 @@ using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Listeners;
 using Catga.Cluster.Telemetry;
-using Catga.Raft.Hosting;
-using Catga.Raft.Hosting.Transport;
 using Catga.Startup;
+using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Microsoft.AspNetCore.Connections;
@@ -27,9 +26,9 @@ public static class DotNextRegistrationExtensions
     /// <returns>The same service collection.</returns>
     public static IServiceCollection AddDotNextEngine(this IServiceCollection services)
     {
-        services.AddEngine();
+        services.AddEngine(allowUnauthenticatedTcp: false);
         services.ConfigureLocalNode(static _ => { });
-        WarningThrottlingLoggerFactory.AddTo(services);
+        DotNextServiceProvider.AddTo(services);
         services.AddOptions<HttpClusterMemberConfiguration>()
             .Configure<IOptions<RaftClusterConfiguration>>(
                 (node, cluster) => DotNextClusterSetup.Apply(cluster.Value, node));
@@ -42,6 +41,7 @@ public static class DotNextRegistrationExtensions
         services.AddEndpointOfNodes<DotNextClusterSetup>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();
+        services.AddHostedService<JoinRequester>();
         services.AddHostedService(static provider => new StateSizeGauge(
             provider.GetRequiredService<IClusterEngine>(), _ => DotNextClusterSetup.FolderOf(SettingsOf(provider))));
         return services;
@@ -49,48 +49,83 @@ public static class DotNextRegistrationExtensions
 
     /// <summary>Uses the application's existing DotNext cluster for leader election.</summary>
     /// <remarks>
+    /// <para>
     /// Call this method before or after <c>AddCatgaCluster</c>. Catga uses DotNext's address and election timeout. Only
     /// the secret is required in the <c>Cluster</c> section.
+    /// </para>
+    /// <para>
+    /// For TCP, register the <c>RaftCluster</c> and its <c>RaftCluster.TcpConfiguration</c> as singletons, and set the
+    /// metadata <c>catga-endpoint</c> to the address of the node's HTTP server. Unless the TCP port is on a loopback
+    /// address, it must require client certificates.
+    /// </para>
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>
-    public static IServiceCollection UseDotNextCluster(this IServiceCollection services)
+    public static IServiceCollection UseDotNextCluster(this IServiceCollection services) =>
+        services.UseDotNextCluster(allowUnauthenticatedTcp: false);
+
+    /// <inheritdoc cref="UseDotNextCluster(IServiceCollection)"/>
+    /// <param name="services">The service collection.</param>
+    /// <param name="allowUnauthenticatedTcp">
+    /// Whether DotNext's TCP port may accept callers from other machines without a client certificate. Any such caller
+    /// can control the cluster, because <c>Cluster:Secret</c> does not apply to that port.
+    /// </param>
+    public static IServiceCollection UseDotNextCluster(this IServiceCollection services, bool allowUnauthenticatedTcp)
     {
-        services.AddEngine();
-        services.AddOptions<RaftClusterConfiguration>().PostConfigure<IOptions<HttpClusterMemberConfiguration>>(
-            static (cluster, node) =>
-            {
-                cluster.LocalNodeEndpoint = node.Value.PublicEndPoint is { } address ? Endpoints.Format(address) : "";
-                cluster.ElectionTimeout = TimeSpan.FromMilliseconds(node.Value.LowerElectionTimeout);
-                cluster.HeartbeatInterval = cluster.ElectionTimeout / 3;
-            });
+        services.AddEngine(allowUnauthenticatedTcp);
+        services.AddOptions<HttpClusterMemberConfiguration>().Validate<IServiceProvider>(
+            static (node, provider) => node.PublicEndPoint is not null || !UsesHttp(provider),
+            "DotNext's setting publicEndPoint is missing. Set it to the address at which the other nodes reach this "
+            + "one, such as http://node0:5000, in the section that you pass to JoinCluster.");
+        services.AddOptions<RaftClusterConfiguration>().PostConfigure<IServiceProvider>(CopySettings);
         return services;
     }
 
-    private static void AddEngine(this IServiceCollection services)
+    private static void AddEngine(this IServiceCollection services, bool allowUnauthenticatedTcp)
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddClusterEngine<DotNextEngine>();
         services.AddHostedService<EngineLifetime>();
         services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton<PeerSignatureService>();
-        services.AddCampaignGate();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DotNextSetupCheck>());
+        services.AddSingleton<IDotNextTransport>(provider => UsesHttp(provider)
+            ? ActivatorUtilities.CreateInstance<HttpTransport>(provider)
+            : new TcpTransport(
+                TcpTransport.FindCluster(provider),
+                TcpTransport.FindConfiguration(provider),
+                ActivatorUtilities.CreateInstance<ListeningCheck>(provider),
+                allowUnauthenticatedTcp));
 
         // The first filter runs first, so no request reaches the endpoint of DotNext without a signature.
-        services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, PeerGuard>());
-        services.AddHttpClient(PeerSigner.ClientName)
-            .UseSocketsHttpHandler(static (handler, provider) => handler.ConnectTimeout = TimeSpan.FromMilliseconds(
-                provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value.LowerElectionTimeout))
-            .UseSocketsHttpHandler(static (handler, provider) =>
-                handler.ConnectCallback ??= provider.GetRequiredService<NodeConnector>().OpenStreamAsync)
-            .AddHttpMessageHandler(
-                static provider => new PeerSigner(provider.GetRequiredService<PeerSignatureService>()))
-            .AddHttpMessageHandler(static provider => new PreVoteDelayHandler(
-                provider.GetRequiredService<CampaignGate>(),
-                provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value))
-            .AddHttpMessageHandler(static () => new Http2FallbackHandler())
-            .SetHandlerLifetime(Timeout.InfiniteTimeSpan)
-            .RemoveAllLoggers();
+        services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter>(static provider => UsesHttp(provider)
+            ? ActivatorUtilities.CreateInstance<PeerGuard>(provider)
+            : ActivatorUtilities.CreateInstance<ListeningStartupFilter>(provider)));
+        services.AddPeerClient();
+    }
+
+    // The application can register its cluster after the engine, so the transport is chosen when services are resolved.
+    private static bool UsesHttp(IServiceProvider provider) =>
+        provider.GetService<IServiceProviderIsService>()?.IsService(typeof(IRaftHttpCluster)) != false;
+
+    private static void CopySettings(RaftClusterConfiguration cluster, IServiceProvider provider)
+    {
+        int electionTimeout;
+        if (UsesHttp(provider))
+        {
+            HttpClusterMemberConfiguration node =
+                provider.GetRequiredService<IOptions<HttpClusterMemberConfiguration>>().Value;
+            cluster.LocalNodeEndpoint = Endpoints.Format(node.PublicEndPoint!);
+            electionTimeout = node.LowerElectionTimeout;
+        }
+        else
+        {
+            RaftCluster.TcpConfiguration node = TcpTransport.FindConfiguration(provider);
+            cluster.LocalNodeEndpoint = TcpTransport.ReadEndpoint(node);
+            electionTimeout = node.LowerElectionTimeout;
+        }
+
+        cluster.ElectionTimeout = TimeSpan.FromMilliseconds(electionTimeout);
+        cluster.HeartbeatInterval = cluster.ElectionTimeout / 3;
     }
 
     private static RaftClusterConfiguration SettingsOf(IServiceProvider provider) =>
