@@ -41,7 +41,8 @@ internal sealed class Deployment : IAsyncDisposable
             string endpoint = endpoints[number];
             LogLines log = new();
             WebApplicationBuilder builder = deployment.CreateBuilder(endpoint, log);
-            foreach ((int index, string member) in endpoints.Index().Where(_ => engine is Engine.Raft or Engine.DotNext))
+            bool listsMembers = engine is not (Engine.Database or Engine.Etcd or Engine.Kubernetes);
+            foreach ((int index, string member) in endpoints.Index().Where(_ => listsMembers))
                 builder.Configuration[$"Cluster:Members:{index}"] = member;
             register(builder.Services.AddCatga().UseDefaults(2));
             builder.Services.AddSingleton<Stocktaking>().AddSingletonTask<StocktakingTask>();

@@ -8,4 +8,10 @@ public enum Engine
     Etcd,
     Kubernetes,
     DotNext,
+
+    /// <summary>A DotNext cluster that the application has set up, over HTTP and without a persistent log.</summary>
+    ExistingDotNext,
+
+    /// <summary>A DotNext cluster that the application has set up, over TCP and with a persistent log.</summary>
+    DotNextOverTcp,
 }

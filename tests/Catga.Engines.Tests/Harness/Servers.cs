@@ -54,6 +54,11 @@ public sealed class Servers : IAsyncDisposable
             case Engine.Kubernetes:
                 KubernetesServer server = await _kubernetes.Value;
                 return WithoutStore(services => services.AddSingleton(server.Configuration).AddKubernetesEngine(name));
+            case Engine.ExistingDotNext:
+                return WithoutStore(ExistingHttpCluster.Register);
+            case Engine.DotNextOverTcp:
+                ExistingTcpCluster cluster = new(Path.Combine(_folder, name));
+                return WithoutStore(cluster.Register);
             default:
                 return WithoutStore(services => services.AddDotNextEngine());
         }

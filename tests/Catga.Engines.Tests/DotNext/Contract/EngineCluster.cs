@@ -71,9 +71,11 @@ internal sealed class EngineCluster(Action<WebApplicationBuilder> choose, Action
         () => Task.FromResult(Engines.FirstOrDefault(engine => engine.Leadership?.Term > after
             && Engines.All(other => other.Status.LeaderNodeId == engine.Status.NodeId))));
 
-    public IClusterCoordinator CoordinatorOf(IClusterEngine engine) => _nodes
-        .Single(node => node.Services.GetRequiredService<IClusterEngine>() == engine)
-        .Services.GetRequiredService<IClusterCoordinator>();
+    public IServiceProvider ServicesOf(IClusterEngine engine) =>
+        _nodes.Single(node => node.Services.GetRequiredService<IClusterEngine>() == engine).Services;
+
+    public IClusterCoordinator CoordinatorOf(IClusterEngine engine) =>
+        ServicesOf(engine).GetRequiredService<IClusterCoordinator>();
 
     /// <summary>Stops the nodes. Fails if two of them have led in one term, or at the same time.</summary>
     public async ValueTask DisposeAsync()

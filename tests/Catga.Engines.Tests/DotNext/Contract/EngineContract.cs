@@ -22,6 +22,10 @@ public abstract class EngineContract
         // Most engines map their endpoints themselves.
     }
 
+    /// <summary>Makes one attempt to add the node with this address.</summary>
+    protected virtual async Task<bool> TryAddAsync(IClusterEngine leader, IServiceProvider services, string endpoint) =>
+        await leader.ChangeMemberAsync(MemberChange.Add, endpoint, TestContext.Current.CancellationToken) is null;
+
     [Fact]
     public async Task A_leader_that_steps_down_no_longer_leads_and_cannot_step_down_twice()
     {
@@ -113,20 +117,20 @@ public abstract class EngineContract
         string endpoint = await cluster.StartAnotherAsync();
         IClusterEngine added = cluster.Engines.Last();
 
-        await ChangeAsync(cluster, MemberChange.Add, endpoint);
+        await ChangeAsync(cluster, leader => TryAddAsync(leader, cluster.ServicesOf(leader), endpoint));
         await Poll.UntilAsync("the new node knows the leader", () =>
             Task.FromResult(added.Status is { LeaderNodeId: not null, Members.Count: 4 }));
 
-        await ChangeAsync(cluster, MemberChange.Remove, added.Status.NodeId);
+        await ChangeAsync(cluster, async leader => await leader.ChangeMemberAsync(
+            MemberChange.Remove, added.Status.NodeId, TestContext.Current.CancellationToken) is null);
         await Poll.UntilAsync("the others know that it is gone", () =>
             Task.FromResult(cluster.Engines.SkipLast(1).All(engine => engine.Status.Members.Count == 3)));
     }
 
     // A leader refuses a change until it has seen the new node, and until the change before is complete.
-    private static Task ChangeAsync(EngineCluster cluster, MemberChange change, string member) =>
-        Poll.UntilAsync($"{change} {member}", async () =>
-            cluster.Engines.FirstOrDefault(engine => engine.Leadership is not null) is { } leader
-            && await leader.ChangeMemberAsync(change, member, TestContext.Current.CancellationToken) is null);
+    private static Task ChangeAsync(EngineCluster cluster, Func<IClusterEngine, Task<bool>> change) =>
+        Poll.UntilAsync("the members change", async () =>
+            cluster.Engines.FirstOrDefault(engine => engine.Leadership is not null) is { } leader && await change(leader));
 
     private static async Task<FencingToken> LockAsync(EngineCluster cluster, IClusterEngine leader)
     {

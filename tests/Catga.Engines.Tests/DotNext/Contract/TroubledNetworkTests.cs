@@ -34,12 +34,12 @@ public sealed class TroubledNetworkTests : IAsyncDisposable
     public async Task A_cluster_recovers_if_its_second_member_misses_the_first_heartbeat()
     {
         IClusterEngine first = await StartAsync(_endpoints[0], members: _endpoints[..1]);
-        IClusterEngine second = await StartAsync(_endpoints[1], members: _endpoints, joins: true);
         await Poll.UntilAsync("a leader", () => first.Leadership is not null);
         long term = first.Status.Term;
         _beforeRequest = _ => first.Status is { Members.Count: 2, Role: ClusterRole.Leader } status && status.Term == term
             ? throw new HttpRequestException("The new member is busy.")
             : Task.CompletedTask;
+        IClusterEngine second = await StartAsync(_endpoints[1], members: _endpoints, joins: true);
 
         CatgaResult<Unit> added =
             await _nodes[0].Services.GetRequiredService<IClusterMembership>().AddAsync(_endpoints[1]).InTimeAsync();
