@@ -26,7 +26,9 @@ internal sealed class MemberDirectory(IDotNextTransport transport, Action change
     private readonly Lock _lock = new();
     private IReadOnlyList<ClusterMember> _reported = [];
 
-    public IReadOnlyList<ClusterMember> Members => [.. transport.Cluster.Members.Select(Translate)];
+    /// <summary>The members, in the same order on every node.</summary>
+    public IReadOnlyList<ClusterMember> Members =>
+        [.. transport.Cluster.Members.Select(Translate).OrderBy(member => member.NodeId, StringComparer.Ordinal)];
 
     /// <summary>Returns the address of the leader's server; null until this node has asked for its metadata.</summary>
     /// <remarks>Without the metadata, a redirect would send a client to the leader's internal address.</remarks>

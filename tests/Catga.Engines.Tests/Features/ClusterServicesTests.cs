@@ -70,6 +70,7 @@ public sealed class ClusterServicesTests(Servers servers)
         foreach (ShopNode node in shop.Nodes)
             await WatchUntilAsync(node, members => members.Count(member => member.IsHealthy) == 3);
 
+        Assert.Single(shop.Nodes.Select(node => string.Join(' ', node.Coordinator.Members.Select(each => each.NodeId))).Distinct());
         IReadOnlyList<NodeAnswer<string>> names =
             await services.GetRequiredService<IClusterMessenger>().SendToAllAsync(new GetNodeName(), TestToken);
         Assert.Equal(
