@@ -1,6 +1,8 @@
+using Catga.Raft.Hosting.Storage;
+
 namespace Catga.Raft.Hosting.Runtime;
 
-/// <summary>Asks the disk thread periodically whether the node's files are still in their folder.</summary>
+/// <summary>Checks periodically whether the node's files are still in their folder.</summary>
 internal sealed class StateFolderMonitor(NodeServices services)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -21,8 +23,27 @@ internal sealed class StateFolderMonitor(NodeServices services)
         _isChecking = true;
         services.Disk.Post(() =>
         {
-            _areFilesLost = services.Storage.DetectLostFiles();
-            _isChecking = false;
+            if (services.Storage.CreateLostFileProbe() is { } probe)
+                _ = Task.Run(() => Run(probe));
+            else
+                _isChecking = false;
         });
+    }
+
+    // Opening a file can stall while the open files still accept writes, so this does not run on the disk thread.
+    private void Run(LostFileProbe probe)
+    {
+        try
+        {
+            probe.Run();
+        }
+        finally
+        {
+            services.Disk.Post(() =>
+            {
+                _areFilesLost = services.Storage.DetectLostFiles(probe);
+                _isChecking = false;
+            });
+        }
     }
 }

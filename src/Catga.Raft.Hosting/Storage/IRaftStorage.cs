@@ -47,11 +47,14 @@ internal interface IRaftStorage : IDisposable
     /// </summary>
     bool PublishSnapshot(SnapshotPoint point);
 
+    /// <summary>Prepares a check of the files in use, which another thread runs; null if there is none.</summary>
+    LostFileProbe? CreateLostFileProbe() => null;
+
     /// <summary>
-    /// Returns true if files in use were deleted or replaced. The storage then continues with its open files, because
-    /// the running node may have the only copy of the data.
+    /// Returns true if the probe found deleted or replaced files. The storage then continues with its open files,
+    /// because the running node may have the only copy of the data.
     /// </summary>
-    bool DetectLostFiles() => false;
+    bool DetectLostFiles(LostFileProbe probe) => false;
 }
 
 /// <summary>A part of the newest snapshot. The offset is zero if an older snapshot was requested.</summary>

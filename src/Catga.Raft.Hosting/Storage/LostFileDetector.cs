@@ -1,67 +1,44 @@
 using Catga.Raft.Hosting.Storage.Journals;
-using Microsoft.Win32.SafeHandles;
 
 namespace Catga.Raft.Hosting.Storage;
 
-/// <summary>Checks that a restart would find the files that the running node uses.</summary>
-/// <remarks>
-/// Writes to an open file succeed even after it is deleted or replaced. File IDs and times are unreliable on network
-/// drives, so this class reads the end of the log through its path instead. A durable sector is never written again.
-/// </remarks>
+/// <summary>Creates probes, and evaluates their results. Must be called on the thread that writes the log.</summary>
 internal sealed class LostFileDetector(string folder, ILogger logger)
 {
-    // The end of the log at the last successful check. It reveals an older copy that was written into the open file.
-    private Sample? _previous;
+    private LogSample? _previous;
 
     public bool AreFilesLost { get; private set; }
 
-    /// <summary>Updates <see cref="AreFilesLost"/>. Must be called on the thread that writes the log.</summary>
+    /// <summary>Creates a probe, and uses only open files for that. Returns null if the log cannot be read.</summary>
     /// <param name="names">The files that a restart needs.</param>
     /// <param name="tail">The last segment of the log.</param>
-    public void Check(IReadOnlyList<string> names, Segment tail)
+    public LostFileProbe? CreateProbe(IReadOnlyList<string> names, Segment tail)
     {
-        string? lost;
         try
         {
-            Sample current = new(tail.Name, tail.End - Sector.Bytes, new byte[Sector.Bytes]);
+            LogSample current = new(tail.Name, tail.End - Sector.Bytes, new byte[Sector.Bytes]);
             tail.File.Read(current.Offset, current.Content);
-            lost = names.FirstOrDefault(name => !IsIntact(name, current));
-            if (lost is null)
-                _previous = current;
+            return new(folder, names, current, _previous);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return; // A locked file or a lack of handles does not mean that anything is lost.
+            return null; // The next write reports a disk that has failed.
         }
+    }
 
-        if (lost is not null && !AreFilesLost)
+    /// <summary>Updates <see cref="AreFilesLost"/>.</summary>
+    /// <param name="probe">A probe that has run.</param>
+    /// <param name="names">The files that a restart needs now. The node may have deleted others meanwhile.</param>
+    public void Evaluate(LostFileProbe probe, IReadOnlyList<string> names)
+    {
+        if (probe.LostNames is null)
+            return;
+
+        string? lost = probe.LostNames.Intersect(names, StringComparer.Ordinal).FirstOrDefault();
+        if (lost is null)
+            _previous = probe.Current;
+        else if (!AreFilesLost)
             NodeStorageLog.FilesLost(logger, lost, folder);
         AreFilesLost = lost is not null;
     }
-
-    private bool IsIntact(string name, Sample current)
-    {
-        string path = Path.Combine(folder, name);
-        try
-        {
-            // File.Exists would also return false for other errors.
-            _ = File.GetAttributes(path);
-            return (name != current.Name || Contains(path, current))
-                && (name != _previous?.Name || Contains(path, _previous));
-        }
-        catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return false;
-        }
-    }
-
-    private static bool Contains(string path, Sample sample)
-    {
-        using SafeFileHandle file =
-            File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        Span<byte> found = stackalloc byte[Sector.Bytes];
-        return found[..RandomAccess.Read(file, found, sample.Offset)].SequenceEqual(sample.Content);
-    }
-
-    private sealed record Sample(string Name, long Offset, byte[] Content);
 }

@@ -134,16 +134,13 @@ internal sealed class NodeStorage : IRaftStorage
 
     public bool PublishSnapshot(SnapshotPoint point) => RunGuarded(() => _snapshots.PublishOwn(point));
 
-    public bool DetectLostFiles()
-    {
-        if (_lostFiles is null || _journal is null)
-            return false;
+    public LostFileProbe? CreateLostFileProbe() =>
+        _journal is null ? null : _lostFiles?.CreateProbe(ListNeededFiles(), _journal.Tail);
 
-        List<string> names = [IdentityFile.Name, .. _journal.SegmentNames];
-        if (_snapshots.Newest is { } snapshot)
-            names.Add(SnapshotLayout.NameOf(snapshot));
-        _lostFiles.Check(names, _journal.Tail);
-        _journal.UsesOnlyOpenFiles = _snapshots.SkipsOwn = _lostFiles.AreFilesLost;
+    public bool DetectLostFiles(LostFileProbe probe)
+    {
+        _lostFiles!.Evaluate(probe, ListNeededFiles());
+        Journal.UsesOnlyOpenFiles = _snapshots.SkipsOwn = _lostFiles.AreFilesLost;
         return _lostFiles.AreFilesLost;
     }
 
@@ -152,6 +149,14 @@ internal sealed class NodeStorage : IRaftStorage
         _journal?.Dispose();
         _snapshots.Dispose();
         _files.Dispose();
+    }
+
+    private List<string> ListNeededFiles()
+    {
+        List<string> names = [IdentityFile.Name, .. Journal.SegmentNames];
+        if (_snapshots.Newest is { } snapshot)
+            names.Add(SnapshotLayout.NameOf(snapshot));
+        return names;
     }
 
     private void Perform(RaftEffect effect)

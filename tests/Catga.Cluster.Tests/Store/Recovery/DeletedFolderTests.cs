@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Catga.Cluster.Tests.Clusters;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
@@ -75,6 +76,35 @@ public sealed class DeletedFolderTests : IDisposable
         DeleteFolder(endpoints[0]);
 
         await WaitForReportAsync(cluster.Nodes[0]);
+    }
+
+    [Fact(Timeout = 300_000)]
+    public async Task A_node_keeps_writing_while_the_check_of_its_folder_cannot_open_a_file()
+    {
+        Platform.RequireLinux("The test stalls the check with a named pipe.");
+        await using RealCluster cluster = await RealCluster.StartAsync(1, builder => builder.Services
+            .Configure<RaftClusterConfiguration>(options => options.PersistentStatePath = _root)
+            .PostConfigure<RaftHostOptions>(options => options.SnapshotEveryEntries = int.MaxValue)
+            .AddReplicatedStore());
+        await WriteAsync(cluster, 1);
+        string log = Directory.GetFiles(_root, "log-*", SearchOption.AllDirectories).Single();
+        string pipe = Path.Combine(_root, "pipe");
+        await Command.RunAsync("mkfifo", pipe);
+
+        // Opening a pipe for reading waits for a writer. The node's open file is not affected.
+        File.Move(pipe, log, overwrite: true);
+        try
+        {
+            // The node checks its folder once a second.
+            for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(3);)
+                await WriteAsync(cluster, 1).InTimeAsync();
+        }
+        finally
+        {
+            // Opening the pipe for writing waits for a reader, which proves that a check has stalled.
+            await Task.Run(() => File.OpenHandle(log, access: FileAccess.Write, share: FileShare.ReadWrite).Dispose(), Cancelled).InTimeAsync();
+            File.Delete(log);
+        }
     }
 
     private static IReplicatedStore StoreOf(WebApplication node) => node.Services.GetRequiredService<IReplicatedStore>();

@@ -18,13 +18,31 @@ public sealed class LostFileTests : IDisposable
         for (int index = 1; index <= 20; index++)
         {
             Append(storage, index, index + 1);
-            Assert.False(storage.DetectLostFiles());
+            Assert.False(DetectLostFiles(storage));
 
             storage.Write(new RaftEffect.TruncateSuffix(new LogIndex(index + 1)));
             if (index % 10 == 0 && TakeSnapshot(storage, index))
                 storage.Write(new RaftEffect.DropPrefix(new LogIndex(index)));
-            Assert.False(storage.DetectLostFiles());
+            Assert.False(DetectLostFiles(storage));
         }
+    }
+
+    [Fact]
+    public void Files_that_the_storage_deletes_during_a_check_are_not_reported()
+    {
+        using NodeStorage storage = _folder.Begin();
+        Append(storage, 1, 50);
+        TakeSnapshot(storage, 10);
+        LostFileProbe probe = storage.CreateLostFileProbe()!;
+
+        Append(storage, 51, 100);
+        TakeSnapshot(storage, 100);
+        storage.Write(new RaftEffect.DropPrefix(new LogIndex(100)));
+        storage.Sync();
+        probe.Run();
+
+        Assert.NotEmpty(probe.LostNames!);
+        Assert.False(storage.DetectLostFiles(probe));
     }
 
     [Theory]
@@ -40,11 +58,11 @@ public sealed class LostFileTests : IDisposable
 
         File.Move(file, file + ".moved");
 
-        Assert.True(storage.DetectLostFiles());
-        Assert.True(storage.DetectLostFiles());
+        Assert.True(DetectLostFiles(storage));
+        Assert.True(DetectLostFiles(storage));
         Assert.Single(_folder.Log.Events, id => id == 2110);
         File.Move(file + ".moved", file);
-        Assert.False(storage.DetectLostFiles());
+        Assert.False(DetectLostFiles(storage));
     }
 
     [Theory]
@@ -56,7 +74,7 @@ public sealed class LostFileTests : IDisposable
         string log = _folder.Segments().Single();
         byte[] copy = File.ReadAllBytes(log);
         Append(storage, 1, 1);
-        Assert.False(storage.DetectLostFiles());
+        Assert.False(DetectLostFiles(storage));
 
         if (isNewFile)
             File.Delete(log);
@@ -64,7 +82,7 @@ public sealed class LostFileTests : IDisposable
             replaced.Write(copy);
         Append(storage, 2, 2);
 
-        Assert.True(storage.DetectLostFiles());
+        Assert.True(DetectLostFiles(storage));
     }
 
     [Fact]
@@ -92,12 +110,19 @@ public sealed class LostFileTests : IDisposable
         using NodeStorage storage = _folder.Begin();
         TemporaryFolder.Delete(_folder.NodePath);
         Directory.CreateDirectory(_folder.NodePath);
-        Assert.True(storage.DetectLostFiles());
+        Assert.True(DetectLostFiles(storage));
 
         Append(storage, 1, 100);
         TakeSnapshot(storage, 100);
 
         Assert.Empty(Directory.GetFiles(_folder.NodePath));
+    }
+
+    private static bool DetectLostFiles(NodeStorage storage)
+    {
+        LostFileProbe probe = storage.CreateLostFileProbe()!;
+        probe.Run();
+        return storage.DetectLostFiles(probe);
     }
 
     private static void Append(NodeStorage storage, long from, long to)
