@@ -6,18 +6,13 @@ namespace Catga.Store.Transactions;
 /// <summary>Reports a write that replaces a value with members that the written type lacks.</summary>
 internal sealed class DroppedMemberCheck
 {
-    // The names come from stored data, so their number needs a limit.
-    private readonly WarningDeduplicator _reportedNames = new(capacity: 1_000);
     private readonly RuntimeWarnings _warnings;
     private readonly UnknownMemberFinder? _finder;
-    private readonly bool _isError;
 
-    public DroppedMemberCheck(IStoreSerializer serializer, RuntimeWarnings warnings, IServiceProvider services)
+    public DroppedMemberCheck(IStoreSerializer serializer, RuntimeWarnings warnings)
     {
-        WarningFilter filter = new(services);
         _warnings = warnings;
-        _isError = filter.IsError(WarningCode.StoredMemberDropped);
-        if (serializer is JsonStoreSerializer standard && filter.Allows(WarningCode.StoredMemberDropped))
+        if (serializer is JsonStoreSerializer standard && warnings.IsEnabled(WarningCode.StoredMemberDropped))
             _finder = new UnknownMemberFinder(standard.Json);
     }
 
@@ -31,13 +26,14 @@ internal sealed class DroppedMemberCheck
             return;
         }
 
-        if (_finder.Find(type, stored.Value.Span) is { } member && (_isError || _reportedNames.IsNew(member)))
+        // The member's name is stored content. If the value was a dictionary, it is a key, such as an email address.
+        if (_finder.FindOwner(type, stored.Value.Span) is { } owner)
         {
             _warnings.Warn(
                 WarningCode.StoredMemberDropped,
-                $"A write to the replicated store drops the stored member '{member.Name}', which {member.Owner.Name} "
-                + "does not have. Another release of the application may have written it. To keep it, add the member "
-                + "or a [JsonExtensionData] property to the type. To drop it on purpose, call Delete before Put.");
+                $"A write to the replicated store drops a stored member that {owner.Name} does not have. Another "
+                + "release of the application may have written it. To keep it, add the member or a [JsonExtensionData] "
+                + "property to the type. To drop it on purpose, call Delete before Put.");
         }
     }
 }

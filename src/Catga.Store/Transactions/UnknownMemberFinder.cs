@@ -12,8 +12,8 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
     /// <summary>Whether the contract of a type describes its content. That of a converter does not.</summary>
     internal bool CanInspect(Type type) => ShapeOf(type) is not null;
 
-    /// <summary>Returns the first unknown member that is not null, and the possibly nested type without it.</summary>
-    internal (Type Owner, string Name)? Find(Type type, ReadOnlySpan<byte> stored)
+    /// <summary>Returns the possibly nested type that lacks the first unknown member which is not null.</summary>
+    internal Type? FindOwner(Type type, ReadOnlySpan<byte> stored)
     {
         try
         {
@@ -26,7 +26,7 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
         }
     }
 
-    private (Type Owner, string Name)? FindInValue(ref Utf8JsonReader reader, Type? type)
+    private Type? FindInValue(ref Utf8JsonReader reader, Type? type)
     {
         if (reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
             return null;
@@ -49,7 +49,7 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
         return null;
     }
 
-    private (Type Owner, string Name)? FindInObject(ref Utf8JsonReader reader, Shape declared)
+    private Type? FindInObject(ref Utf8JsonReader reader, Shape declared)
     {
         Shape? shape = declared;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
@@ -60,7 +60,7 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
             if (declared.Contract.PolymorphismOptions is { } types && name == types.TypeDiscriminatorPropertyName)
                 shape = ShapeOf(FindDerived(ref reader, types) ?? declared.Contract.Type);
             else if (shape?.KeepsMember(name, out memberType) == false && reader.TokenType != JsonTokenType.Null)
-                return (shape.Contract.Type, name);
+                return shape.Contract.Type;
 
             if (FindInValue(ref reader, memberType) is { } found)
                 return found;

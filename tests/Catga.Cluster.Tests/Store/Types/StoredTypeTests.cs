@@ -33,18 +33,18 @@ public sealed class StoredTypeTests : IDisposable
 
         Assert.Collection(
             Warnings,
-            line => Assert.Contains("'fax', which Canary does not have", line, StringComparison.Ordinal),
-            line => Assert.Contains("'blocked', which Old does not have", line, StringComparison.Ordinal));
+            line => Assert.Contains("member that Canary does not have", line, StringComparison.Ordinal),
+            line => Assert.Contains("member that Old does not have", line, StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData("""{"extra":0}""", "'extra', which Tree")]
-    [InlineData("""{"ignored":1}""", "'ignored', which Tree")]
-    [InlineData("""{"list":[{"name":"a"},{"extra":1}]}""", "'extra', which Old")]
-    [InlineData("""{"map":{"a":{"extra":1}}}""", "'extra', which Old")]
-    [InlineData("""{"point":{"x":1,"y":2}}""", "'y', which Point")]
-    [InlineData("""{"pet":{"kind":"cat","lives":9,"extra":1}}""", "'extra', which Cat")]
-    [InlineData("""{"any":{"a":[1]},"extra":1}""", "'extra', which Tree")]
+    [InlineData("""{"extra":0}""", "member that Tree does not have")]
+    [InlineData("""{"ignored":1}""", "member that Tree does not have")]
+    [InlineData("""{"list":[{"name":"a"},{"extra":1}]}""", "member that Old does not have")]
+    [InlineData("""{"map":{"a":{"extra":1}}}""", "member that Old does not have")]
+    [InlineData("""{"point":{"x":1,"y":2}}""", "member that Point does not have")]
+    [InlineData("""{"pet":{"kind":"cat","lives":9,"extra":1}}""", "member that Cat does not have")]
+    [InlineData("""{"any":{"a":[1]},"extra":1}""", "member that Tree does not have")]
     public async Task A_dropped_member_is_reported_once_at_any_depth(string stored, string expected)
     {
         using TestStore store = Open();
@@ -53,6 +53,16 @@ public sealed class StoredTypeTests : IDisposable
         await ReplaceAsync(store, JsonElement.Parse(stored), new Tree());
 
         Assert.Contains(expected, Assert.Single(Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_keys_of_a_replaced_dictionary_stay_out_of_the_log()
+    {
+        using TestStore store = Open();
+
+        await ReplaceAsync(store, new Dictionary<string, int>(StringComparer.Ordinal) { ["ann@example.com"] = 1 }, new Old("Ann", null));
+
+        Assert.DoesNotContain("example.com", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
