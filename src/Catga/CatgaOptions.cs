@@ -32,4 +32,8 @@ public sealed class CatgaOptions
     /// </summary>
     /// <value>Default: null, which means true, with a warning if a fallback replaces saved data.</value>
     public bool? UndoesFailedAttempts { get; set; }
+
+    /// <summary>Whether each attempt of a run or a message has a log scope with its ID.</summary>
+    /// <value>Default: true. The <c>Catga:CreatesLogScopes</c> setting takes precedence.</value>
+    public bool CreatesLogScopes { get; set; } = true;
 }

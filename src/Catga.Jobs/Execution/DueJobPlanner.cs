@@ -1,5 +1,5 @@
 using Catga.Jobs.Planning;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 
 namespace Catga.Jobs.Execution;
 
@@ -11,7 +11,7 @@ internal sealed class DueJobPlanner(
     BackgroundHandlerRegistry handlers,
     JobOverlapGuard overlap,
     JobDefaults defaults,
-    ILogger<Running.DueRuns> logger)
+    WorkLogger<Running.DueRuns> logger)
 {
     internal const int MaxAtOnce = 20;
 

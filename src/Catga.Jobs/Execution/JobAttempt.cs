@@ -4,7 +4,6 @@ using Catga.Cluster;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Catga.Telemetry;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Execution;
@@ -22,7 +21,7 @@ internal sealed class JobAttempt(
     ActiveRuns activeRuns,
     IOptions<JobOptions> options,
     TimeProvider clock,
-    ILogger<Running.JobAttempt> logger,
+    WorkLogger<Running.JobAttempt> logger,
     BackgroundConnections? connections = null)
 {
     private const int MaxErrorLength = RunCommandSender.MaxErrorLength;

@@ -5,7 +5,7 @@ using Catga.Cluster;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Redelivery;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 
 namespace Catga.Jobs.Execution;
 
@@ -17,7 +17,7 @@ namespace Catga.Jobs.Execution;
 internal sealed class RunCommandSender(
     BackgroundHandlerRegistry handlers, StoredCommandReader commands, CommandExecutor executor, IRunStore store,
     RunResultSerializer results, NextRunClaimPolicy claimPolicy, HungHandlers hung, JobDefaults defaults,
-    TimeProvider clock, ILogger<Running.JobAttempt> logger)
+    TimeProvider clock, WorkLogger<Running.JobAttempt> logger)
 {
     internal const int MaxErrorLength = 2_000;
     private const int MaxStackTraceLength = 6_000;

@@ -4,14 +4,14 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Execution;
 
 /// <summary>Writes and reads <see cref="JobRun.Result"/>: a word for its kind, a space, and its content.</summary>
 internal sealed class RunResultSerializer(
-    IOptions<MessageSerializerOptions> options, ILogger<Running.StoredResults> logger)
+    IOptions<MessageSerializerOptions> options, WorkLogger<Running.StoredResults> logger)
 {
     private const int MaxBytes = 64 * 1024;
     private const int MaxMessageLength = 2_000;

@@ -1,5 +1,5 @@
 using Catga.Background;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 
 namespace Catga.Jobs.Execution;
 
@@ -12,7 +12,7 @@ internal sealed class Scheduler(
     JobAttempt attempt,
     ActiveRuns activeRuns,
     TimeProvider clock,
-    ILogger<Running.Scheduler> logger)
+    WorkLogger<Running.Scheduler> logger)
 {
     private readonly RunLoop _loop = new(source, attempt, activeRuns, history, clock, logger);
 

@@ -1,6 +1,6 @@
 using Catga.Background;
 using Catga.Jobs.Execution;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 
 namespace Catga.Jobs.Queues;
 
@@ -12,7 +12,7 @@ internal sealed class Heartbeat(
     ActiveRuns activeRuns,
     BackgroundHandlerRegistry handlers,
     TimeProvider clock,
-    ILogger<Heartbeat> logger)
+    WorkLogger<Heartbeat> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 

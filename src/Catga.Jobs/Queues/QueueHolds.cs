@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using Catga.Background;
 using Catga.Jobs.Execution;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 
 namespace Catga.Jobs.Queues;
 
 /// <summary>Begins and ends the pauses that handlers ask for. A hold is a pause with an end time.</summary>
 internal sealed class QueueHolds(
-    IRunStore store, StoreAccessRouter access, TimeProvider clock, ILogger<QueueHolds> logger)
+    IRunStore store, StoreAccessRouter access, TimeProvider clock, WorkLogger<QueueHolds> logger)
     : IQueueHolds, IRequestHandler<HoldQueue, Unit>
 {
     private const int MaxConflictAttempts = 10;

@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Jobs.Execution;
+using Catga.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -23,7 +24,7 @@ internal sealed class QueueHost(
     IOptions<JobOptions> options,
     JobDefaults defaults,
     TimeProvider clock,
-    ILogger<QueueHost> logger) : BackgroundService, IHostedLifecycleService
+    WorkLogger<QueueHost> logger) : BackgroundService, IHostedLifecycleService
 {
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(200);

@@ -2,7 +2,7 @@ using Catga.Background;
 using Catga.Cluster;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Queues;
@@ -19,7 +19,7 @@ internal sealed class QueueRunSource(
     StalledWorkMonitor monitor,
     IOptions<JobOptions> options,
     TimeProvider clock,
-    ILogger<QueueSource> logger) : IRunSource
+    WorkLogger<QueueSource> logger) : IRunSource
 {
     private const int MaxTakenAtOnce = 100;
 

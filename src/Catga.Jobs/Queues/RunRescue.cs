@@ -1,6 +1,6 @@
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Microsoft.Extensions.Logging;
+using Catga.Telemetry;
 
 namespace Catga.Jobs.Queues;
 
@@ -9,7 +9,7 @@ namespace Catga.Jobs.Queues;
 /// A process counts how long it has itself seen the same heartbeat. So no clocks are compared, and a run can last for
 /// days. It adds that time to the heartbeat's record, so that the count survives if this process ends too.
 /// </remarks>
-internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns activeRuns, ILogger<RunRescue> logger)
+internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns activeRuns, WorkLogger<RunRescue> logger)
 {
     // Workers on earlier releases rely on this timeout.
     private static readonly TimeSpan DefaultHeartbeatTimeout = TimeSpan.FromSeconds(10);

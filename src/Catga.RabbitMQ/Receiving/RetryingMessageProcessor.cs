@@ -3,7 +3,6 @@ using Catga.Messaging;
 using Catga.RabbitMQ.Connections;
 using Catga.RabbitMQ.Formats;
 using Catga.Telemetry;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -20,7 +19,7 @@ internal sealed class RetryingMessageProcessor(
     PendingRetryTracker retries,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock,
-    ILogger<MessageHandling> logger)
+    WorkLogger<MessageHandling> logger)
 {
     private readonly RabbitMqOptions _options = options.Value;
 

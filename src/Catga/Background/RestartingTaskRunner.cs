@@ -60,7 +60,7 @@ internal sealed class RestartingTaskRunner(
                 failures = permit is not null && clock.GetElapsedTime(start) > _maxDelay ? 1 : failures + 1;
                 delay = ExponentialBackoff.Delay(failures, firstDelay, _maxDelay);
                 progress?.Fail(failure);
-                logFailure(failure, delay);
+                Log(failure, delay);
             }
 
             // Release the permit so that another process can try. A new leadership term skips the rest of the backoff.
@@ -73,6 +73,18 @@ internal sealed class RestartingTaskRunner(
                 failures = 0;
                 progress?.MarkIdle();
             }
+        }
+    }
+
+    private void Log(Exception failure, TimeSpan delay)
+    {
+        try
+        {
+            logFailure(failure, delay);
+        }
+        catch (Exception ofLogger) when (ofLogger is not OutOfMemoryException)
+        {
+            // A log provider that throws must not end the restarts, or keep the permit from being released.
         }
     }
 

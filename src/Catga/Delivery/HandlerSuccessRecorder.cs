@@ -1,7 +1,7 @@
 using Catga.Inbox;
 using Catga.Messaging;
+using Catga.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Delivery;
@@ -14,7 +14,7 @@ internal sealed class HandlerSuccessRecorder(
     IServiceScopeFactory scopes,
     IOptions<MessageSerializerOptions> messages,
     TimeProvider clock,
-    ILogger<Delivering.HandlerRecords>? logger = null)
+    WorkLogger<Delivering.HandlerRecords>? logger = null)
 {
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(20);
 

@@ -3,7 +3,6 @@ using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Telemetry;
-using Microsoft.Extensions.Logging;
 
 namespace Catga.Delivery;
 
@@ -20,7 +19,7 @@ internal sealed class InProcessMessageBus(
     EventDeliveryDispatcher deliveries,
     ContextHeaders headers,
     CommandScope commands,
-    ILogger<Delivering.InProcessMessageBus>? logger = null) : IMessageBus, IDeliversInProcess
+    WorkLogger<Delivering.InProcessMessageBus> logger) : IMessageBus, IDeliversInProcess
 {
     /// <summary>Whether other nodes can get the same messages, and run their own handlers for them.</summary>
     internal bool IsForEachNode { get; set; }
@@ -54,8 +53,7 @@ internal sealed class InProcessMessageBus(
             throw;
         }
 
-        if (logger is not null)
-            MessagingLog.Delivered(logger, envelope.Name, envelope.Id);
+        MessagingLog.Delivered(logger, envelope.Name, envelope.Id);
     }
 
     private ArrivedEvent Describe(MessageEnvelope envelope, INotification notification)

@@ -6,7 +6,6 @@ using Catga.Execution;
 using Catga.Messaging;
 using Catga.Redelivery;
 using Catga.Telemetry;
-using Microsoft.Extensions.Logging;
 
 namespace Catga.Delivery;
 
@@ -19,7 +18,7 @@ internal sealed class MessageReceiver(
     IdentifiedMessageReader reader,
     ContextHeaders headers,
     ICommandReceiver receiver,
-    ILogger<Delivering.MessageReceiver>? logger = null)
+    WorkLogger<Delivering.MessageReceiver> logger)
     : IMessageReceiver
 {
     public IReadOnlyCollection<IncomingMessage> Messages =>
@@ -111,8 +110,7 @@ internal sealed class MessageReceiver(
         foreach (string owed in delivery.Progress?.Owed.ToArray() ?? [])
         {
             if (owed.StartsWith(envelope.Name + EventTarget.Separator, StringComparison.Ordinal)
-                && !Array.Exists(all, target => target.Names.Contains(owed, StringComparer.Ordinal))
-                && logger is not null)
+                && !Array.Exists(all, target => target.Names.Contains(owed, StringComparer.Ordinal)))
             {
                 MessagingLog.HandlerIsGone(logger, envelope.Id, owed);
             }

@@ -3,6 +3,7 @@ using Catga.Delivery;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Settings;
+using Catga.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -23,6 +24,8 @@ public static class MessagingRegistrationExtensions
         services.TryAddSingleton<IRequestRegistry, RequestRegistry>();
         services.TryAddSingleton<MessageSerializer>();
         services.TryAddSingleton<CommandScope>();
+        services.TryAddSingleton<WorkLogScopes>();
+        services.TryAddSingleton(typeof(WorkLogger<>));
         services.TryAddSingleton<ContextHeaders>();
         services.TryAddSingleton(CreateWriter);
         services.TryAddSingleton<MessageReader>();

@@ -4,9 +4,9 @@ using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Settings;
 using Catga.Startup;
+using Catga.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga;
@@ -83,7 +83,7 @@ public static class OutboxRegistrationExtensions
             provider.GetRequiredService<IMessageBus>(),
             options,
             provider.GetRequiredService<TimeProvider>(),
-            provider.GetService<ILogger<OutboxRelay>>())
+            provider.GetRequiredService<WorkLogger<OutboxRelay>>())
         {
             Defaults = provider.GetRequiredService<CoreDefaults>(),
 

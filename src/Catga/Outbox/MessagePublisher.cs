@@ -3,13 +3,12 @@ using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Redelivery;
 using Catga.Telemetry;
-using Microsoft.Extensions.Logging;
 
 namespace Catga.Outbox;
 
 /// <summary>Publishes one message, and reports a failure.</summary>
 internal sealed class MessagePublisher(
-    IMessageBus bus, OutboxRelayOptions options, TimeProvider clock, ILogger<OutboxRelay>? logger)
+    IMessageBus bus, OutboxRelayOptions options, TimeProvider clock, WorkLogger<OutboxRelay> logger)
 {
     private const int MaxErrorLength = 1_000;
 
@@ -98,9 +97,9 @@ internal sealed class MessagePublisher(
         TimeSpan? retryAfter = Policy.Decide(outcome, message.Id, message.Attempts).RetryAfter;
         using IDisposable? scope =
             WorkLogScope.OfDelivery(message.Id, message.Name, CommandContext.OutboxOrigin, attempts).Begin(logger);
-        if (logger is not null && retryAfter is { } delay)
+        if (retryAfter is { } delay)
             OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);
-        else if (logger is not null)
+        else
             OutboxLog.BecameDeadLetter(logger, thrown, message.Name, message.Id, attempts);
 
         KeyValuePair<string, object?> name = new(CatgaTelemetry.MessageName, message.Name);

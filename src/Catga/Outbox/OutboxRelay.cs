@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Messaging;
+using Catga.Telemetry;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -36,7 +37,9 @@ public sealed class OutboxRelay(
 
     internal bool HasResigned => CanResign && Publisher.CannotPublish;
 
-    private MessagePublisher Publisher => field ??= new(bus, _options, clock, logger)
+    private WorkLogger<OutboxRelay> Logger => logger as WorkLogger<OutboxRelay> ?? new(new WorkLogScopes(), logger);
+
+    private MessagePublisher Publisher => field ??= new(bus, _options, clock, Logger)
     {
         HasJitter = Defaults is { HasJitter: true },
         AddsDetails = Defaults is { KeepsStackTraces: true } && store is IListedOutbox,

@@ -25,6 +25,7 @@ internal sealed class SettingsCheck(
         root.Leave([.. Paths.Where(IsBelowRoot).Select(path => path[(SettingsSection.Root.Length + 1)..])]);
         _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
         _ = root.Value(nameof(CatgaOptions.UndoesFailedAttempts), typeof(bool));
+        _ = root.Value(nameof(CatgaOptions.CreatesLogScopes), typeof(bool));
         root.Leave(nameof(CatgaOptions.NoWarn), nameof(CatgaOptions.WarningsAsErrors));
         root.CheckNames();
 

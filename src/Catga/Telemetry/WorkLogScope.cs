@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Globalization;
-using Microsoft.Extensions.Logging;
 
 namespace Catga.Telemetry;
 
@@ -10,14 +9,19 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
 {
     private const string Attempt = "catga.attempt";
 
-    public int Count => 4;
+    private WorkLogScopes? _scopes;
+    private WorkLogScope? _outer;
 
+    // Some providers merge all scopes into one dictionary, so a scope has no values inside another one.
+    public int Count => Encloses(_scopes?.Innermost) ? 0 : 4;
+
+    // Some providers cast each value to a string.
     public KeyValuePair<string, object?> this[int index] => index switch
     {
         0 => new(CatgaTelemetry.MessageId, id.ToString()),
         1 => new(nameTag, name),
         2 => new(sourceTag, source),
-        3 => new(Attempt, attempt),
+        3 => new(Attempt, attempt.ToString(CultureInfo.InvariantCulture)),
         _ => throw new ArgumentOutOfRangeException(nameof(index)),
     };
 
@@ -27,22 +31,19 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
     internal static WorkLogScope OfDelivery(Guid id, string message, string origin, int attempt) =>
         new(id, CatgaTelemetry.MessageName, message, CatgaTelemetry.DeliveryOrigin, origin, attempt);
 
-    internal IDisposable? Begin(ILogger? logger)
+    internal IDisposable? Begin<TCategory>(WorkLogger<TCategory> logger)
     {
-        try
-        {
-            return logger?.BeginScope(this) is { } scope ? new GuardedScope(scope) : null;
-        }
-        catch (Exception)
-        {
-            // Many handwritten loggers do not implement scopes, which must not fail the work.
+        if (logger.BeginScope(this) is not { } scope)
             return null;
-        }
+
+        (_scopes, _outer) = (logger.Scopes, logger.Scopes.Innermost);
+        _scopes.Innermost = this;
+        return new OpenScope(scope, _scopes, _outer);
     }
 
     public IEnumerator<KeyValuePair<string, object?>> GetEnumerator()
     {
-        for (int index = 0; index < Count; index++)
+        for (int index = 0, count = Count; index < count; index++)
             yield return this[index];
     }
 
@@ -53,18 +54,14 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
         string.Create(CultureInfo.InvariantCulture, $"{name} {id} ({source}, attempt {attempt})")
             .ReplaceLineEndings(" ");
 
-    private sealed class GuardedScope(IDisposable scope) : IDisposable
+    private bool Encloses(WorkLogScope? other) => other?._outer is { } outer && (outer == this || Encloses(outer));
+
+    private sealed class OpenScope(IDisposable scope, WorkLogScopes scopes, WorkLogScope? outer) : IDisposable
     {
         public void Dispose()
         {
-            try
-            {
-                scope.Dispose();
-            }
-            catch (Exception failure) when (failure is not OutOfMemoryException)
-            {
-                // The work has ended, and an incomplete logger must not cause it to be repeated.
-            }
+            scope.Dispose();
+            scopes.Innermost = outer;
         }
     }
 }

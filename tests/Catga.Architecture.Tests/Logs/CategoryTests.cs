@@ -41,7 +41,7 @@ public sealed class CategoryTests
         [
             .. from file in files
                from logger in file.Root.DescendantNodes().OfType<GenericNameSyntax>()
-               where logger.Identifier.ValueText == "ILogger"
+               where logger.Identifier.ValueText is "ILogger" or "WorkLogger"
                select logger.TypeArgumentList.Arguments[0].ToString().Split('<')[0],
         ];
         (string Name, string Project, bool IsReleasedName)[] types =

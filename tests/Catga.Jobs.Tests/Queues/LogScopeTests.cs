@@ -70,9 +70,90 @@ public sealed class LogScopeTests(TestServers servers)
         Assert.True(await site.FindAsync(id) is { State: JobRunState.Succeeded, Starts: 1 });
     }
 
-    private Task<Site> StartAsync(ScopeRecorder log) => new Site(servers, StoreKind.Sqlite, defaults: 2)
+    [Fact]
+    public async Task A_logger_that_casts_scope_values_to_strings_gets_the_lines_of_a_run_and_of_its_event()
     {
-        More = services => services.AddSingleton<ILoggerProvider>(log).AddNotificationHandler<Ordered, PartnerHandler>().AddMessageReceiver(),
+        using ScopeRecorder log = new() { Inspect = static values => _ = values.ConvertAll(value => (string?)value.Value) };
+        await using Site site = await StartAsync(log);
+
+        Guid id = await site.EnqueueAsync(new Book("order"));
+        await Poll.UntilAsync(() => log.ScopesOf("Calling the partner").Length > 0);
+        await site.EnqueueAsync(new Mail("down"));
+
+        await Poll.UntilAsync(() => log.ScopesOf("Calling the partner").Any(scope => scope.Contains("WorkNode.Mail")));
+        Assert.True(await site.FindAsync(id) is { State: JobRunState.Succeeded, Starts: 1 });
+    }
+
+    [Fact]
+    public async Task A_delivery_inside_a_run_repeats_no_name()
+    {
+        using ScopeRecorder log = new();
+        await using Site site = await StartAsync(log);
+        MessageEnvelope message = new() { Id = Guid.NewGuid(), Name = "scoped.ordered", Payload = "{}"u8.ToArray() };
+        site.Act = async call =>
+        {
+            if (call.Text == "hello")
+                await call.Services.GetRequiredService<IMessageBus>().PublishAsync(message, Site.Cancelled);
+            Log(call.Services, $"Handled {call.Text}");
+        };
+
+        Guid id = await site.EnqueueAsync(new Mail("hello"));
+        await site.RunUntilIdleAsync();
+
+        Assert.Equal(
+            [$"messaging.message.id={message.Id} messaging.destination.name=scoped.ordered catga.delivery.origin=outbox catga.attempt=1"],
+            log.ScopesOf("Handled partner"));
+        Assert.StartsWith($"messaging.message.id={id} ", Assert.Single(log.ScopesOf("Handled hello")));
+    }
+
+    [Fact]
+    public async Task A_logger_that_throws_in_a_scope_strands_neither_a_run_nor_an_event()
+    {
+        using ScopeRecorder log = new() { Inspect = static values => Assert.DoesNotContain(values, value => value.Key == "catga.attempt") };
+        await using Site site = await StartAsync(log, services => services.AddLogging(logging => logging
+            .AddFilter<ScopeRecorder>(null, LogLevel.None).AddFilter<ScopeRecorder>("Catga", LogLevel.Debug)));
+        int deliveries = 0;
+        site.Act = call =>
+        {
+            if (call.Text == "order")
+                call.Services.GetRequiredService<IOutbox>().Enqueue(new Ordered());
+            else if (call.Text == "down" || Interlocked.Increment(ref deliveries) == 1)
+                throw new IOException("No route.");
+            return Task.CompletedTask;
+        };
+
+        Guid id = await site.EnqueueAsync(new Mail("down"));
+        await site.EnqueueAsync(new Book("order"));
+        await site.RunUntilIdleAsync();
+
+        Assert.True(await site.FindAsync(id) is { State: JobRunState.Failed, Starts: 3 });
+        IOutboxOperations outbox = site.Replicas[0].GetRequiredService<IOutboxOperations>();
+        await site.AdvanceUntilAsync("an empty outbox", async () => (await outbox.GetStatusAsync(Site.Cancelled)).Pending == 0);
+        Assert.Equal(2, deliveries);
+    }
+
+    [Fact]
+    public async Task A_setting_turns_the_scopes_off()
+    {
+        using ScopeRecorder log = new();
+        await using Site site = await StartAsync(log, services => services.Configure<CatgaOptions>(options => options.CreatesLogScopes = false));
+
+        await site.EnqueueAsync(new Book("order"));
+        await Poll.UntilAsync(() => log.ScopesOf("scoped.ordered").Length > 0);
+
+        Assert.All(log.ScopesOf(""), scope => Assert.DoesNotContain("catga.", scope));
+    }
+
+    private static void Log(IServiceProvider services, string text) =>
+        services.GetRequiredService<ILogger<Work>>().Log(LogLevel.Warning, default, text, null, static (line, _) => line);
+
+    private Task<Site> StartAsync(ScopeRecorder log, Action<IServiceCollection>? more = null) => new Site(servers, StoreKind.Sqlite, defaults: 2)
+    {
+        More = services =>
+        {
+            services.AddSingleton<ILoggerProvider>(log).AddNotificationHandler<Ordered, PartnerHandler>().AddMessageReceiver();
+            more?.Invoke(services);
+        },
         Act = static call =>
         {
             if (call.Text == "order")
@@ -81,7 +162,7 @@ public sealed class LogScopeTests(TestServers servers)
                 return Task.CompletedTask;
             }
 
-            call.Services.GetRequiredService<ILogger<Work>>().Log(LogLevel.Warning, default, "Calling the partner", null, static (text, _) => text);
+            Log(call.Services, "Calling the partner");
             throw new IOException("No route.");
         },
     }.StartAsync(replicas: 1);
@@ -103,6 +184,9 @@ public sealed class LogScopeTests(TestServers servers)
 
         public bool SupportsScopes { get; init; } = true;
 
+        /// <summary>Gets the values of all scopes before a line is recorded, and can throw.</summary>
+        public Action<List<KeyValuePair<string, object?>>>? Inspect { get; init; }
+
         public string[] ScopesOf(string text) =>
             [.. _lines.Where(line => line.Text.Contains(text, StringComparison.Ordinal)).Select(line => line.Scope)];
 
@@ -117,6 +201,7 @@ public sealed class LogScopeTests(TestServers servers)
         {
             List<KeyValuePair<string, object?>> values = [];
             _scopes.ForEachScope(static (scope, all) => all.AddRange(scope as IEnumerable<KeyValuePair<string, object?>> ?? []), values);
+            Inspect?.Invoke(values);
             _lines.Enqueue((formatter(state, exception), string.Join(' ', values.Select(value => $"{value.Key}={value.Value}"))));
         }
 

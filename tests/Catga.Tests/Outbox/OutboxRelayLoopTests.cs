@@ -97,7 +97,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
     public async Task Stored_messages_are_read_although_handlers_keep_passing_messages_directly_to_the_relay()
     {
         OutboxRelayOptions options = new();
-        RelayQueue queue = new(new MessagePublisher(_bus, options, TimeProvider.System, logger: null), options, _end.Token);
+        RelayQueue queue = new(new MessagePublisher(_bus, options, TimeProvider.System, new(new())), options, _end.Token);
         FaultyStore store = new(_store)
         {
             Completing = async () =>
