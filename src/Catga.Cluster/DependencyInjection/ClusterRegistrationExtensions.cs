@@ -165,6 +165,7 @@ public static class ClusterRegistrationExtensions
     {
         // The host creates the task before any startup check, and the container's error would mention only the service.
         services.TryAddSingleton<IClusterCoordinator>(MissingCluster);
+        RelayRegistration.Of(services).HasLeaderTask = true;
         return OutboxTaskRegistration.TryAdd<TTask>(services)
             ? services
             : services.AddHostedService<TTask>()

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.SingletonTasks;
+using Catga.Outbox;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -65,6 +66,7 @@ public static class HostedServiceRegistrationExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(factory);
         services.TryAddSingleton<IClusterCoordinator>(ClusterRegistrationExtensions.MissingCluster);
+        RelayRegistration.Of(services).HasLeaderTask = true;
         services.AddSingleton<IStartupCheck>(
             new InjectableLeaderServiceCheck(typeof(TService), nameof(AddHostedServiceOnLeader), services));
         return DuplicateLeaderServiceCheck.AddTo(services, typeof(TService), name, factory);

@@ -13,6 +13,7 @@ internal sealed class MissingRelayCheck(
     ApplicationDatabase database,
     OutboxPoller poller,
     RelayRegistration relays,
+    CustomRelayMonitor customRelay,
     TimeProvider clock,
     ILogger<RelayCheck> logger)
     : BackgroundService
@@ -38,7 +39,8 @@ internal sealed class MissingRelayCheck(
                 continue;
 
             await Task.Delay(GracePeriod, clock, cancellationToken).ConfigureAwait(false);
-            bool hasNoRelay = await FindOldestAsync(cancellationToken).ConfigureAwait(false) == oldest;
+            bool hasNoRelay = !(relays.HasLeaderTask && customRelay.HasFetched)
+                && await FindOldestAsync(cancellationToken).ConfigureAwait(false) == oldest;
             if (hasNoRelay && !poller.HasNoRelay)
                 DatabaseOutboxLog.HasNoRelay(logger);
             poller.HasNoRelay = hasNoRelay;

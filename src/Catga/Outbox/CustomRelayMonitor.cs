@@ -10,6 +10,9 @@ internal sealed class CustomRelayMonitor(RelayRegistration relays, RuntimeWarnin
     private readonly AsyncLocal<bool> _isInspecting = new();
     private volatile bool _hasFetched;
 
+    /// <summary>Whether the application has fetched pending messages in this process.</summary>
+    internal bool HasFetched => _hasFetched;
+
     /// <summary>Reads pending messages for Catga itself, which does not count as a fetch by the application.</summary>
     internal static async ValueTask<IReadOnlyList<OutboxMessage>> InspectAsync(
         CustomRelayMonitor? monitor, IOutboxStore outbox, int max, CancellationToken cancellationToken)

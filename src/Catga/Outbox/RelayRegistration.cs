@@ -12,6 +12,9 @@ internal sealed class RelayRegistration(IServiceCollection services)
     /// <summary>Whether the application has replaced the built-in relays.</summary>
     internal bool IsCustom { get; private set; }
 
+    /// <summary>Whether the application runs its own code on the leader, which can publish the outbox.</summary>
+    internal bool HasLeaderTask { get; set; }
+
     /// <summary>The number of built-in relays whose hosted service the application has not removed.</summary>
     internal int BuiltInCount => _builtIn.Count(services.Contains);
 

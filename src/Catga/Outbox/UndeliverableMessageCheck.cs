@@ -33,7 +33,9 @@ internal sealed class UndeliverableMessageCheck(
                 + $"{StartupReport.List(withoutOutbox)}. Add [UsesOutbox] to them.");
         }
 
-        if (senders[true].Any() && report.HasPart(ProcessPartKind.Store) && !report.HasPart(ProcessPartKind.Relay))
+        // Only running a task shows whether it is a relay. The stores report the messages that nothing publishes.
+        if (senders[true].Any() && report.HasPart(ProcessPartKind.Store) && !report.HasPart(ProcessPartKind.Relay)
+            && !relays.HasLeaderTask)
         {
             report.Warn(
                 WarningCode.MissingRelay,

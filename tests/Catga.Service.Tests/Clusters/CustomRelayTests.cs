@@ -74,17 +74,39 @@ public sealed class CustomRelayTests(Databases databases)
         Assert.DoesNotMatch("CATGA721[12]", service.Log);
     }
 
-    [Fact]
-    public async Task A_processor_that_is_an_ordinary_singleton_task_gets_advice_that_adds_no_second_relay()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_processor_that_is_an_ordinary_task_of_the_leader_and_the_only_relay_causes_no_warning(bool isHostedService)
     {
         await using TestService service = await StartAsync(services =>
-            AddStore(services, "store without a relay").AddInProcessMessageBus().AddSingletonTask<PollingRelay>());
+        {
+            AddStore(services, "store without a relay").AddInProcessMessageBus();
+            _ = isHostedService ? services.AddHostedServiceOnLeader<PollingRelay>() : services.AddSingletonTask<PollingRelay>();
+        });
 
-        await service.Services.Get<IOutboxStore>().GetPendingAsync(max: 1, Cancelled);
-        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
+        Guid order = await AnnounceAsync(service);
+
+        await service.WaitForAsync($"placed {order}");
+        Assert.DoesNotMatch("CATGA(7202|7211)", service.Log);
+    }
+
+    [Fact]
+    public async Task A_process_without_a_relay_or_a_task_gets_advice_at_startup()
+    {
+        await using TestService service = await StartAsync(services => AddStore(services, "store without a relay"));
 
         Assert.Matches("CATGA7202.*AddOutboxProcessor<TTask>", service.Warnings);
-        Assert.DoesNotContain("CATGA7211", service.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Messages_that_no_task_publishes_are_reported()
+    {
+        await using TestService service = await StartAsync(services => AddStore(services, "store without a relay").AddSingletonTask<IdleRelay>());
+
+        await AnnounceAsync(service);
+
+        await Poll.UntilAsync(() => service.Warnings.Contains("nothing is sending them", StringComparison.Ordinal));
     }
 
     [Theory]
