@@ -84,8 +84,18 @@ public sealed class RaftClusterConfiguration
     /// A second secret that this node accepts from callers, so that you can change <see cref="Secret"/> with rolling
     /// restarts. The node never uses it for its own requests.
     /// </summary>
-    /// <value>At least 16 characters. Default: none.</value>
+    /// <value>
+    /// At least 16 characters. With a shorter one, the embedded Raft does not start, and other engines ignore it.
+    /// Default: none.
+    /// </value>
     public string? SecondarySecret { get; set; }
+
+    /// <summary>
+    /// Whether this node accepts a <see cref="SecondarySecret"/> with fewer than 16 characters. Set it only while you
+    /// replace a short <see cref="Secret"/>. The embedded Raft never accepts a short secret.
+    /// </summary>
+    /// <value>Default: false.</value>
+    public bool AcceptsShortSecondarySecret { get; set; }
 
     /// <summary>
     /// The networks from which other nodes and backup commands can access this node, such as <c>10.0.0.0/8</c>. Client
@@ -223,6 +233,9 @@ public sealed class RaftClusterConfiguration
         IEnumerable<string> keys = configuration.GetSection(SectionName).GetChildren().Select(setting => setting.Key);
         if (keys.Contains(nameof(SecondarySecret), StringComparer.OrdinalIgnoreCase))
             SecondarySecret = section.Text(nameof(SecondarySecret)) ?? SecondarySecret;
+        const string AcceptsShort = nameof(AcceptsShortSecondarySecret);
+        if (keys.Contains(AcceptsShort, StringComparer.OrdinalIgnoreCase))
+            AcceptsShortSecondarySecret = section.Flag(AcceptsShort, AcceptsShortSecondarySecret);
         if (!isStrict)
             TolerateSimilarNames(configuration, section, parts);
         section.CheckNames();

@@ -6,6 +6,8 @@ namespace Catga.Cluster.Forwarding;
 /// <summary>The secret with which nodes prove that they belong to the cluster.</summary>
 internal sealed class ClusterSecret(IOptions<RaftClusterConfiguration> cluster, IOptions<RaftHostOptions> host)
 {
+    public const int MinLength = RaftHostOptionsValidator.MinSecretLength;
+
     /// <summary>
     /// The configured secret, or else the one that all nodes of the same user on this machine share; null when the
     /// nodes use certificates instead.
@@ -14,8 +16,13 @@ internal sealed class ClusterSecret(IOptions<RaftClusterConfiguration> cluster, 
         cluster.Value.Secret ?? host.Value.Secret ?? DefaultSecret.Find(cluster.Value.LocalAddress, host.Value.Tls);
 
     /// <summary>Another secret that callers may use while the secret is rotated; null if there is none.</summary>
-    public string? Secondary { get; } =
-        (cluster.Value.SecondarySecret ?? host.Value.SecondarySecret) is var text && !string.IsNullOrWhiteSpace(text)
+    /// <remarks>A placeholder such as "none" must not give access, so a short value needs an opt-in.</remarks>
+    public string? Secondary { get; } = FindSecondary(cluster.Value, host.Value) is { } text
+        && (text.Length >= MinLength || cluster.Value.AcceptsShortSecondarySecret)
             ? text
             : null;
+
+    /// <summary>Returns the configured secondary secret of any length; null if there is none.</summary>
+    public static string? FindSecondary(RaftClusterConfiguration cluster, RaftHostOptions host) =>
+        (cluster.SecondarySecret ?? host.SecondarySecret) is var text && !string.IsNullOrWhiteSpace(text) ? text : null;
 }

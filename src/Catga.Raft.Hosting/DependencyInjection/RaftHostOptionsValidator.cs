@@ -8,7 +8,7 @@ namespace Catga.Raft.Hosting;
 /// <param name="prefix">The path of the configuration section, including the last colon.</param>
 internal sealed class RaftHostOptionsValidator(string prefix) : IValidateOptions<RaftHostOptions>
 {
-    private const int MinSecretLength = 16;
+    internal const int MinSecretLength = 16;
     private const int Mebibyte = 1024 * 1024;
 
     public RaftHostOptionsValidator()

@@ -386,6 +386,12 @@ internal enum WarningCode
     /// <summary>The cluster secret ends with white space.</summary>
     SecretEndsWithWhiteSpace = 3901,
 
+    /// <summary>The cluster secret is too short.</summary>
+    ShortSecret = 7960,
+
+    /// <summary>The secondary cluster secret is too short.</summary>
+    ShortSecondarySecret = 7961,
+
     /// <summary>A message for one node reached another node.</summary>
     SharedNodeAddress = 7421,
 

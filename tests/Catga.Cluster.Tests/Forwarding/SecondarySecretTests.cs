@@ -46,6 +46,7 @@ public sealed class SecondarySecretTests
     [InlineData(HttpNode.Secret, "a third secret of many letters", false)]
     [InlineData(null, HttpNode.Secret, false)]
     [InlineData("", "", false)]
+    [InlineData("none", "none", false)]
     public async Task The_endpoints_for_commands_and_backups_accept_only_a_configured_secret(string? secondary, string used, bool isAccepted)
     {
         await using HttpNode node = await StartAsync(secondary);
