@@ -44,10 +44,20 @@ internal sealed class ClusterSymbols
     internal IEnumerable<AttributeData> OwnerAttributesOf(INamedTypeSymbol type) => type.GetAttributes()
         .Where(each => _toOwner is not null && Is(each.AttributeClass?.OriginalDefinition, _toOwner));
 
-    /// <summary>True when the handler or its assembly has an attribute that forwards requests.</summary>
-    internal bool IsForwarded(INamedTypeSymbol handler) =>
-        _forwardsAll || handler.GetAttributes().Any(each => Is(each.AttributeClass, _forward))
-        || OwnerAttributesOf(handler).Any();
+    /// <summary>The requests of a handler that can be forwarded, including those of the Mediator package.</summary>
+    internal IEnumerable<(ITypeSymbol Request, ITypeSymbol Answer)> ForwardedRequestsOf(INamedTypeSymbol handler) =>
+        (_forwardsAll || HasForward(handler) || OwnerAttributesOf(handler).Any() ? RequestsOf(handler) : [])
+            .Concat(MediatorMessagesOf(handler).Where(each => HasForward(each.Request)));
+
+    /// <summary>The requests, commands and queries of the Mediator package that a class handles.</summary>
+    internal static IEnumerable<(ITypeSymbol Request, ITypeSymbol Answer)> MediatorMessagesOf(
+        INamedTypeSymbol handler) => handler.IsAbstract ? [] : handler.AllInterfaces
+        .Where(each => each is
+        {
+            MetadataName: "IRequestHandler`2" or "ICommandHandler`2" or "IQueryHandler`2",
+            ContainingNamespace: { Name: "Mediator", ContainingNamespace.IsGlobalNamespace: true },
+        })
+        .Select(each => (each.TypeArguments[0], each.TypeArguments[1]));
 
     internal IEnumerable<(ITypeSymbol Request, ITypeSymbol Answer)> RequestsOf(INamedTypeSymbol handler) =>
         handler.IsAbstract ? [] : handler.AllInterfaces
@@ -67,6 +77,8 @@ internal sealed class ClusterSymbols
     /// </summary>
     internal static bool IsMediatorMessage(INamedTypeSymbol type) => type.AllInterfaces.Any(each =>
         each.ToDisplayString() is "Mediator.IBaseRequest" or "Mediator.IBaseCommand" or "Mediator.IBaseQuery");
+
+    private bool HasForward(ITypeSymbol type) => type.GetAttributes().Any(each => Is(each.AttributeClass, _forward));
 
     private static bool Is(ISymbol? one, ISymbol other) => SymbolEqualityComparer.Default.Equals(one, other);
 }

@@ -22,7 +22,7 @@ internal sealed class HttpContextAnalyzer() : ClassAnalyzer(Rule)
 
     protected override void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols)
     {
-        if (!symbols.IsForwarded(type) || symbols.RequestsOf(type).FirstOrDefault().Request is not { } request)
+        if (symbols.ForwardedRequestsOf(type).FirstOrDefault().Request is not { } request)
             return;
 
         foreach (IParameterSymbol parameter in type.InstanceConstructors.SelectMany(each => each.Parameters))

@@ -27,9 +27,9 @@ internal sealed class LostValueAnalyzer() : ClusterAnalyzer(Rule)
     private static void Analyze(SymbolStartAnalysisContext context, ClusterSymbols symbols)
     {
         var handler = (INamedTypeSymbol)context.Symbol;
-        if (handler.TypeKind != TypeKind.Class || !symbols.IsForwarded(handler))
+        if (handler.TypeKind != TypeKind.Class)
             return;
-        ITypeSymbol[] requests = [.. symbols.RequestsOf(handler).Select(each => each.Request)];
+        ITypeSymbol[] requests = [.. symbols.ForwardedRequestsOf(handler).Select(each => each.Request)];
         if (requests.Length == 0)
             return;
 

@@ -30,6 +30,8 @@ internal sealed class MisplacedAttributeAnalyzer() : ClassAnalyzer(Rule)
                 _ when symbols.RequestsOf(type).Any() || ClusterSymbols.HandlesEvents(type) => null,
                 _ when symbols.HandlesStreams(type) => (
                     "handles a stream", "use a request that returns a page, or remove the attribute"),
+                _ when ClusterSymbols.MediatorMessagesOf(type).Any() => (
+                    "is a handler of the Mediator package", "put the attribute on the message"),
                 _ => ("handles no request", "put the attribute on a request handler"),
             };
             if (problem is not { } reason || attribute.ApplicationSyntaxReference is not { } place)

@@ -19,10 +19,10 @@ internal sealed class UnserializableAnalyzer() : ClassAnalyzer(Rule)
 
     protected override void Analyze(SymbolAnalysisContext context, INamedTypeSymbol type, ClusterSymbols symbols)
     {
-        if (!symbols.IsForwarded(type) || type.Locations.FirstOrDefault() is not { } place)
+        if (type.Locations.FirstOrDefault() is not { } place)
             return;
 
-        foreach ((ITypeSymbol request, ITypeSymbol answer) in symbols.RequestsOf(type))
+        foreach ((ITypeSymbol request, ITypeSymbol answer) in symbols.ForwardedRequestsOf(type))
         {
             foreach (ITypeSymbol message in new[] { request, answer })
             {

@@ -1,6 +1,9 @@
-using System.Collections.Frozen;
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Catga.Dispatch;
+using Catga.Execution;
 
 namespace Catga.Cluster.Mediator;
 
@@ -8,8 +11,7 @@ namespace Catga.Cluster.Mediator;
 /// The messages with <see cref="ForwardToLeaderAttribute"/> that have a handler in this process. Other nodes can send
 /// no others.
 /// </summary>
-/// <param name="services">The services, in which <c>AddMediator</c> registers the handlers.</param>
-internal sealed class ForwardedMessages(IServiceCollection services)
+internal sealed class ForwardedMessages : IWrappedTargets
 {
     private static readonly Type[] HandlerTypes =
     [
@@ -18,13 +20,43 @@ internal sealed class ForwardedMessages(IServiceCollection services)
         typeof(global::Mediator.IQueryHandler<,>),
     ];
 
-    private readonly FrozenDictionary<string, ForwardedMessage> _messages = services
-        .Select(service => service.ServiceType)
-        .Where(type => type.IsConstructedGenericType && HandlerTypes.Contains(type.GetGenericTypeDefinition()))
-        .Select(type => new ForwardedMessage(type.GenericTypeArguments[0], type.GenericTypeArguments[1]))
-        .Where(message => message.Message.IsDefined(typeof(ForwardToLeaderAttribute), inherit: false))
-        .Distinct()
-        .ToFrozenDictionary(message => NameOf(message.Message), StringComparer.Ordinal);
+    private readonly JsonSerializerOptions _json;
+    private readonly ILookup<string, CommandTarget> _byName;
+    private readonly ILookup<string, CommandTarget> _byFormerName;
+
+    /// <summary>Finds the messages in the services, where <c>AddMediator</c> registers their handlers.</summary>
+    public ForwardedMessages(IServiceCollection services, JsonSerializerOptions json)
+    {
+        _json = json;
+        ForwardsContext = services.Any(service => service.ServiceType == typeof(MediatorContextCollector));
+        All =
+        [
+            .. services.Select(service => service.ServiceType)
+                .Where(type => type.IsConstructedGenericType && HandlerTypes.Contains(type.GetGenericTypeDefinition()))
+                .Where(handler => IsForwarded(handler.GenericTypeArguments[0]))
+                .DistinctBy(handler => handler.GenericTypeArguments[0])
+                .Select(handler => new Target(handler, ForwardsContext)
+                {
+                    NeedsLeader = true,
+                    FormerNames = MessageNames.FormerOf(handler.GenericTypeArguments[0]),
+                }),
+        ];
+        _byName = All.ToLookup(target => target.Name, StringComparer.Ordinal);
+        _byFormerName = All.SelectMany(target => target.FormerNames.Distinct(), (target, name) => (target, name))
+            .ToLookup(each => each.name, each => each.target, StringComparer.Ordinal);
+    }
+
+    public IReadOnlyList<CommandTarget> All { get; }
+
+    public bool ForwardsContext { get; }
+
+    /// <summary>The names that belong to more than one message, and therefore identify none.</summary>
+    internal IEnumerable<IGrouping<string, CommandTarget>> SharedNames => _byName
+        .Concat(_byFormerName.Where(former => !_byName.Contains(former.Key)))
+        .Where(targets => targets.Count() > 1);
+
+    internal static bool IsForwarded(Type message) =>
+        message.IsDefined(typeof(ForwardToLeaderAttribute), inherit: false);
 
     /// <summary>
     /// The name of a message between nodes: that of <see cref="MessageNameAttribute"/>, or the full name of the type.
@@ -32,9 +64,47 @@ internal sealed class ForwardedMessages(IServiceCollection services)
     internal static string NameOf(Type message) =>
         message.GetCustomAttribute<MessageNameAttribute>()?.Name ?? message.FullName!;
 
-    internal bool TryFind(string name, [NotNullWhen(true)] out ForwardedMessage? message) =>
-        _messages.TryGetValue(name, out message);
-}
+    public CommandTarget? Find(string name) =>
+        (_byName.Contains(name) ? _byName : _byFormerName)[name].ToArray() is [var only] ? only : null;
 
-/// <summary>The types of a message and of its response.</summary>
-internal sealed record ForwardedMessage(Type Message, Type Response);
+    public (string Name, byte[] Body)? Unwrap(string command, ReadOnlySpan<byte> body)
+    {
+        if (command != MediatorCommand.WrapperName)
+            return null;
+        try
+        {
+            var contract = (JsonTypeInfo<MediatorCommand>)_json.GetTypeInfo(typeof(MediatorCommand));
+            return JsonSerializer.Deserialize(body, contract)
+                is { Name: not null, Body.ValueKind: not JsonValueKind.Undefined } wrapper
+                ? (wrapper.Name, JsonMarshal.GetRawUtf8Value(wrapper.Body).ToArray())
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null; // The caller rejects it like any other unreadable command.
+        }
+    }
+
+    private sealed record Target(Type Handler, bool ForwardsContext) : CommandTarget(
+        NameOf(Handler.GenericTypeArguments[0]),
+        Handler.GenericTypeArguments[0],
+        Handler.GenericTypeArguments[1],
+        Handler)
+    {
+        internal override bool RestoresContext => ForwardsContext;
+
+        internal override async ValueTask<CatgaResult<object?>> SendAsync(
+            IServiceProvider scope, object command, CancellationToken cancellationToken)
+        {
+            try
+            {
+                return CatgaResult<object?>.Success(await scope.GetRequiredService<global::Mediator.ISender>()
+                    .Send(command, cancellationToken).ConfigureAwait(false));
+            }
+            catch (CatgaException refusal)
+            {
+                return refusal.Error;
+            }
+        }
+    }
+}

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Leadership;
+using Catga.Execution;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Mediator;
@@ -19,10 +20,12 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
     where TMessage : notnull, global::Mediator.IMessage
 {
     private readonly JsonSerializerOptions _json = options.Value.Json;
+    private readonly string _name = ForwardedMessages.NameOf(typeof(TMessage));
+    private readonly bool _usesMessageId = gate.WrappedTargets?.ForwardsContext == true;
 
     // Reuses the behavior that Catga's own handlers get for the same attribute.
     private readonly IPipelineBehavior<MediatorCommand, JsonElement>? _behavior =
-        typeof(TMessage).IsDefined(typeof(ForwardToLeaderAttribute), inherit: false)
+        ForwardedMessages.IsForwarded(typeof(TMessage))
             ? new ForwardToLeaderBehavior<MediatorCommand, JsonElement>(gate)
             : typeof(TMessage).IsDefined(typeof(LeaderOnlyAttribute), inherit: false)
                 ? new LeaderOnlyBehavior<MediatorCommand, JsonElement>(gate)
@@ -36,46 +39,40 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
         CancellationToken cancellationToken) =>
         _behavior is null
             ? next(message, cancellationToken)
-            : HandleOnLeaderAsync(_behavior, new Handling(message, next), cancellationToken);
+            : HandleOnLeaderAsync(_behavior, message, next, cancellationToken);
 
     private async ValueTask<TResponse> HandleOnLeaderAsync(
         IPipelineBehavior<MediatorCommand, JsonElement> behavior,
-        Handling handling,
+        TMessage message,
+        global::Mediator.MessageHandlerDelegate<TMessage, TResponse> next,
         CancellationToken cancellationToken)
     {
-        MediatorCommand command = new()
+        WrappedMessage wrapped = new()
         {
-            Name = ForwardedMessages.NameOf(typeof(TMessage)),
-            WriteBody = () => JsonSerializer.SerializeToElement(handling.Message, _json.GetTypeInfo(typeof(TMessage))),
+            Message = message,
+            Name = _name,
+            ResponseType = typeof(TResponse),
+            IsQuery = message is global::Mediator.IBaseQuery,
+            UsesMessageId = _usesMessageId,
         };
         CatgaResult<JsonElement> answer = await behavior
-            .HandleAsync(command, new HandleHere(handling), cancellationToken).ConfigureAwait(false);
+            .HandleAsync(new(wrapped, _json) { Name = _name }, new HandleHere(wrapped, next), cancellationToken)
+            .ConfigureAwait(false);
         JsonElement response = answer.GetValueOrThrow();
-        return handling.HasEndedHere
-            ? handling.Response!
+        return wrapped.HasResponse
+            ? (TResponse)wrapped.Response!
             : response.Deserialize((JsonTypeInfo<TResponse>)_json.GetTypeInfo(typeof(TResponse)))!;
     }
 
-    /// <summary>A message, and its response if this node handles it.</summary>
-    private sealed class Handling(TMessage message, global::Mediator.MessageHandlerDelegate<TMessage, TResponse> next)
+    private readonly struct HandleHere(
+        WrappedMessage wrapped, global::Mediator.MessageHandlerDelegate<TMessage, TResponse> next)
+        : INext<MediatorCommand, JsonElement>
     {
-        internal TMessage Message => message;
-
-        internal bool HasEndedHere { get; private set; }
-
-        internal TResponse? Response { get; private set; }
-
-        internal async ValueTask<CatgaResult<JsonElement>> RunAsync(CancellationToken cancellationToken)
+        public async ValueTask<CatgaResult<JsonElement>> InvokeAsync(
+            MediatorCommand request, CancellationToken cancellationToken)
         {
-            Response = await next(message, cancellationToken).ConfigureAwait(false);
-            HasEndedHere = true;
+            wrapped.Response = await next((TMessage)wrapped.Message, cancellationToken).ConfigureAwait(false);
             return default(JsonElement);
         }
-    }
-
-    private readonly struct HandleHere(Handling handling) : INext<MediatorCommand, JsonElement>
-    {
-        public ValueTask<CatgaResult<JsonElement>> InvokeAsync(
-            MediatorCommand request, CancellationToken cancellationToken) => handling.RunAsync(cancellationToken);
     }
 }

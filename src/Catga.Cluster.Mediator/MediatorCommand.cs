@@ -1,26 +1,42 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Catga.Execution;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Mediator;
 
 /// <summary>Takes a message of the Mediator package to the leader.</summary>
-[MessageName("catga.mediator.v1")]
-internal sealed class MediatorCommand : ICommand<JsonElement>
+[MessageName(WrapperName)]
+internal sealed class MediatorCommand : ICommand<JsonElement>, IMessageWrapper
 {
+    internal const string WrapperName = "catga.mediator.v1";
+
+    private readonly WrappedMessage? _wrapped;
+    private readonly JsonSerializerOptions? _json;
+
+    public MediatorCommand()
+    {
+    }
+
+    internal MediatorCommand(WrappedMessage wrapped, JsonSerializerOptions json) => (_wrapped, _json) = (wrapped, json);
+
     public required string Name { get; init; }
 
-    /// <summary>The message as JSON.</summary>
-    public JsonElement Body { get => WriteBody is null ? field : WriteBody(); init; }
+    /// <summary>The message as JSON. The sending node serializes it only if it is forwarded.</summary>
+    public JsonElement Body
+    {
+        get => _wrapped is { Message: var message }
+            ? JsonSerializer.SerializeToElement(message, _json!.GetTypeInfo(message.GetType()))
+            : field;
+        init;
+    }
 
-    /// <summary>Serializes the message on the sending node, only if it is forwarded.</summary>
-    [JsonIgnore]
-    public Func<JsonElement>? WriteBody { get; init; }
+    WrappedMessage? IMessageWrapper.Wrapped => _wrapped;
 }
 
-/// <summary>Sends the message through Mediator on the leader.</summary>
+/// <summary>Handles the commands of a custom forwarder. Catga's own protocol unwraps them earlier.</summary>
 internal sealed class MediatorCommandHandler(
-    ForwardedMessages messages, global::Mediator.ISender sender, IOptions<MessageSerializerOptions> options)
+    ForwardedMessages messages, IServiceProvider services, IOptions<MessageSerializerOptions> options)
     : IRequestHandler<MediatorCommand, JsonElement>
 {
     private readonly JsonSerializerOptions _json = options.Value.Json;
@@ -28,18 +44,15 @@ internal sealed class MediatorCommandHandler(
     public async ValueTask<CatgaResult<JsonElement>> HandleAsync(
         MediatorCommand request, CancellationToken cancellationToken)
     {
-        if (!messages.TryFind(request.Name, out ForwardedMessage? types))
+        if (messages.Find(request.Name) is not { } target)
             return ClusterErrors.UnknownMessage(request.Name);
-        try
-        {
-            object message = request.Body.Deserialize(_json.GetTypeInfo(types.Message))!;
-            object? response = await sender.Send(message, cancellationToken).ConfigureAwait(false);
-            return JsonSerializer.SerializeToElement(response, _json.GetTypeInfo(types.Response));
-        }
-        catch (CatgaException refusal)
-        {
-            return refusal.Error;
-        }
+
+        object message = request.Body.Deserialize(_json.GetTypeInfo(target.Type))!;
+        CatgaResult<object?> result =
+            await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
+        if (!result.IsSuccess)
+            return result.Error;
+        return JsonSerializer.SerializeToElement(result.Value, _json.GetTypeInfo(target.ResponseType));
     }
 }
 

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Catga.Cluster.DependencyInjection;
+using Catga.Execution;
 using Catga.Messaging;
+using Catga.Startup;
 
 namespace Catga.Cluster.Mediator;
 
@@ -29,10 +31,37 @@ public static class MediatorRegistrationExtensions
         // The first behavior wraps the others, which then run on the leader only.
         services.Insert(0, ServiceDescriptor.Singleton(
             typeof(global::Mediator.IPipelineBehavior<,>), typeof(LeaderBehavior<,>)));
-        services.AddSingleton(_ => new ForwardedMessages(services));
+        services.AddSingleton(provider => new ForwardedMessages(
+            services, provider.GetRequiredService<IOptions<MessageSerializerOptions>>().Value.Json));
+        services.AddSingleton<IWrappedTargets>(static provider => provider.GetRequiredService<ForwardedMessages>());
+        services.AddSingleton<IStartupCheck, ForwardedMessageCheck>();
         services.AddRequestHandler<MediatorCommand, JsonElement, MediatorCommandHandler>()
             .AddLeaderOnlyBehavior<MediatorCommand, JsonElement>();
         return services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, MediatorJson.Default));
+    }
+
+    /// <summary>
+    /// Forwards messages of the Mediator package with their IDs and with the values of the context hooks, like Catga's
+    /// own commands. Call this method on every node, after <see cref="AddMediatorCluster"/>.
+    /// </summary>
+    /// <remarks>
+    /// If a follower repeats a message with the same <see cref="IIdentified.MessageId"/>, the leader returns its
+    /// recorded reply. An <see cref="IContextHook"/> gets the sender's scope only if Mediator has a scoped lifetime.
+    /// </remarks>
+    /// <param name="services">The service collection.</param>
+    /// <returns>The same service collection.</returns>
+    public static IServiceCollection AddMediatorContextForwarding(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (!services.Any(service => service.ServiceType == typeof(ForwardedMessages)))
+            services.AddMediatorCluster();
+        if (services.Any(service => service.ServiceType == typeof(MediatorContextCollector)))
+            return services;
+
+        // This behavior must run before the one that forwards the message.
+        services.Insert(0, ServiceDescriptor.Transient(
+            typeof(global::Mediator.IPipelineBehavior<,>), typeof(MediatorContextBehavior<,>)));
+        return services.AddSingleton<MediatorContextCollector>();
     }
 }

@@ -298,6 +298,7 @@ public static class ClusterRegistrationExtensions
         {
             RequestsForOwners = forOwners.Count > 0 ? forOwners : null,
             FormerLeaderCommandCheck = provider.GetRequiredService<FormerLeaderCommandCheck>(),
+            WrappedTargets = provider.GetService<IWrappedTargets>(),
         };
     }
 }

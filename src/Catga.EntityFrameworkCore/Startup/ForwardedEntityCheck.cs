@@ -2,6 +2,7 @@ using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
@@ -17,7 +18,8 @@ internal sealed class ForwardedEntityCheck(
     ApplicationDatabase database,
     IOptions<MessageSerializerOptions> messageOptions,
     IServiceProvider services,
-    RuntimeWarnings? runtimeWarnings = null) : IStartupCheck
+    RuntimeWarnings? runtimeWarnings = null,
+    IWrappedTargets? wrapped = null) : IStartupCheck
 {
     private const string Consequence = "handler gets an untracked copy, so a change is lost or the entity is inserted "
         + "again. Pass the entity's ID or its values, and load or create it in the handler.";
@@ -28,23 +30,29 @@ internal sealed class ForwardedEntityCheck(
     public async ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         WarningFilter warnings = new(services);
-        Route[] routes = [.. catalog.Routes.Where(route => !route.IsInternal && warnings.Allows(CodeOf(route)))];
-        if (routes.Length == 0)
+        (Type Type, WarningCode Code)[] messages =
+        [
+            .. catalog.Routes.Where(route => !route.IsInternal)
+                .Select(route => (Type: route.MessageType, Code: CodeOf(route)))
+                .Concat(wrapped?.All.Select(each => (each.Type, Code: WarningCode.LeaderCommandContainsEntity)) ?? [])
+                .Where(message => warnings.Allows(message.Code)),
+        ];
+        if (messages.Length == 0)
             return;
 
         List<string> forLeader = [];
         AsyncServiceScope scope = database.Open(out DbContext context);
         await using (scope.ConfigureAwait(false))
         {
-            foreach (Route route in routes)
+            foreach ((Type type, WarningCode code) in messages)
             {
-                if (CalledMethodFinder.Try(() => FindEntity(route.MessageType, context.Model)) is not { } entity)
+                if (CalledMethodFinder.Try(() => FindEntity(type, context.Model)) is not { } entity)
                     continue;
 
-                if (CodeOf(route) == WarningCode.LeaderCommandContainsEntity)
-                    forLeader.Add($"{TypeNames.Of(route.MessageType)} ({entity.Name})");
+                if (code == WarningCode.LeaderCommandContainsEntity)
+                    forLeader.Add($"{TypeNames.Of(type)} ({entity.Name})");
                 else
-                    WarnWhenSerialized(route.MessageType, entity);
+                    WarnWhenSerialized(type, entity);
             }
         }
 

@@ -1,3 +1,4 @@
+using Catga.Execution;
 using Catga.Messaging;
 
 namespace Catga.Cluster;
@@ -57,12 +58,14 @@ public sealed record CommandContext
 
     /// <summary>Creates the context of a request that does not have one yet.</summary>
     internal static CommandContext Of(
-        object? request, TimeSpan timeout, CommandCallerResolver caller, TimeProvider clock) => new()
+        object? request, TimeSpan timeout, CommandCallerResolver caller, TimeProvider clock)
     {
-        CommandId = request is IIdentified { MessageId: var id } && id != Guid.Empty
-            ? id
-            : Guid.CreateVersion7(clock.GetUtcNow()),
-        Timeout = timeout,
-        Caller = request is IIdentified identified ? caller.NameFor(identified.MessageId) : caller.Name,
-    };
+        Guid? messageId = WrappedMessage.FindIdentified(request)?.MessageId;
+        return new()
+        {
+            CommandId = messageId is { } id && id != Guid.Empty ? id : Guid.CreateVersion7(clock.GetUtcNow()),
+            Timeout = timeout,
+            Caller = messageId is null ? caller.Name : caller.NameFor(messageId.Value),
+        };
+    }
 }

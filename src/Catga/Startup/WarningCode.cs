@@ -392,6 +392,12 @@ internal enum WarningCode
     /// <summary>The secondary cluster secret is too short.</summary>
     ShortSecondarySecret = 7961,
 
+    /// <summary>Messages of the Mediator package are forwarded without their IDs or the values of hooks.</summary>
+    MediatorContextNotForwarded = 7962,
+
+    /// <summary>Two forwarded messages of the Mediator package have the same name.</summary>
+    SharedMediatorMessageName = 7963,
+
     /// <summary>A message for one node reached another node.</summary>
     SharedNodeAddress = 7421,
 

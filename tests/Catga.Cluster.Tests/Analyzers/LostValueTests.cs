@@ -41,6 +41,29 @@ public sealed class LostValueTests
     public async Task A_handler_that_is_not_forwarded_is_not_reported() => Assert.Empty(
         await SayAboutAsync("internal int Ribbons { get; init; }", "return new(request.Ribbons);", "[LeaderOnly]"));
 
+    [Theory]
+    [InlineData("[ForwardToLeader]", "", "CATGA101 CATGA103 CATGA105")]
+    [InlineData("[LeaderOnly]", "", "")]
+    [InlineData("", "[ForwardToLeader]", "CATGA102")]
+    public async Task A_message_of_the_Mediator_package_gets_the_same_diagnostics(string onMessage, string onHandler, string expected)
+    {
+        string[] said = await ClusterAnalyzerTest.SayAboutAsync($$"""
+            {{onMessage}}
+            public sealed record Wrap(Stream Paper) : Mediator.ICommand<int>
+            {
+                internal int Ribbons { get; init; }
+            }
+
+            {{onHandler}}
+            internal sealed class WrapHandler(IHttpContextAccessor http) : Mediator.ICommandHandler<Wrap, int>
+            {
+                public ValueTask<int> Handle(Wrap command, CancellationToken cancellationToken) => new(command.Ribbons);
+            }
+            """);
+
+        Assert.Equal(expected, string.Join(' ', said.Select(line => line.Split(':')[0])));
+    }
+
     private static Task<string[]> SayAboutAsync(string member, string body, string attribute = "[ForwardToLeader]") =>
         ClusterAnalyzerTest.SayAboutAsync($$"""
             using System.Text.Json;

@@ -16,21 +16,22 @@ public sealed class ArrivalTests
     private const int ValuesOfEach = 3;
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(1, Library.Catga)]
+    [InlineData(2, Library.Catga)]
+    [InlineData(1, Library.Mediator)]
     [Trait("Suite", "Full")]
-    public async Task A_value_reaches_the_leader_from_another_node_and_comes_back(int seed)
+    public async Task A_value_reaches_the_leader_from_another_node_and_comes_back(int seed, Library library)
     {
         SampleValues samples = new(seed);
         ValueRoundTrip[] roundTrips = Choose(samples, out Type[] types);
-        await using RealCluster cluster = await RealCluster.StartAsync(2, builder => Register(builder.Services, roundTrips));
+        await using RealCluster cluster = await RealCluster.StartAsync(2, builder => Register(builder.Services, roundTrips, library));
         WebApplication leader = await cluster.LeaderAsync();
         IServiceProvider follower = cluster.Nodes.First(node => node != leader).Services;
         Arrival arrival = leader.Services.GetRequiredService<Arrival>();
 
         await CheckAsync(seed, samples, types, async (index, value) =>
         {
-            object? answer = await roundTrips[index].ForwardAsync(follower, value);
+            object? answer = await roundTrips[index].ForwardAsync(follower, library, value);
             Assert.True(SameValue.Is(value, arrival.Value), $"Seed {seed}: the leader got another {types[index]}.");
             return answer;
         });
@@ -64,7 +65,7 @@ public sealed class ArrivalTests
         SampleValues samples = new(seed);
         ValueRoundTrip[] roundTrips = Choose(samples, out Type[] types);
         ServiceCollection services = [];
-        Register(services.AddLogging().AddInMemoryOutbox().AddInMemoryInbox(), roundTrips);
+        Register(services.AddLogging().AddInMemoryOutbox().AddInMemoryInbox(), roundTrips, Library.Catga);
         await using ServiceProvider node = services.BuildServiceProvider();
 
         await CheckAsync(seed, samples, types, async (index, value) =>
@@ -81,11 +82,11 @@ public sealed class ArrivalTests
         return [.. types.Select(ValueRoundTrip.Of)];
     }
 
-    private static void Register(IServiceCollection services, ValueRoundTrip[] roundTrips)
+    private static void Register(IServiceCollection services, ValueRoundTrip[] roundTrips, Library library)
     {
         services.AddSingleton<Arrival>();
         foreach (ValueRoundTrip roundTrip in roundTrips)
-            roundTrip.Register(services);
+            roundTrip.Register(services, library);
     }
 
     private static async Task CheckAsync(

@@ -8,53 +8,67 @@ namespace Catga.Cluster.Tests.Values;
 /// <summary>The warnings that the leader logs for commands that are sent locally.</summary>
 public sealed class LocalCommandTests
 {
-    [Fact]
-    public async Task A_sequence_is_not_enumerated_and_a_getter_is_not_called()
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task A_sequence_is_not_enumerated_and_a_getter_is_not_called(Library library)
     {
         int calls = 0;
 
-        string[] warnings = await SendAsync(new Lazily(Enumerable.Range(0, 3).Select(_ => calls++)));
+        string[] warnings = await SendAsync(library, new Lazily(Enumerable.Range(0, 3).Select(_ => calls++)));
 
         Assert.Equal(0, calls);
         Assert.Empty(warnings);
     }
 
-    [Fact]
-    public async Task Many_small_items_count_towards_the_size() => Assert.Contains(
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task Many_small_items_count_towards_the_size(Library library) => Assert.Contains(
         "Cluster:Forwarding:MaxRequestBytes",
-        Assert.Single(await SendAsync(Enumerable.Range(0, 100_000).Select(each => new Part { Name = "a small part" }).ToList())));
+        Assert.Single(await SendAsync(library, Enumerable.Range(0, 100_000).Select(each => new Part { Name = "a small part" }).ToList())));
 
-    [Fact]
-    public async Task Values_that_would_survive_forwarding_cause_no_warning() => Assert.Empty(await SendAsync(new Part
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task Values_that_would_survive_forwarding_cause_no_warning(Library library) => Assert.Empty(await SendAsync(library, new Part
     {
         Name = new('x', 900_000), Note = "not sent on purpose", Inner = new(),
     }));
 
-    [Fact]
-    public async Task A_hidden_member_of_an_inner_object_is_reported() => Assert.Contains(
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task A_hidden_member_of_an_inner_object_is_reported(Library library) => Assert.Contains(
         "Part.Secret is not part of the JSON",
-        Assert.Single(await SendAsync(new[] { new Part { Inner = new() { Secret = 1 } } })));
+        Assert.Single(await SendAsync(library, new[] { new Part { Inner = new() { Secret = 1 } } })));
 
-    [Fact]
-    public async Task A_cycle_is_reported()
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task A_cycle_is_reported(Library library)
     {
         Part part = new();
         part.Inner = new() { Inner = part };
 
-        Assert.Contains("Part.Inner refers to an object that contains it", Assert.Single(await SendAsync(part)));
+        Assert.Contains("Part.Inner refers to an object that contains it", Assert.Single(await SendAsync(library, part)));
     }
 
-    [Fact]
-    public async Task A_value_of_a_derived_class_is_reported() =>
-        Assert.Contains("[JsonDerivedType]", Assert.Single(await SendAsync<Shape>(new Circle(2))));
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task A_value_of_a_derived_class_is_reported(Library library) =>
+        Assert.Contains("[JsonDerivedType]", Assert.Single(await SendAsync<Shape>(library, new Circle(2))));
 
-    [Fact]
-    public async Task With_the_attribute_the_leader_rejects_a_value_that_forwarding_would_lose()
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task With_the_attribute_the_leader_rejects_a_value_that_forwarding_would_lose(Library library)
     {
-        await using HttpNode node = await StartAsync<Exactly<Part>>();
+        await using HttpNode node = await StartAsync<Exactly<Part>>(library);
 
-        CatgaResult<Unit> whole = await node.Mediator.SendAsync(new Exactly<Part>(new()));
-        CatgaResult<Unit> lossy = await node.Mediator.SendAsync(new Exactly<Part>(new() { Secret = 1 }));
+        CatgaResult<Unit> whole = await node.Services.SendAsync(library, new Exactly<Part>(new()));
+        CatgaResult<Unit> lossy = await node.Services.SendAsync(library, new Exactly<Part>(new() { Secret = 1 }));
 
         Assert.True(whole.IsSuccess);
         Assert.Equal(CatgaErrorCodes.Invalid, lossy.Error?.Code);
@@ -72,27 +86,29 @@ public sealed class LocalCommandTests
         Assert.Contains("Call AddCatga()", failure.Message);
     }
 
-    private static async Task<string[]> SendAsync<T>(T value)
+    private static async Task<string[]> SendAsync<T>(Library library, T value)
     {
-        await using HttpNode node = await StartAsync<Holding<T>>();
-        Assert.True((await node.Mediator.SendAsync<Holding<T>, Unit>(new(value))).IsSuccess);
+        await using HttpNode node = await StartAsync<Holding<T>>(library);
+        Assert.True((await node.Services.SendAsync(library, new Holding<T>(value))).IsSuccess);
         return [.. node.Log.Lines.Where(line => line.Contains("behaves differently"))];
     }
 
-    private static async Task<HttpNode> StartAsync<T>()
-        where T : IRequest<Unit>
+    private static async Task<HttpNode> StartAsync<T>(Library library)
+        where T : IMessageOfBoth<Unit>
     {
         HttpNode node = await HttpNode.StartAsync(
             FreePorts.Endpoints(1)[0],
-            builder => builder.Services.AddRequestHandler<T, Unit, Accepting<T>>().AddForwardToLeaderBehavior<T, Unit>());
+            builder => builder.Services.AddForwarded<T, Unit, Accepting<T>>(library));
         node.Host.Leads(term: 1);
         return node;
     }
 
-    internal sealed record Holding<T>(T Value) : ICommand;
+    [ForwardToLeader]
+    internal sealed record Holding<T>(T Value) : IMessageOfBoth<Unit>;
 
     [RefuseLostValues]
-    internal sealed record Exactly<T>(T Value) : ICommand;
+    [ForwardToLeader]
+    internal sealed record Exactly<T>(T Value) : IMessageOfBoth<Unit>;
 
     internal sealed record Lazily(IEnumerable<int> Numbers)
     {

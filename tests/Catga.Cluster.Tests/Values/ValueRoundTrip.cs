@@ -1,4 +1,3 @@
-using Catga.Cluster.DependencyInjection;
 using Catga.Inbox;
 using Catga.Messaging;
 using Catga.Outbox;
@@ -15,10 +14,10 @@ internal abstract class ValueRoundTrip
     internal static ValueRoundTrip Of(Type type) =>
         (ValueRoundTrip)Activator.CreateInstance(typeof(ValueRoundTrip<>).MakeGenericType(type))!;
 
-    internal abstract void Register(IServiceCollection services);
+    internal abstract void Register(IServiceCollection services, Library library);
 
     /// <summary>Sends a command from a follower to the leader, and returns the value in the response.</summary>
-    internal abstract Task<object?> ForwardAsync(IServiceProvider follower, object? value);
+    internal abstract Task<object?> ForwardAsync(IServiceProvider follower, Library library, object? value);
 
     /// <summary>Sends a notification from a follower to the leader, whose handler keeps it.</summary>
     internal abstract Task BroadcastAsync(IServiceProvider follower, object? value);
@@ -34,15 +33,13 @@ internal abstract class ValueRoundTrip
 
 internal sealed class ValueRoundTrip<T> : ValueRoundTrip
 {
-    internal override void Register(IServiceCollection services) => services
-        .AddRequestHandler<Carry<T>, Carried<T>, CarryHandler<T>>()
-        .AddForwardToLeaderBehavior<Carry<T>, Carried<T>>()
+    internal override void Register(IServiceCollection services, Library library) => services
+        .AddForwarded<Carry<T>, Carried<T>, CarryHandler<T>>(library)
         .AddNotificationHandler<Carried<T>, CarriedHandler<T>>();
 
-    internal override async Task<object?> ForwardAsync(IServiceProvider follower, object? value)
+    internal override async Task<object?> ForwardAsync(IServiceProvider follower, Library library, object? value)
     {
-        CatgaResult<Carried<T>> answer = await follower.GetRequiredService<IMediator>()
-            .SendAsync<Carry<T>, Carried<T>>(new((T)value!), Cancelled);
+        CatgaResult<Carried<T>> answer = await follower.SendAsync(library, new Carry<T>((T)value!));
         return answer.IsSuccess ? answer.Value.Value : throw new RefusedException(answer.Error);
     }
 
@@ -88,7 +85,8 @@ internal sealed class ValueRoundTrip<T> : ValueRoundTrip
     }
 }
 
-internal sealed record Carry<T>(T Value) : ICommand<Carried<T>>;
+[ForwardToLeader]
+internal sealed record Carry<T>(T Value) : IMessageOfBoth<Carried<T>>;
 
 internal sealed record Carried<T>(T Value) : INotification;
 

@@ -64,10 +64,12 @@ internal sealed class NodeProcess : IAsyncDisposable
         return await response.Content.ReadFromJsonAsync<PlacedOrder>(Cancelled);
     }
 
-    internal async Task<(HttpStatusCode Status, string Content)> CloseShopAsync()
+    internal Task<(HttpStatusCode Status, string Content)> CloseShopAsync() => PostAsync("/close");
+
+    internal async Task<(HttpStatusCode Status, string Content)> PostAsync(string path)
     {
         using HttpResponseMessage response =
-            await _http.PostAsync(new Uri("/close", UriKind.Relative), content: null, Cancelled);
+            await _http.PostAsync(new Uri(path, UriKind.Relative), content: null, Cancelled);
         return (response.StatusCode, await response.Content.ReadAsStringAsync(Cancelled));
     }
 

@@ -45,6 +45,18 @@ public sealed class ThreeNodesTests : IAsyncLifetime
         Assert.Distinct(names);
     }
 
+    [Fact]
+    public async Task Every_node_rejects_a_message_that_would_lose_a_value()
+    {
+        await FindLeaderAsync();
+
+        foreach (NodeProcess node in _nodes)
+        {
+            Assert.Equal(HttpStatusCode.OK, (await node.PostAsync("/reserve")).Status);
+            Assert.Contains("ReserveItem.Tenant is not part of the JSON", (await node.PostAsync("/reserve?tenant=north")).Content);
+        }
+    }
+
     private Task<NodeProcess> FindLeaderAsync() => Poll.UntilAsync("all nodes know the same leader", async () =>
     {
         string?[] leaders = await Task.WhenAll(_nodes.Select(node => node.FindLeaderAsync()));

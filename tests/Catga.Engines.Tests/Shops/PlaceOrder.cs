@@ -1,10 +1,12 @@
 using Catga.Cluster;
+using Catga.Cluster.Tests.Values;
 using Microsoft.AspNetCore.Http;
 
 namespace Catga.Engines.Tests.Shops;
 
+[ForwardToLeader]
 internal sealed record PlaceOrder(string Customer, string Item, string Note = "", int ReceiptLetters = 0)
-    : ICommand<Receipt>;
+    : IMessageOfBoth<Receipt>;
 
 internal sealed record Receipt(string Item, string? User, int NoteLetters, string Text);
 

@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Cluster.Tests.Values;
 using Catga.Engines.Tests.Harness;
 using Catga.Engines.Tests.Shops;
 using Catga.TestKit.Waiting;
@@ -12,28 +13,37 @@ public sealed class ForwardingLimits(Servers servers)
 {
     [Theory]
     [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes")]
+    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes", Library.Mediator)]
+    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", Library.Mediator, Traits = ["Suite", "Full"])]
     [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", Traits = ["Suite", "Full"])]
-    public async Task A_single_node_runs_a_command_that_is_too_large_to_forward_and_warns_once(int sent, int answered, string setting)
+    public async Task A_single_node_runs_a_command_that_is_too_large_to_forward_and_warns_once(
+        int sent, int answered, string setting, Library library = Library.Catga)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1);
+        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: (_, builder) => Add(builder, library));
         (ShopNode node, _) = await shop.ElectAsync();
         PlaceOrder large = new("ann", "tea", new('n', sent), answered);
 
         CatgaResult<Receipt>[] orders =
-            [await node.SendAsync(new PlaceOrder("ann", "tea")), await node.SendAsync(large), await node.SendAsync(large)];
+        [
+            await node.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea")),
+            await node.Application.Services.SendAsync(library, large),
+            await node.Application.Services.SendAsync(library, large),
+        ];
 
         Assert.All(orders, order => Assert.True(order.IsSuccess, $"{order.Error}"));
         Assert.Contains(setting, Assert.Single(node.Warnings, line => line.Contains(nameof(PlaceOrder))));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
     [Trait("Suite", "Full")]
-    public async Task A_single_node_runs_a_command_that_is_too_slow_to_forward_and_warns()
+    public async Task A_single_node_runs_a_command_that_is_too_slow_to_forward_and_warns(Library library)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: AllowTwoSeconds);
+        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
         (ShopNode node, _) = await shop.ElectAsync();
 
-        CatgaResult<Unit> baked = await node.SendAsync(new Bake(TimeSpan.FromSeconds(2.5)));
+        CatgaResult<Unit> baked = await node.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(2.5)));
 
         Assert.True(baked.IsSuccess, $"{baked.Error}");
         Assert.Contains("Cluster:Forwarding:Timeout", Assert.Single(node.Warnings, line => line.Contains(nameof(Bake))));
@@ -43,13 +53,14 @@ public sealed class ForwardingLimits(Servers servers)
     [Trait("Suite", "Full")]
     [InlineData(Engine.Raft)]
     [InlineData(Engine.Database)]
-    public async Task A_follower_reports_the_size_limit(Engine engine)
+    [InlineData(Engine.Raft, Library.Mediator)]
+    public async Task A_follower_reports_the_size_limit(Engine engine, Library library = Library.Catga)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3);
+        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) => Add(builder, library));
         (_, ShopNode follower) = await shop.ElectAsync();
 
-        CatgaResult<Receipt> sent = await follower.SendAsync(new PlaceOrder("ann", "tea", new('n', 2_000_000)));
-        CatgaResult<Receipt> answered = await follower.SendAsync(new PlaceOrder("ann", "tea", "", 20_000_000));
+        CatgaResult<Receipt> sent = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", new('n', 2_000_000)));
+        CatgaResult<Receipt> answered = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", "", 20_000_000));
 
         Assert.Contains("Cluster:Forwarding:MaxRequestBytes", sent.Error?.Message);
         Assert.Contains("Cluster:Forwarding:MaxReplyBytes", answered.Error?.Message);
@@ -60,25 +71,35 @@ public sealed class ForwardingLimits(Servers servers)
     [Trait("Suite", "Full")]
     [InlineData(Engine.Raft)]
     [InlineData(Engine.Database)]
-    public async Task A_follower_reports_the_time_limit(Engine engine)
+    [InlineData(Engine.Raft, Library.Mediator)]
+    public async Task A_follower_reports_the_time_limit(Engine engine, Library library = Library.Catga)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: AllowTwoSeconds);
+        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
         (_, ShopNode follower) = await shop.ElectAsync();
 
-        CatgaResult<Unit> baked = await follower.SendAsync(new Bake(TimeSpan.FromSeconds(4)));
+        CatgaResult<Unit> baked = await follower.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(4)));
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, baked.Error?.Code);
         Assert.Contains("Cluster:Forwarding:Timeout", baked.Error!.Message);
     }
 
-    private static void AllowTwoSeconds(int _, WebApplicationBuilder builder)
+    // AddCatga() has already registered the handlers for Catga.
+    private static WebApplicationBuilder Add(WebApplicationBuilder builder, Library library)
+    {
+        if (library == Library.Mediator)
+            builder.Services.AddForwarded<PlaceOrder, Receipt, PlaceOrderHandler>(library).AddForwarded<Bake, Unit, BakeHandler>(library);
+        return builder;
+    }
+
+    private static void AllowTwoSeconds(WebApplicationBuilder builder)
     {
         builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:02";
         builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:01";
     }
 }
 
-internal sealed record Bake(TimeSpan Duration) : ICommand;
+[ForwardToLeader]
+internal sealed record Bake(TimeSpan Duration) : ICommand, IMessageOfBoth<Unit>;
 
 [ForwardToLeader]
 internal sealed class BakeHandler : IRequestHandler<Bake>

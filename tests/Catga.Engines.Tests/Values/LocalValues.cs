@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Cluster.Tests.Values;
 using Catga.Engines.Tests.Harness;
 
 namespace Catga.Engines.Tests.Values;
@@ -7,39 +8,47 @@ namespace Catga.Engines.Tests.Values;
 [Trait("Kind", "Elections")]
 public sealed class LocalValues(Servers servers)
 {
-    [Fact]
-    public async Task A_single_node_warns_once_of_an_internal_property_and_of_a_value_that_is_declared_as_object()
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task A_single_node_warns_once_of_an_internal_property_and_of_a_value_that_is_declared_as_object(Library library)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1);
+        await using Deployment shop = await StartAsync(library);
         (ShopNode node, _) = await shop.ElectAsync();
         WrapParcel parcel = new(new() { ["gift"] = true }) { Ribbons = 2 };
 
-        await node.SendAsync(parcel);
-        CatgaResult<string> wrapped = await node.SendAsync(parcel);
+        await node.Application.Services.SendAsync(library, parcel);
+        CatgaResult<string> wrapped = await node.Application.Services.SendAsync(library, parcel);
 
         Assert.Equal("2 True", wrapped.Value);
         Assert.Single(node.Warnings, line => line.Contains("WrapParcel.Ribbons"));
         Assert.Single(node.Warnings, line => line.Contains("WrapParcel.Values") && line.Contains("JsonElement"));
     }
 
-    [Fact]
-    public async Task A_single_node_does_not_warn_if_nothing_would_be_lost()
+    [Theory]
+    [InlineData(Library.Catga)]
+    [InlineData(Library.Mediator)]
+    public async Task A_single_node_does_not_warn_if_nothing_would_be_lost(Library library)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1);
+        await using Deployment shop = await StartAsync(library);
         (ShopNode node, _) = await shop.ElectAsync();
 
-        await node.SendAsync(new WrapParcel([]));
+        await node.Application.Services.SendAsync(library, new WrapParcel([]));
 
         Assert.DoesNotContain(node.Warnings, line => line.Contains(nameof(WrapParcel)));
     }
+
+    private Task<Deployment> StartAsync(Library library) => Deployment.StartAsync(
+        servers, Engine.Raft, 1, configure: (_, builder) => builder.Services.AddForwarded<WrapParcel, string, WrapParcelHandler>(library));
 }
 
-internal sealed record WrapParcel(Dictionary<string, object> Values) : ICommand<string>
+[ForwardToLeader]
+internal sealed record WrapParcel(Dictionary<string, object> Values) : IMessageOfBoth<string>
 {
     internal int Ribbons { get; init; }
 }
 
-[ForwardToLeader]
+[NotRegistered]
 internal sealed class WrapParcelHandler : IRequestHandler<WrapParcel, string>
 {
     public ValueTask<CatgaResult<string>> HandleAsync(WrapParcel request, CancellationToken cancellationToken) =>

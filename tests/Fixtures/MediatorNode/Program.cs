@@ -13,6 +13,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Critical);
 builder.Services.AddMediator();
 builder.Services.AddMediatorCluster();
+builder.Services.AddMediatorContextForwarding();
 
 WebApplication app = builder.Build();
 app.UseExceptionHandler(new ExceptionHandlerOptions { ExceptionHandler = AnswerAsync });
@@ -20,6 +21,8 @@ app.MapGet("/leader", (IClusterCoordinator cluster) => cluster.LeaderEndpoint ??
 app.MapGet("/node", async (ISender sender) => await sender.Send(new GetNode()));
 app.MapPost("/orders/{item}", async (string item, ISender sender) => await sender.Send(new PlaceOrder(item)));
 app.MapPost("/close", async (ISender sender) => await sender.Send(new CloseShop()));
+app.MapPost("/reserve", async (string? tenant, ISender sender) =>
+    await sender.Send(new ReserveItem("tea") { Tenant = tenant }));
 app.Run();
 
 // A refusal of the cluster arrives as an exception, as the users of Mediator expect it.

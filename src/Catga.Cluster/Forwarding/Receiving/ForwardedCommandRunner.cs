@@ -24,7 +24,8 @@ internal sealed class ForwardedCommandRunner(
     TimeProvider clock,
     ILogger<ForwardedCommandRunner> logger,
     IRecordsReplies? transactions = null,
-    RuntimeWarnings? runtimeWarnings = null)
+    RuntimeWarnings? runtimeWarnings = null,
+    IWrappedTargets? wrapped = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
@@ -117,7 +118,7 @@ internal sealed class ForwardedCommandRunner(
     private async ValueTask<ForwardedCommandResponse> FindOrRunAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
-        CommandTarget? target = targets.FindForwarded(command.Message);
+        CommandTarget? target = FindTarget(ref command);
         if (command.Owner is not null && target?.NeedsOwner != true)
             return ForwardedCommandResponse.NotExecuted(ClusterErrors.UnknownMessage(command.AsSent().Message));
         if (target is null)
@@ -165,6 +166,17 @@ internal sealed class ForwardedCommandRunner(
             return answer;
         versions.Report(command.Message, differences);
         return answer with { Differences = differences };
+    }
+
+    /// <summary>Finds the handler of a command. A wrapper is replaced by the message that it contains.</summary>
+    private CommandTarget? FindTarget(ref ForwardedCommand command)
+    {
+        if (wrapped?.Unwrap(command.Message, command.Body.Span) is not { } message)
+            return targets.FindForwarded(command.Message);
+
+        bool hasNoMessageId = command.HasNoMessageId || !wrapped.ForwardsContext;
+        command = command with { Message = message.Name, Body = message.Body, HasNoMessageId = hasNoMessageId };
+        return wrapped.Find(message.Name);
     }
 
     private async ValueTask<ForwardedCommandResponse> RunOnceAsync(

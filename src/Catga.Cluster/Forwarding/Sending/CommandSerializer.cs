@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Forwarding.Values;
+using Catga.Execution;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Http.Features.Authentication;
 
@@ -36,8 +37,9 @@ internal sealed class CommandSerializer(
     public CatgaError? Write(object request, Type responseType, CommandContext context, out ForwardedCommand? command)
     {
         command = null;
-        Type type = request.GetType();
-        if (FindUnserializable(type, responseType) is { } unknown)
+        WrappedMessage? wrapped = WrappedMessage.In(request);
+        Type type = (wrapped?.Message ?? request).GetType();
+        if (FindUnserializable(type, wrapped?.ResponseType ?? responseType) is { } unknown)
             return unknown;
 
         // A message of a bus has its own limit.
@@ -47,7 +49,7 @@ internal sealed class CommandSerializer(
         byte[]? body;
         try
         {
-            body = SizeLimitedJsonWriter.Write(request, _json.GetTypeInfo(type), limit);
+            body = SizeLimitedJsonWriter.Write(request, _json.GetTypeInfo(request.GetType()), limit);
         }
         catch (Exception failure)
         {
@@ -55,16 +57,17 @@ internal sealed class CommandSerializer(
             return CatgaError.Invalid($"{type} cannot be sent as JSON, so nothing was sent. {failure.Message}");
         }
 
+        string name = registry.GetName(request.GetType());
         if (body is null)
-            return ClusterErrors.TooLarge(registry.GetName(type), limit, "Cluster:Forwarding:MaxRequestBytes");
+            return ClusterErrors.TooLarge(wrapped?.Name ?? name, limit, "Cluster:Forwarding:MaxRequestBytes");
 
-        _observers.Notify(request);
+        _observers.Notify(wrapped?.Message ?? request);
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
         ForwardedCommand written = new()
         {
             CommandId = context.CommandId,
-            HasNoMessageId = request is IIdentified { MessageId: var id } && id == Guid.Empty,
-            Message = registry.GetName(type),
+            HasNoMessageId = WrappedMessage.FindIdentified(request)?.MessageId == Guid.Empty,
+            Message = name,
             Body = body,
             RefusesLostValues = values.RefusesLostValues(type),
             IsRepeatable = request is IIdempotentRequest,
@@ -91,10 +94,12 @@ internal sealed class CommandSerializer(
 
     /// <summary>Reads the result from a node's response.</summary>
     /// <exception cref="Exception">The handler threw an exception of a registered type.</exception>
-    public CatgaResult<TResponse> Read<TResponse>(ForwardedCommand command, ForwardedCommandResponse answer)
+    public CatgaResult<TResponse> Read<TResponse>(
+        ForwardedCommand command, ForwardedCommandResponse answer, WrappedMessage? wrapped = null)
     {
+        string message = wrapped?.Name ?? command.Message;
         if (answer.Differences is { } differences)
-            releases.Report(command.Message, differences);
+            releases.Report(message, differences);
         if (answer is { Exception: { } name, Value: { } data } && exceptions.Read(name, data) is { } thrown)
             throw thrown;
         if (answer is { Outcome: ForwardedOutcome.NotExecuted, Error: { } refusal }
@@ -118,12 +123,14 @@ internal sealed class CommandSerializer(
             ReadOnlySpan<byte> value = answer.Value is { } json ? json.Span : "null"u8;
             var contract = (JsonTypeInfo<TResponse>)_json.GetTypeInfo(typeof(TResponse));
             TResponse response = JsonSerializer.Deserialize(value, contract)!;
-            releases.CheckResponse(command.Message, contract, value);
+            JsonTypeInfo checkedContract = wrapped is null ? contract : _json.GetTypeInfo(wrapped.ResponseType);
+            wrapped?.Response = JsonSerializer.Deserialize(value, checkedContract);
+            releases.CheckResponse(message, checkedContract, value);
             return CatgaResult<TResponse>.Success(response);
         }
         catch (JsonException failure)
         {
-            ForwardingLog.AnswerUnreadable(logger, failure, command.Message, command.CommandId);
+            ForwardingLog.AnswerUnreadable(logger, failure, message, command.CommandId);
             return ClusterErrors.OutcomeUnknown(
                 command.CommandId, $"The {command.Receiver}'s response cannot be read.");
         }

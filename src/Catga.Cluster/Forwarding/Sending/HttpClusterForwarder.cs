@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Catga.Cluster.Forwarding.Values;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Telemetry;
+using Catga.Execution;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
@@ -67,7 +68,7 @@ internal sealed class HttpClusterForwarder(
             return MayBeDuplicateWithoutOwner(request, command, answer)
                 && await replies.FindAsync<TResponse>(command, cancellationToken).ConfigureAwait(false) is { } reply
                     ? reply
-                    : serializer.Read<TResponse>(command, answer);
+                    : serializer.Read<TResponse>(command, answer, WrappedMessage.In(request));
         }
         finally
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Catga.Cluster.Leadership;
 using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding.Values;
@@ -40,11 +41,14 @@ internal sealed class SerializationLossCheck(
         return null;
     }
 
-    public void CheckLocalRun<TResponse>(Type request, CatgaResult<TResponse> result, TimeSpan duration)
+    public void CheckLocalRun<TResponse>(
+        Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result, TimeSpan duration)
     {
         if (duration > _options.Timeout && RulesOf(request).IsChecked)
             WarnOfLimit(request, $"It took {duration}", "Timeout", _options.Timeout);
-        if (result.IsSuccess && typeof(TResponse) != typeof(Unit))
+        if (result.IsSuccess && wrapped is not null)
+            CheckResponse(request, wrapped.Response, wrapped.ResponseType);
+        else if (result.IsSuccess && typeof(TResponse) != typeof(Unit))
             CheckResponse(request, result.Value, typeof(TResponse));
     }
 

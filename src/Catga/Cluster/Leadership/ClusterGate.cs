@@ -55,6 +55,8 @@ public sealed class ClusterGate
 
     internal FormerLeaderCommandCheck? FormerLeaderCommandCheck { get; init; }
 
+    internal IWrappedTargets? WrappedTargets { get; init; }
+
     /// <summary>Throws an exception that identifies the missing registration call.</summary>
     internal static ClusterGate Missing(string attribute) => throw new InvalidOperationException(
         $"A handler uses [{attribute}], but the application does not call AddCatgaCluster(). Add this call where you "
@@ -88,9 +90,11 @@ public sealed class ClusterGate
 
         if (_commands.Running is { Leadership: { } leadership } running)
         {
-            bool isItself = running.MessageType == typeof(TRequest) && running.Is(request);
+            object? wrapped = WrappedMessage.In(request)?.Message;
+            Type type = wrapped?.GetType() ?? typeof(TRequest);
+            bool isItself = running.MessageType == type && running.Is(wrapped ?? request);
             bool isLost = leadership.Lost.IsCancellationRequested;
-            if (!isLost && (isItself || BelongsTo(running, typeof(TRequest), cancellationToken)))
+            if (!isLost && (isItself || BelongsTo(running, type, cancellationToken)))
                 return next.InvokeAsync(request, cancellationToken);
 
             // The command's origin retries it, so a request forwarded from here would take effect twice.
@@ -99,6 +103,8 @@ public sealed class ClusterGate
                 return ValueTask.FromCanceled<CatgaResult<TResponse>>(leadership.Lost);
         }
 
+        // If a handler sends the request, it can change data even if the handler's own transaction does not commit.
+        _commands.Running?.Reach(CommandProgress.MayHaveChangedData);
         return HandleOnLeaderAsync<TRequest, TResponse, TNext>(request, next, canForward, cancellationToken);
     }
 
@@ -107,15 +113,14 @@ public sealed class ClusterGate
         where TRequest : IRequest<TResponse>
         where TNext : struct, INext<TRequest, TResponse>
     {
-        // If a handler sends the request, it can change data even if the handler's own transaction does not commit.
-        _commands.Running?.Reach(CommandProgress.MayHaveChangedData);
-
         // Requests that leader-only work sends are never forwarded, regardless of the cluster size.
         IForwardabilityValidator? check = canForward && _commands.Leadership is null ? _check : null;
-        if (check?.CheckRequest(request) is { } refusal)
+        WrappedMessage? wrapped = WrappedMessage.In(request);
+        Type type = wrapped?.Message.GetType() ?? typeof(TRequest);
+        if (check?.CheckRequest(wrapped?.Message ?? request) is { } refusal)
             return refusal;
-        if (canForward && FormerLeaderCommandCheck is { } formerLeaders && request is not IQuery<TResponse>)
-            await formerLeaders.CheckAsync(typeof(TRequest)).ConfigureAwait(false);
+        if (canForward && FormerLeaderCommandCheck is { } former && !(wrapped?.IsQuery ?? request is IQuery<TResponse>))
+            await former.CheckAsync(type).ConfigureAwait(false);
 
         CommandContext context = CommandContext.Of(request, _timeout, _caller, _clock);
         long start = _clock.GetTimestamp();
@@ -127,10 +132,10 @@ public sealed class ClusterGate
                 _nodes.Record(status.NodeId);
                 long begun = _clock.GetTimestamp();
                 CommandOutcome<TResponse> outcome = await _executor.RunAsync(
-                    new(context, typeof(TRequest), leadership) { Request = request },
+                    new(context, type, leadership) { Request = wrapped?.Message ?? request },
                     static (state, token) => state.next.InvokeAsync(state.request, token),
                     (next, request), cancellationToken).ConfigureAwait(false);
-                check?.CheckLocalRun(typeof(TRequest), outcome.Result, _clock.GetElapsedTime(begun));
+                check?.CheckLocalRun(type, wrapped, outcome.Result, _clock.GetElapsedTime(begun));
                 bool isRepeated =
                     outcome.End == CommandOutcomeKind.Unknown && canForward && request is IIdempotentRequest;
                 if (outcome.End != CommandOutcomeKind.NothingDone && !isRepeated)
@@ -189,7 +194,8 @@ public sealed class ClusterGate
             when (!failure.Data.Contains(ThrownByHandler)
                 && (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested))
         {
-            ClusterLog.ForwarderFailed(_logger, failure, typeof(TRequest).Name, context.CommandId, leaderEndpoint);
+            Type type = WrappedMessage.In(request)?.Message.GetType() ?? typeof(TRequest);
+            ClusterLog.ForwarderFailed(_logger, failure, type.Name, context.CommandId, leaderEndpoint);
             return ClusterErrors.OutcomeUnknown(context.CommandId, "The forwarder failed.");
         }
     }

@@ -1,3 +1,5 @@
+using Catga.Execution;
+
 namespace Catga.Cluster.Leadership;
 
 /// <summary>
@@ -11,7 +13,8 @@ internal interface IForwardabilityValidator
     CatgaError? CheckRequest(object request);
 
     /// <summary>Checks the result of a request that ran on its sender's node.</summary>
-    void CheckLocalRun<TResponse>(Type request, CatgaResult<TResponse> result, TimeSpan duration);
+    void CheckLocalRun<TResponse>(
+        Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result, TimeSpan duration);
 }
 
 /// <summary>A forwarder that provides a forwarding check. The limits of a custom forwarder are unknown.</summary>

@@ -1,0 +1,46 @@
+using Catga.Execution;
+using Catga.Messaging;
+using Catga.Startup;
+
+namespace Catga.Cluster.Mediator;
+
+/// <summary>Reports messages that would behave differently if a follower forwarded them.</summary>
+internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IServiceProviderIsService services)
+    : IStartupCheck
+{
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
+    {
+        foreach (CommandTarget message in messages.All)
+        {
+            if (UnserializedMemberDetector.DescribeLost(message.Type) is { } lost)
+                report.Warn(WarningCode.IgnoredMember, lost);
+            if (UnserializedMemberDetector.DescribeUnwritable(message.Type) is { } unwritable)
+                report.Warn(WarningCode.PrincipalMember, unwritable);
+        }
+
+        foreach (IGrouping<string, CommandTarget> shared in messages.SharedNames)
+        {
+            report.Warn(
+                WarningCode.SharedMediatorMessageName,
+                $"The message name '{shared.Key}' is used by {List(shared)}, so the leader rejects it. Give each "
+                + "message its own [MessageName].");
+        }
+
+        bool hasHooks = services.IsService(typeof(IContextHook));
+        CommandTarget[] affected =
+            [.. messages.All.Where(message => hasHooks || message.Type.IsAssignableTo(typeof(IIdentified)))];
+        if (affected.Length > 0 && !messages.ForwardsContext)
+        {
+            report.Warn(
+                WarningCode.MediatorContextNotForwarded,
+                $"Catga ignores {(hasHooks ? "context hooks and " : "")}IIdentified.MessageId when it forwards these "
+                + $"messages of the Mediator package: {List(affected)}. To change that, call "
+                + "AddMediatorContextForwarding() after all nodes run this release.");
+        }
+
+        return default;
+    }
+
+    private static string List(IEnumerable<CommandTarget> messages) =>
+        StartupReport.List(messages.Select(message => message.Type.Name));
+}

@@ -1,0 +1,16 @@
+namespace Catga.Execution;
+
+/// <summary>The messages of another library that other nodes can send in an <see cref="IMessageWrapper"/>.</summary>
+internal interface IWrappedTargets
+{
+    IReadOnlyList<CommandTarget> All { get; }
+
+    /// <summary>Whether the message IDs and the context hooks apply to these messages.</summary>
+    bool ForwardsContext { get; }
+
+    /// <summary>Finds a message by its name, or by a former one.</summary>
+    CommandTarget? Find(string name);
+
+    /// <summary>Returns the message in a received command; null if the command is not a valid wrapper.</summary>
+    (string Name, byte[] Body)? Unwrap(string command, ReadOnlySpan<byte> body);
+}
