@@ -69,7 +69,8 @@ internal sealed class DotNextMembership(IDotNextTransport transport) : IDisposab
         }
 
         // DotNext also returns false if an earlier attempt has already made the change.
-        IReadOnlyCollection<EndPoint> stored = await transport.LoadMembersAsync(cancellationToken).ConfigureAwait(false);
+        IReadOnlyCollection<EndPoint> stored =
+            await transport.LoadMembersAsync(cancellationToken).ConfigureAwait(false);
         return stored.Select(transport.NameOf).Contains(transport.NameOf(address), StringComparer.Ordinal) == isAdding
             ? null
             : CatgaError.Unavailable(

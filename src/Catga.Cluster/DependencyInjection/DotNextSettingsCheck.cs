@@ -34,7 +34,7 @@ internal sealed class DotNextSettingsCheck(
         return default;
     }
 
-    /// <summary>Describes a setting of DotNext that stands in place of <c>Cluster:Members</c>, or returns null.</summary>
+    /// <summary>Describes a setting of DotNext in place of <c>Cluster:Members</c>, or returns null.</summary>
     public static string? FindIgnoredSetting(RaftClusterConfiguration cluster, IConfiguration? configuration) =>
         configuration is not null && FormsClusterOfOne(cluster)
         && (FindMemberList(configuration) ?? (configuration[AddressKey] is null ? null : AddressKey)) is { } found

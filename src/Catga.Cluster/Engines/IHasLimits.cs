@@ -1,6 +1,6 @@
 namespace Catga.Cluster.Engines;
 
-/// <summary>An engine that does not support every cluster setting and method. Startup reports what is missing.</summary>
+/// <summary>An engine that lacks some cluster settings and methods, which startup reports.</summary>
 /// <remarks>A test compares these limits with the feature table in the engine reference.</remarks>
 internal interface IHasLimits
 {
