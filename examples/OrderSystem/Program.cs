@@ -1,7 +1,6 @@
 using Catga;
 using Catga.AspNetCore;
 using Catga.Cluster.DependencyInjection;
-using Catga.Service;
 using Catga.Store;
 using OrderSystem.Carriers;
 using OrderSystem.Demo;
@@ -26,8 +25,8 @@ if (!NodeSettings.Read(args, builder.Configuration).TryGetValue(out NodeSettings
 }
 
 // Each command is now validated, and runs on the leader, in one transaction with its events and its reply.
-// The same line serves one node and three.
-builder.Services.AddCatga().WithReplicatedStore();
+// The same line serves one node and three. It calls WithReplicatedStore(), or WithDatabase() for another --engine.
+builder.Services.AddCatga().WithEngine(node);
 builder.Services.AddSingletonTasks<CarrierFeed>(keys: ["dhl", "dpd", "fedex", "gls", "ups", "usps"]);
 
 ConsoleReporter console = new();
@@ -75,7 +74,8 @@ try
     app.MapCluster();
     if (!node.IsClustered)
         app.MapHealth();
-    app.MapStoreBackup();
+    if (node.Engine is Engine.Raft)
+        app.MapStoreBackup();
 
     app.Lifetime.ApplicationStarted.Register(() => console.ReportStarted(node.Address, app.Environment));
     await app.RunAsync();

@@ -2,8 +2,10 @@
 .SYNOPSIS
   Starts the order system on several nodes of this machine, waits until they have a leader, and says where they are.
 .DESCRIPTION
-  run-cluster.ps1 [-Nodes N] [-BasePort P] [-Folder F]   starts; Ctrl+C stops them
-  run-cluster.ps1 stop [-Folder F]                       stops them from elsewhere
+  run-cluster.ps1 [-Engine E] [-Nodes N] [-BasePort P] [-Folder F]   starts; Ctrl+C stops them
+  run-cluster.ps1 stop [-Folder F]                                   stops them from elsewhere
+  The engine elects the leader: raft (the default), dotnext or database. With raft, the orders are in the replicated
+  store. Otherwise, they are in a SQLite file, or in PostgreSQL if ConnectionStrings__Postgres has a connection string.
   -NoBuild starts what is already built.
   Logs, process ids and the state of the nodes are kept in the folder: the same nodes find their orders again.
   The nodes listen on localhost, on the ports from P on. Where Cluster__Members__0, Cluster__Members__1 and so on are
@@ -17,7 +19,8 @@ param(
     [ValidateRange(1, 99)] [int] $Nodes = 3,
     [ValidateRange(1, 65000)] [int] $BasePort = 5000,
     [string] $Folder = [IO.Path]::Combine([IO.Path]::GetTempPath(), 'catga-order-system'),
-    [switch] $NoBuild
+    [switch] $NoBuild,
+    [ValidateSet('raft', 'dotnext', 'database')] [string] $Engine = 'raft'
 )
 
 $ErrorActionPreference = 'Stop'
@@ -76,9 +79,17 @@ function Confirm-PortsAreFree {
     }
 }
 
+# DotNext uses a node's address as its name.
+function Get-NodeName([int] $Node) {
+    if ($Engine -eq 'dotnext') { ([uri]$members[$Node]).Authority } else { "node$Node" }
+}
+
 # Only the node gets the settings. Variables in $env: would stay in the caller's terminal.
 function Start-Node([int] $Node) {
     $start = [Diagnostics.ProcessStartInfo]::new('dotnet', "`"$program`"")
+
+    # The nodes share the folder of the SQLite file.
+    if ($Engine -ne 'raft') { $start.Arguments += " --engine $($Engine.ToLowerInvariant()) --data `"$data`"" }
     $start.UseShellExecute = $false
     $start.RedirectStandardOutput = $true
     $start.RedirectStandardError = $true
@@ -87,7 +98,7 @@ function Start-Node([int] $Node) {
         $start.EnvironmentVariables["Cluster__Members__$index"] = $members[$index]
     }
     $start.EnvironmentVariables['Cluster__LocalNodeEndpoint'] = $members[$Node]
-    $start.EnvironmentVariables['Cluster__NodeId'] = "node$Node"
+    if ($Engine -ne 'dotnext') { $start.EnvironmentVariables['Cluster__NodeId'] = "node$Node" }
     $start.EnvironmentVariables['Cluster__PersistentStatePath'] = [IO.Path]::Combine($data, "node$Node")
 
     # In Development, everybody can open the page of a node.
@@ -178,7 +189,7 @@ try {
         $waited = [Diagnostics.Stopwatch]::StartNew()
 
         # The response contains the name of the node. Another program at this address would not know it.
-        while ((Get-Response "$($members[$node])/health").results.cluster.data.NodeId -ne "node$node") {
+        while ((Get-Response "$($members[$node])/health").results.cluster.data.NodeId -ne (Get-NodeName $node)) {
             if ($processes[$node].HasExited -or $waited.Elapsed.TotalSeconds -gt $readyWithinSeconds) {
                 Exit-WithError "node$node is not ready. See node$node.log and node$node.error.log in $Folder."
             }

@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
 # Starts the order system on several nodes of this machine, waits until they have a leader, and says where they are.
 #
-#   run-cluster.sh [--nodes N] [--base-port P] [--folder F]   start; Ctrl+C stops them
-#   run-cluster.sh stop [--folder F]                          stop them from elsewhere
+#   run-cluster.sh [--engine E] [--nodes N] [--base-port P] [--folder F]   start; Ctrl+C stops them
+#   run-cluster.sh stop [--folder F]                                       stop them from elsewhere
+#
+# The engine elects the leader: raft (the default), dotnext or database. With raft, the orders are in the replicated store.
+# Otherwise, they are in a SQLite file, or in PostgreSQL if ConnectionStrings__Postgres contains a connection string.
 #
 # --no-build starts what is already built. --otlp sends traces and metrics to a collector.
 #
@@ -14,7 +17,26 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 project=$here/OrderSystem.csproj
 folder=${TMPDIR:-/tmp}/catga-order-system
 
-prepare() { :; }
+engine=raft
+arguments=()
+while (($# > 0)); do
+  case $1 in
+    --engine) engine=${2:-}; shift; shift ;;
+    *) arguments+=("$1"); shift ;;
+  esac
+done
+set -- ${arguments[@]+"${arguments[@]}"}
+
+case $engine in
+  raft | database) ;;
+  dotnext) named_by_address=true ;;
+  *) echo "--engine takes raft, dotnext or database, but '$engine' was given." >&2; exit 2 ;;
+esac
+
+# The nodes share the folder of the SQLite file.
+prepare() {
+  if [[ $engine != raft ]]; then options+=(--engine "$engine" --data "$data"); fi
+}
 
 explain() {
   cat <<END

@@ -7,6 +7,7 @@
 #   prepare    a function that runs after the build, before the first node starts. It can start other processes too
 #   explain    a function that prints what to try; $1 is the address of the first node, such as localhost:5000
 #   usual_nodes  how many nodes there are without --nodes. Default: 3
+#   named_by_address  true if the name of a node is its address, such as localhost:5000, instead of node0
 #
 # shellcheck shell=bash disable=SC2154
 set -euo pipefail
@@ -180,14 +181,21 @@ prepare
 # The build takes a while, in which another program may have started.
 require_free_ports "${members[@]}"
 
+names=()
 for ((node = 0; node < nodes; node++)); do
-  Cluster__LocalNodeEndpoint=${members[node]} Cluster__NodeId=node$node Cluster__PersistentStatePath=$data/node$node \
+  if [[ ${named_by_address:-} == true ]]; then
+    names+=("${members[node]#*://}")
+  else
+    names+=("node$node")
+    export Cluster__NodeId=node$node
+  fi
+  Cluster__LocalNodeEndpoint=${members[node]} Cluster__PersistentStatePath=$data/node$node \
     start_process "node$node" dotnet "$program" ${options[@]+"${options[@]}"}
 done
 
 # The response contains the name of the node. Another program at this address would not know it.
 for ((node = 0; node < nodes; node++)); do
-  await_ready "node$node" "${members[node]}/health" "\"NodeId\": \"node$node\""
+  await_ready "node$node" "${members[node]}/health" "\"NodeId\": \"${names[node]}\""
 done
 
 # A node is ready when it has seen a leader. On a busy machine, the leader can change right after that.
@@ -195,7 +203,7 @@ name_leader() {
   local address
   address=$(curl -fs --noproxy '*' --max-time 2 "${members[0]}/health" | sed -n 's/.*"LeaderEndpoint": "\(http[^"]*\)".*/\1/p')
   for ((node = 0; node < nodes; node++)); do
-    [[ ${members[node]} == "$address" ]] && echo "node$node"
+    [[ ${members[node]} == "$address" ]] && echo "${names[node]}"
   done
 }
 for ((tries = 0; ; tries++)); do

@@ -9,10 +9,6 @@ internal static class ClusterSetup
 {
     private const int FirstPort = 5000;
     private const int Nodes = 3;
-    private const string StatePath = $"{RaftClusterConfiguration.SectionName}:PersistentStatePath";
-
-    // The folder is relative to the working directory, so the same start command finds the same orders.
-    private const string DefaultData = "order-data";
 
     public static void AddShopCluster(this WebApplicationBuilder builder, NodeSettings node)
     {
@@ -20,9 +16,9 @@ internal static class ClusterSetup
         if (node.NodeId is { } nodeId)
             builder.Configuration["Cluster:NodeId"] = nodeId;
 
-        // An empty setting keeps the data in memory.
-        builder.Configuration[StatePath] = node.DataFolder ?? builder.Configuration[StatePath] ?? DefaultData;
-        if (builder.Configuration[StatePath] is "")
+        // An empty setting keeps the data in memory. With the database engine, the cluster has no files of its own.
+        builder.Configuration[NodeSettings.DataSetting] = node.Engine is Engine.Database ? "" : node.DataFolder;
+        if (builder.Configuration[NodeSettings.DataSetting] is "")
             builder.Services.PostConfigure<RaftClusterConfiguration>(cluster => cluster.PersistentStatePath = null);
 
         // Catga owns the Store section here. Under its full name, a misspelled setting also fails startup.
@@ -35,9 +31,12 @@ internal static class ClusterSetup
                select KeyValuePair.Create($"Catga:{setting.Path}", setting.Value),
         ]);
 
+        // With the database engine, the nodes find each other in the database.
+        bool listsMembers = node.IsClustered && node.Engine is not Engine.Database;
         RaftClusterConfiguration clusterConfig = RaftClusterConfiguration.FromConfiguration(builder.Configuration);
-        builder.Services.UseInMemoryConfigurationStorage()
-            .JoinCluster(clusterConfig.LocalNodeEndpoint, node.IsClustered ? MembersOf(clusterConfig) : []);
+        builder.Services.JoinCluster(clusterConfig.LocalNodeEndpoint, listsMembers ? MembersOf(clusterConfig) : []);
+        if (node.Engine is not Engine.Database)
+            builder.Services.UseInMemoryConfigurationStorage();
         if (!node.IsClustered)
             builder.ConfigureSingleNode();
     }
@@ -45,7 +44,7 @@ internal static class ClusterSetup
     // The log of a single node should not mention elections.
     private static void ConfigureSingleNode(this WebApplicationBuilder builder)
     {
-        builder.Logging.AddFilter(nameof(Catga), LogLevel.Warning);
+        builder.Logging.AddFilter(nameof(Catga), LogLevel.Warning).AddFilter(nameof(DotNext), LogLevel.Warning);
         builder.Services.AddHostedService<LeadsWhenStarted>();
     }
 

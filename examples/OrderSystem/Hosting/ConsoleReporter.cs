@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Catga.Raft.Hosting.Storage;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Options;
@@ -32,6 +33,8 @@ internal sealed class ConsoleReporter
         IOException { InnerException: AddressInUseException } =>
             $"{exception.Message} Choose another port, for example with --port 5001.",
         NodeStorageException or OptionsValidationException => exception.Message,
+        DbException => $"The database cannot be opened. {exception.Message}",
+        { InnerException: DbException cause } => ExplainFailedStart(cause),
 
         // Startup validation found an error, such as --Store:MaxStoreBytes=512MB.
         InvalidOperationException { Source: nameof(Catga) } => exception.Message,

@@ -1,25 +1,26 @@
 using Catga;
+using Catga.Cluster;
 using Catga.Outbox;
-using Catga.Store;
 
 namespace OrderSystem.Orders;
 
 /// <summary>Cancels an order that has not been shipped.</summary>
 internal sealed record CancelOrder(string OrderId) : ICommand<Order>;
 
-internal sealed class CancelOrderHandler(IStoreTransaction store, IOutbox outbox) : IRequestHandler<CancelOrder, Order>
+[ForwardToLeader]
+internal sealed class CancelOrderHandler(IShopStorage storage, IOutbox outbox) : IRequestHandler<CancelOrder, Order>
 {
-    public ValueTask<CatgaResult<Order>> HandleAsync(CancelOrder request, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<Order>> HandleAsync(CancelOrder request, CancellationToken cancellationToken)
     {
         OrderStatus before = default;
-        CatgaResult<Order> cancelled = store.Change(request.OrderId, order =>
+        CatgaResult<Order> cancelled = await storage.ChangeOrderAsync(request.OrderId, order =>
         {
             before = order.Status;
             return order.Cancel();
-        });
+        }, cancellationToken);
 
         if (cancelled.TryGetValue(out Order? order, out _))
             outbox.Enqueue(new OrderCancelled(order.Id, order.Total, before), key: OrderEvents.LaneOf(order.Id));
-        return ValueTask.FromResult(cancelled);
+        return cancelled;
     }
 }

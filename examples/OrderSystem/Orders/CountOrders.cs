@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Store;
 
 namespace OrderSystem.Orders;
 
@@ -7,8 +6,8 @@ namespace OrderSystem.Orders;
 /// <param name="Customer">The customer's id.</param>
 internal sealed record CountOrders(string Customer) : IQuery<int>;
 
-internal sealed class CountOrdersHandler(IStoreReader store) : IRequestHandler<CountOrders, int>
+internal sealed class CountOrdersHandler(IShopStorage storage) : IRequestHandler<CountOrders, int>
 {
-    public ValueTask<CatgaResult<int>> HandleAsync(CountOrders request, CancellationToken cancellationToken) =>
-        new(store.IdsOfCustomer(request.Customer).Count);
+    public async ValueTask<CatgaResult<int>> HandleAsync(CountOrders request, CancellationToken cancellationToken) =>
+        await storage.CountOrdersAsync(request.Customer, cancellationToken);
 }

@@ -1,6 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using Catga;
-using Catga.Store;
 
 namespace OrderSystem.Orders;
 
@@ -12,9 +11,9 @@ internal sealed record ListOrders(string Customer = "") : IQuery<IReadOnlyList<O
         Field.RequireText("customer", Customer, PlaceOrder.LongestCustomerId);
 }
 
-internal sealed class ListOrdersHandler(IStoreReader store) : IRequestHandler<ListOrders, IReadOnlyList<Order>>
+internal sealed class ListOrdersHandler(IShopStorage storage) : IRequestHandler<ListOrders, IReadOnlyList<Order>>
 {
-    public ValueTask<CatgaResult<IReadOnlyList<Order>>> HandleAsync(
+    public async ValueTask<CatgaResult<IReadOnlyList<Order>>> HandleAsync(
         ListOrders request, CancellationToken cancellationToken) =>
-        ValueTask.FromResult(CatgaResult.Success(store.OfCustomer(request.Customer)));
+        CatgaResult.Success(await storage.ListOrdersAsync(request.Customer, cancellationToken));
 }

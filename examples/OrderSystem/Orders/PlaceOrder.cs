@@ -1,7 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Catga;
+using Catga.Cluster;
 using Catga.Outbox;
-using Catga.Store;
 
 namespace OrderSystem.Orders;
 
@@ -32,7 +32,8 @@ internal sealed record PlaceOrder(Guid MessageId, string CustomerId, IReadOnlyLi
     ];
 }
 
-internal sealed class PlaceOrderHandler(IStoreTransaction store, IOutbox outbox, TimeProvider clock)
+[ForwardToLeader]
+internal sealed class PlaceOrderHandler(IShopStorage storage, IOutbox outbox, TimeProvider clock)
     : IRequestHandler<PlaceOrder, Order>
 {
     public ValueTask<CatgaResult<Order>> HandleAsync(PlaceOrder request, CancellationToken cancellationToken)
@@ -43,7 +44,7 @@ internal sealed class PlaceOrderHandler(IStoreTransaction store, IOutbox outbox,
             CustomerId = request.CustomerId,
             Items = request.Items,
         };
-        store.Add(order);
+        storage.AddOrder(order);
         outbox.Enqueue(new OrderPlaced(order.Id, order.Total), key: OrderEvents.LaneOf(order.Id));
         return ValueTask.FromResult(CatgaResult.Success(order));
     }

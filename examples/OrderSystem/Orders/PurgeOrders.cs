@@ -1,7 +1,6 @@
 using Catga;
 using Catga.Cluster;
 using Catga.Jobs;
-using Catga.Store;
 
 namespace OrderSystem.Orders;
 
@@ -12,28 +11,8 @@ internal sealed record PurgeOrders : ICommand<int>;
 [LeaderOnly]
 [NotTransactional]
 [Schedule("0 3 * * *")]
-internal sealed class PurgeOrdersHandler(IReplicatedStore store) : IRequestHandler<PurgeOrders, int>
+internal sealed class PurgeOrdersHandler(IShopStorage storage) : IRequestHandler<PurgeOrders, int>
 {
-    // Several small transactions are better than one large one: they rarely conflict, and their size has a limit.
-    private const int AtOnce = 100;
-
-    public async ValueTask<CatgaResult<int>> HandleAsync(PurgeOrders request, CancellationToken cancellationToken)
-    {
-        CatgaResult<IStoreReader> read = await store.ReadAsync(cancellationToken: cancellationToken);
-        if (!read.TryGetValue(out IStoreReader? now, out CatgaError? unread))
-            return unread;
-
-        int purged = 0;
-        foreach (string[] ids in now.FindCancelled().Chunk(AtOnce))
-        {
-            CatgaResult<int> removed = await store.TransactAsync(
-                (transaction, _) => ValueTask.FromResult(CatgaResult.Success(transaction.Remove(ids))),
-                cancellationToken);
-            if (!removed.TryGetValue(out int count, out CatgaError? error))
-                return error;
-            purged += count;
-        }
-
-        return purged;
-    }
+    public ValueTask<CatgaResult<int>> HandleAsync(PurgeOrders request, CancellationToken cancellationToken) =>
+        storage.RemoveCancelledOrdersAsync(cancellationToken);
 }

@@ -1,6 +1,6 @@
 using Catga;
 using Catga.Jobs;
-using Catga.Store;
+using Catga.Outbox;
 
 namespace OrderSystem.Outbox;
 
@@ -9,20 +9,18 @@ internal sealed record GetOutbox : IQuery<OutboxStanding>;
 
 /// <summary>The state of the outbox.</summary>
 /// <param name="Pending">The number of messages that wait, in the outbox or in a queue.</param>
-/// <param name="Published">The number of all messages that were published.</param>
+/// <param name="Published">The number of all published messages; null with a database, which has no count.</param>
 /// <param name="Dead">The number of messages that could not be delivered.</param>
 /// <param name="OldestAgeSeconds">The age of the oldest waiting message; null when no message waits.</param>
-internal sealed record OutboxStanding(int Pending, long Published, int Dead, double? OldestAgeSeconds);
+internal sealed record OutboxStanding(int Pending, long? Published, int Dead, double? OldestAgeSeconds);
 
-internal sealed class GetOutboxHandler(IOutboxStatistics outbox, IJobScheduler jobs)
+internal sealed class GetOutboxHandler(IOutboxOperations outbox, IJobScheduler jobs)
     : IRequestHandler<GetOutbox, OutboxStanding>
 {
     public async ValueTask<CatgaResult<OutboxStanding>> HandleAsync(
         GetOutbox request, CancellationToken cancellationToken)
     {
-        CatgaResult<OutboxStatistics> read = await outbox.ReadAsync(cancellationToken: cancellationToken);
-        if (!read.TryGetValue(out OutboxStatistics now, out CatgaError? refusal))
-            return refusal;
+        OutboxStatus now = await outbox.GetStatusAsync(cancellationToken);
 
         // A message moves to a queue if a node crashed while handling it. A leader of an early release has no queues.
         CatgaResult<IReadOnlyList<QueueStatus>> queues = await jobs.ReadQueuesAsync(cancellationToken);

@@ -1,5 +1,4 @@
 using Catga;
-using Catga.Store;
 using OrderSystem.Orders;
 
 namespace OrderSystem.Statistics;
@@ -17,12 +16,11 @@ internal sealed record CountStep(string OrderId, OrderStatus? Before, OrderStatu
 }
 
 /// <summary>Counts each change once, even if its message is delivered again, because the command has an id.</summary>
-internal sealed class CountStepHandler(IStoreTransaction store) : IRequestHandler<CountStep>
+internal sealed class CountStepHandler(IShopStorage storage) : IRequestHandler<CountStep>
 {
-    public ValueTask<CatgaResult<Unit>> HandleAsync(CountStep request, CancellationToken cancellationToken)
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(CountStep request, CancellationToken cancellationToken)
     {
-        string key = LaneFigures.KeyOf(request.OrderId);
-        store.Put(key, (store.Get<LaneFigures>(key) ?? LaneFigures.None).After(request));
-        return ValueTask.FromResult(CatgaResult.Success());
+        await storage.UpdateStatisticsAsync(request, cancellationToken);
+        return CatgaResult.Success();
     }
 }

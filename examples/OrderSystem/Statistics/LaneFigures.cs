@@ -7,13 +7,8 @@ namespace OrderSystem.Statistics;
 /// <param name="ByStatus">The number of orders with each status.</param>
 internal sealed record LaneFigures(decimal Revenue, IReadOnlyDictionary<OrderStatus, int> ByStatus)
 {
-    /// <summary>The beginning of their keys in the store.</summary>
-    public const string Prefix = "statistics/";
-
     public static LaneFigures None { get; } =
         new(0, Enum.GetValues<OrderStatus>().ToDictionary(status => status, _ => 0));
-
-    public static string KeyOf(string orderId) => Prefix + OrderEvents.LaneOf(orderId);
 
     /// <summary>Returns the statistics after a change of an order.</summary>
     public LaneFigures After(CountStep step)

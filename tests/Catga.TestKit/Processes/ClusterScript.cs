@@ -93,7 +93,7 @@ public sealed class ClusterScript : IAsyncDisposable
 
     /// <summary>Runs the script's "stop" command, as from another terminal.</summary>
     public Task<CommandRun> StopAsync() => CommandRun.ToEndAsync(
-        Path.Combine(Readme.Repository, _command), "stop", "--folder", Folder);
+        Path.Combine(Readme.Repository, _command.Split(' ')[0]), "stop", "--folder", Folder);
 
     /// <summary>Asks the script itself to end, as a terminal that is closed does.</summary>
     public void Terminate() => Signal.SendTerminate(_process.Id);

@@ -16,6 +16,9 @@ internal sealed class OrderCluster : IAsyncDisposable
     /// <summary>The secret that the nodes share.</summary>
     public const string Secret = "a secret that all nodes share";
 
+    /// <summary>The variable that loads the probe. Set it to an empty text to run without one.</summary>
+    public const string ProbeVariable = "ASPNETCORE_HOSTINGSTARTUPASSEMBLIES";
+
     private const int FilledAtOnce = 10_000;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-orders-").FullName;
@@ -24,11 +27,13 @@ internal sealed class OrderCluster : IAsyncDisposable
     private readonly IReadOnlyDictionary<string, string> _settings;
     private readonly ClusterSlot _place;
     private readonly HostNames? _hosts;
+    private readonly string? _engine;
 
     private OrderCluster(
-        int size, bool isPersistent, IReadOnlyDictionary<string, string> settings, ClusterSlot place, NetworkLab? lab)
+        int size, bool isPersistent, IReadOnlyDictionary<string, string> settings, ClusterSlot place, NetworkLab? lab,
+        string? engine)
     {
-        (_isPersistent, _settings, _place) = (isPersistent, settings, place);
+        (_isPersistent, _settings, _place, _engine) = (isPersistent, settings, place, engine);
         _hosts = lab is null ? null : new HostNames(lab, Path.Combine(_folder, "hosts"));
         Probe = ProbeFolder.Create(_folder);
         Directory.CreateDirectory(SettingsFolder);
@@ -76,15 +81,17 @@ internal sealed class OrderCluster : IAsyncDisposable
     /// <param name="settings">Additional settings, as environment variables.</param>
     /// <param name="size">The number of nodes.</param>
     /// <param name="lab">The networks of the nodes; null to run them all at the address of this machine.</param>
+    /// <param name="engine">"raft" or "dotnext"; null for the default. The probe works only with embedded Raft.</param>
     public static async Task<OrderCluster> StartAsync(
         bool isPersistent = false,
         IReadOnlyDictionary<string, string>? settings = null,
         int size = 3,
-        NetworkLab? lab = null)
+        NetworkLab? lab = null,
+        string? engine = null)
     {
         TestKind.Require("RealTime");
         ClusterSlot place = await ClusterSlot.TakeAsync();
-        OrderCluster cluster = new(size, isPersistent, settings ?? new Dictionary<string, string>(), place, lab);
+        OrderCluster cluster = new(size, isPersistent, settings ?? new Dictionary<string, string>(), place, lab, engine);
         try
         {
             await cluster.StartAllAsync();
@@ -166,7 +173,7 @@ internal sealed class OrderCluster : IAsyncDisposable
         string name = $"node{_nodes.Count}";
         Dictionary<string, string> environment = new(UserFolder.VariablesFor(UserHome), StringComparer.Ordinal)
         {
-            ["ASPNETCORE_HOSTINGSTARTUPASSEMBLIES"] = typeof(ProbeStartup).Assembly.GetName().Name!,
+            [ProbeVariable] = _engine is "dotnext" ? "" : typeof(ProbeStartup).Assembly.GetName().Name!,
             ["ASPNETCORE_CONTENTROOT"] = SettingsFolder,
             ["Probe__Folder"] = _folder,
             ["Cluster__Secret"] = Secret,
@@ -178,7 +185,7 @@ internal sealed class OrderCluster : IAsyncDisposable
             environment[setting] = value;
         string log = Path.Combine(_folder, $"{name}.log");
         if (_hosts?.Find(_nodes.Count) is not { } host)
-            return new OrderNode(name, port, log, environment);
+            return new OrderNode(_engine is "dotnext" ? $"localhost:{port}" : name, port, log, environment) { Engine = _engine };
 
         environment["ASPNETCORE_HTTP_PORTS"] = $"{NetworkLab.Port}";
         environment["Cluster__LocalNodeEndpoint"] = $"http://{host.Name}:{NetworkLab.Port}";

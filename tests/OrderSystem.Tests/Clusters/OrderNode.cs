@@ -41,6 +41,9 @@ internal sealed class OrderNode : IAsyncDisposable
 
     public int Port { get; }
 
+    /// <summary>The value of <c>--engine</c>; null to leave the option out.</summary>
+    public string? Engine { get; init; }
+
     public string Endpoint => $"http://{_host?.Name ?? "localhost"}:{Port}";
 
     public bool IsRunning => _process is { HasExited: false };
@@ -60,7 +63,10 @@ internal sealed class OrderNode : IAsyncDisposable
             "--depsfile", Path.Combine(beside, "OrderSystem.Tests.deps.json"),
             "--runtimeconfig", Path.Combine(beside, "OrderSystem.runtimeconfig.json"),
             Path.Combine(beside, "OrderSystem.dll"),
-            "--cluster", "--node-id", Name, .. _host is null ? ["--port", $"{Port}"] : Array.Empty<string>(),
+            "--cluster",
+            .. Engine is null ? Array.Empty<string>() : ["--engine", Engine],
+            .. Engine is "dotnext" ? Array.Empty<string>() : ["--node-id", Name],
+            .. _host is null ? ["--port", $"{Port}"] : Array.Empty<string>(),
         ];
         ProcessStartInfo start = new(command[0], command[1..]);
         foreach ((string name, string value) in _environment)

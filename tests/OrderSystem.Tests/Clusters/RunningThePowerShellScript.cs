@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Catga.TestKit.Processes;
+using OrderSystem.Tests.Engines;
 using OrderSystem.Tests.Processes;
 
 namespace OrderSystem.Tests.Clusters;
@@ -59,6 +60,26 @@ public sealed partial class RunningThePowerShellScript : IDisposable
         Assert.Equal([false, false, false], nodes.Select(RunningTheScript.IsAlive));
         Assert.Empty(Directory.GetFiles(Folder, "*.pid"));
         Assert.False(silentProxy.Pending());
+    }
+
+    // EngineScriptTests is the faster counterpart.
+    [Theory(Explicit = true)]
+    [InlineData("dotnext", "$env:Cluster__ElectionTimeout = '00:00:02'")]
+    [InlineData("database", "")]
+    public async Task The_script_starts_three_nodes_on_another_engine_that_all_take_orders(string engine, string settings)
+    {
+        CopyProgram();
+        int port = ClusterScript.ChooseBasePort();
+        await using PowerShellRun script = new(_clone, $"""
+            {settings}
+            ./{Script} -Engine {engine} -NoBuild -BasePort {port} -Folder '{DataFolder}'
+            """);
+        await script.WaitForOutputAsync("Ctrl+C stops all nodes.");
+        await using ScriptedNodes nodes = new(port);
+
+        await nodes.CheckEachTakesOrdersAsync();
+
+        Assert.Single(Directory.GetFiles(Folder, $"orders-{engine}.db", SearchOption.AllDirectories));
     }
 
     [Fact]
@@ -131,6 +152,9 @@ public sealed partial class RunningThePowerShellScript : IDisposable
         string target = Directory.CreateDirectory(Path.Combine(_clone, "bin", "Release", "net10.0")).FullName;
         foreach (string file in Directory.GetFiles(AppContext.BaseDirectory))
             File.Copy(file, Path.Combine(target, Path.GetFileName(file)));
+
+        // SQLite's native library is in this folder.
+        Directory.CreateSymbolicLink(Path.Combine(target, "runtimes"), Path.Combine(AppContext.BaseDirectory, "runtimes"));
     }
 
     [GeneratedRegex(@"The leader is (?<name>\w+)\.", RegexOptions.ExplicitCapture, 1000)]

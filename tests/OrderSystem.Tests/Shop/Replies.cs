@@ -9,7 +9,7 @@ internal sealed record ItemReply(string Sku, int Quantity, decimal UnitPrice);
 
 internal sealed record StatisticsReply(int Orders, decimal Revenue, Dictionary<string, int> ByStatus);
 
-internal sealed record OutboxReply(int Pending, long Published, int Dead, double? OldestAgeSeconds);
+internal sealed record OutboxReply(int Pending, long? Published, int Dead, double? OldestAgeSeconds);
 
 internal sealed record DeadLetterReply(Guid Id, string Name, int Attempts, string? LastError);
 

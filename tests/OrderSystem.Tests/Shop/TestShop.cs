@@ -27,6 +27,8 @@ internal sealed class TestShop : IAsyncDisposable
 
     public HttpClient Http { get; }
 
+    public IServiceProvider Services => _factory.Services;
+
     /// <summary>The mediator behind the endpoints, for cases that an HTTP client cannot trigger reliably.</summary>
     public IMediator Mediator => _factory.Services.GetRequiredService<IMediator>();
 

@@ -17,6 +17,17 @@ internal sealed class OrderingClients
 
     public async Task OrderAsync(Caller caller, string customer, Random random)
     {
+        TriedOrder order = await PlaceAsync(caller, customer, random, random.Next(OneOfSoManyAsksOnce) == 0 ? 1 : MostTries);
+        if (order.Id is null || random.Next(OneOfSoManyIsPaid) != 0)
+            return;
+
+        // No retry: a payment has no idempotency key, so a second attempt would find the order already paid.
+        Attempt payment = await caller.AskAsync(() => Caller.Post($"/orders/{order.Id}/pay"), _ => _ => { }, mostTries: 1);
+        order.Payment = payment.Verdict;
+    }
+
+    public async Task<TriedOrder> PlaceAsync(Caller caller, string customer, Random random, int mostTries = MostTries)
+    {
         // Whole cents, so that the revenue comes out the same in any order.
         string key = new Guid(
             random.Next(), 0, 0, BitConverter.GetBytes(random.NextInt64())).ToString();
@@ -26,15 +37,7 @@ internal sealed class OrderingClients
             CultureInfo.InvariantCulture,
             $$"""{"customerId":"{{customer}}","items":[{"sku":"{{key}}","quantity":1,"unitPrice":{{order.Price}}}]}""");
 
-        await caller.AskAsync(
-            () => Caller.Post("/orders", body, key),
-            _ => order.Note,
-            random.Next(OneOfSoManyAsksOnce) == 0 ? 1 : MostTries);
-        if (order.Id is null || random.Next(OneOfSoManyIsPaid) != 0)
-            return;
-
-        // No retry: a payment has no idempotency key, so a second attempt would find the order already paid.
-        Attempt payment = await caller.AskAsync(() => Caller.Post($"/orders/{order.Id}/pay"), _ => _ => { }, mostTries: 1);
-        order.Payment = payment.Verdict;
+        await caller.AskAsync(() => Caller.Post("/orders", body, key), _ => order.Note, mostTries);
+        return order;
     }
 }

@@ -28,7 +28,9 @@ internal static class ShopAudit
     }
 
     /// <summary>Waits until the outbox is empty, and checks that the statistics match the orders.</summary>
-    public static async Task CheckStatisticsAsync(OrderNode node, IReadOnlyList<OrderReply> orders)
+    /// <param name="countsPublished">Whether the outbox counts published messages, which only the store's does.</param>
+    public static async Task CheckStatisticsAsync(
+        OrderNode node, IReadOnlyList<OrderReply> orders, bool countsPublished = true)
     {
         OutboxReply outbox = null!;
         await Poll.UntilAsync("the outbox is empty", async () =>
@@ -45,7 +47,7 @@ internal static class ShopAudit
         Assert.Equal(orders.Count(order => order.Status == "pending"), statistics.ByStatus["pending"]);
 
         // An order publishes one event when it is placed, and one when it is paid.
-        Assert.Equal(orders.Count + statistics.ByStatus["paid"], outbox.Published);
+        Assert.Equal(countsPublished ? orders.Count + statistics.ByStatus["paid"] : (long?)null, outbox.Published);
     }
 
     private static void Check(TriedOrder tried, OrderReply[] found)
@@ -69,7 +71,7 @@ internal static class ShopAudit
     }
 
     // The faults have ended, but on a busy machine the cluster can briefly have no leader and give no response.
-    private static Task<T> ReadAsync<T>(OrderNode node, string path)
+    public static Task<T> ReadAsync<T>(OrderNode node, string path)
         where T : class => Poll.UntilAsync(
             $"{node.Name} answers {path}",
             async () => await node.FindAsync(path) is { } json

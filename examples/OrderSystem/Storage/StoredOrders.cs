@@ -1,7 +1,8 @@
 using Catga;
 using Catga.Store;
+using OrderSystem.Orders;
 
-namespace OrderSystem.Orders;
+namespace OrderSystem.Storage;
 
 /// <summary>
 /// Reads and writes orders in the store. Each order has an entry, and a second one in a list of its customer.
@@ -9,6 +10,7 @@ namespace OrderSystem.Orders;
 internal static class StoredOrders
 {
     private const string Orders = "orders/";
+    private const string Customers = "customers/";
     private const int Page = 1_000;
 
     // All ids that this program creates are shorter. The store would throw an exception for a very long key.
@@ -31,15 +33,13 @@ internal static class StoredOrders
     ];
 
     /// <summary>Finds the ids of a customer's orders, in any order.</summary>
-    public static IReadOnlyList<StoreEntry<string>> IdsOfCustomer(this IStoreReader store, string customerId)
-    {
-        List<StoreEntry<string>> placed = [];
-        IReadOnlyList<StoreEntry<string>> page;
-        do
-            placed.AddRange(page = store.Scan<string>(PrefixOf(customerId), Page, after: placed.LastOrDefault()?.Key));
-        while (page.Count == Page);
-        return placed;
-    }
+    public static IReadOnlyList<StoreEntry<string>> IdsOfCustomer(this IStoreReader store, string customerId) =>
+        [.. store.ScanAll<string>(PrefixOf(customerId))];
+
+    /// <summary>Finds all orders, oldest first.</summary>
+    public static IEnumerable<Order> AllOrders(this IStoreReader store) => store.ScanAll<string>(Customers)
+        .OrderBy(entry => entry.Version)
+        .Select(entry => store.Get<Order>(KeyOf(entry.Value))!);
 
     /// <summary>Adds a new order.</summary>
     public static void Add(this IStoreTransaction store, Order order)
@@ -65,19 +65,10 @@ internal static class StoredOrders
     }
 
     /// <summary>Finds the ids of all cancelled orders. This reads every order.</summary>
-    public static IEnumerable<string> FindCancelled(this IStoreReader store)
-    {
-        string? last = null;
-        IReadOnlyList<StoreEntry<Order>> page;
-        do
-        {
-            page = store.Scan<Order>(Orders, Page, after: last);
-            foreach (StoreEntry<Order> entry in page.Where(entry => entry.Value.Status is OrderStatus.Cancelled))
-                yield return entry.Value.Id;
-            last = page.Count > 0 ? page[^1].Key : last;
-        }
-        while (page.Count == Page);
-    }
+    public static IEnumerable<string> FindCancelled(this IStoreReader store) =>
+        from entry in store.ScanAll<Order>(Orders)
+        where entry.Value.Status is OrderStatus.Cancelled
+        select entry.Value.Id;
 
     /// <summary>Removes orders.</summary>
     /// <returns>The number of removed orders.</returns>
@@ -96,8 +87,20 @@ internal static class StoredOrders
         return removed;
     }
 
+    private static IEnumerable<StoreEntry<T>> ScanAll<T>(this IStoreReader store, string prefix)
+    {
+        IReadOnlyList<StoreEntry<T>> page = [];
+        do
+        {
+            page = store.Scan<T>(prefix, Page, after: page.Count > 0 ? page[^1].Key : null);
+            foreach (StoreEntry<T> entry in page)
+                yield return entry;
+        }
+        while (page.Count == Page);
+    }
+
     private static string KeyOf(string orderId) => Orders + orderId;
 
     // The id is escaped. Otherwise, the orders of customer "a/b" would also belong to customer "a".
-    private static string PrefixOf(string customerId) => $"customers/{Uri.EscapeDataString(customerId)}/";
+    private static string PrefixOf(string customerId) => $"{Customers}{Uri.EscapeDataString(customerId)}/";
 }
