@@ -8,13 +8,14 @@ using OrderSystem.Hosting;
 using OrderSystem.Http;
 using OrderSystem.Orders;
 using OrderSystem.Statistics;
+using OrderSystem.Storage;
 
 // Demo: after you select Stop on the live page, the process only waits for Start.
 if (await StoppedNode.TryRunAsync(args))
     return ExitCode.Stopped;
 
 // A command such as "backup" runs instead of the shop.
-if (await OperatorCommands.TryRunAsync(args) is { } exitCode)
+if ((await OperatorCommands.TryRunAsync(args) ?? await CopyCommand.TryRunAsync(args)) is { } exitCode)
     return exitCode;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);

@@ -68,6 +68,8 @@
     href: ../deploy/README.md
   - name: Backup and restore
     href: ../docs/guides/backup.md
+  - name: Move from the store to PostgreSQL
+    href: ../docs/guides/store-to-database.md
   - name: Dashboard
     href: ../docs/guides/dashboard.md
   - name: Logs, traces and metrics
