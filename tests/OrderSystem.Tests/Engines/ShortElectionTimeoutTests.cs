@@ -15,9 +15,11 @@ public sealed class ShortElectionTimeoutTests
 {
     private const int Clients = 5;
     private static readonly TimeSpan OrderInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(Rounds.Of(brief: 2, extended: 10));
+
+    // A new process is slow, and embedded Raft waits longer for a silent leader during a node's first 30 seconds.
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(Rounds.Of(brief: 2, extended: 5, soak: 35));
     private static readonly TimeSpan Load = TimeSpan.FromSeconds(Rounds.Of(brief: 5, extended: 30, soak: 300));
-    private static readonly int Kills = Rounds.Of(brief: 1, extended: 3, soak: 11);
+    private static readonly int Kills = Rounds.Of(brief: 2, extended: 3, soak: 5);
 
     private readonly OrderingClients _clients = new();
 
@@ -45,9 +47,13 @@ public sealed class ShortElectionTimeoutTests
 
         Output.WriteLine($"{engine}, warm-up: {await MeasureLoadAsync(cluster, WarmUp)}");
         Output.WriteLine($"{engine}, load: {await MeasureLoadAsync(cluster, Load)}");
-        List<double> failovers = [];
-        for (int kill = 0; kill < Kills; kill++)
+        List<double> failovers = [(await MeasureFailoverAsync(cluster)).TotalMilliseconds];
+        while (failovers.Count < Kills)
+        {
+            await cluster.StartAllAsync();
+            await MeasureLoadAsync(cluster, WarmUp);
             failovers.Add((await MeasureFailoverAsync(cluster)).TotalMilliseconds);
+        }
 
         failovers.Sort();
         Output.WriteLine(
@@ -108,10 +114,6 @@ public sealed class ShortElectionTimeoutTests
         TriedOrder order = await _clients.PlaceAsync(caller, "after-a-kill", Random.Shared);
         TimeSpan failover = Stopwatch.GetElapsedTime(killed);
         Assert.Equal(Verdict.Done, order.Verdict);
-
-        // A new process is slow at first, which would count as part of the next failover.
-        await cluster.StartAllAsync();
-        await MeasureLoadAsync(cluster, WarmUp);
         return failover;
     }
 }
