@@ -20,7 +20,7 @@ internal static class CopyCommand
     private const string Name = "copy-to-postgres";
     private const int RowsPerSave = 500;
 
-    /// <returns>The exit code; null if the first argument is not this command.</returns>
+    /// <summary>Runs the command, and returns its exit code; null if the first argument is another one.</summary>
     public static async Task<int?> TryRunAsync(string[] arguments)
     {
         if (arguments is not [Name, ..])

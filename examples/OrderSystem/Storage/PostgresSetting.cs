@@ -8,7 +8,7 @@ internal static class PostgresSetting
 {
     public const string Name = "ConnectionStrings:Postgres";
 
-    /// <returns>The connection string; null if there is none; an error if it is invalid.</returns>
+    /// <summary>Returns the connection string; null if there is none; an error if it is invalid.</summary>
     public static CatgaResult<string?> Read(IConfiguration configuration)
     {
         if (configuration[Name] is not { Length: > 0 } connection)
