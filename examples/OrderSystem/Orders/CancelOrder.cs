@@ -8,6 +8,7 @@ namespace OrderSystem.Orders;
 internal sealed record CancelOrder(string OrderId) : ICommand<Order>;
 
 [ForwardToLeader]
+[RollBackOnCancellation]
 internal sealed class CancelOrderHandler(IShopStorage storage, IOutbox outbox) : IRequestHandler<CancelOrder, Order>
 {
     public async ValueTask<CatgaResult<Order>> HandleAsync(CancelOrder request, CancellationToken cancellationToken)

@@ -8,6 +8,7 @@ namespace OrderSystem.Orders;
 internal sealed record PayOrder(string OrderId) : ICommand<Order>;
 
 [ForwardToLeader]
+[RollBackOnCancellation]
 internal sealed class PayOrderHandler(IShopStorage storage, IOutbox outbox) : IRequestHandler<PayOrder, Order>
 {
     public async ValueTask<CatgaResult<Order>> HandleAsync(PayOrder request, CancellationToken cancellationToken)

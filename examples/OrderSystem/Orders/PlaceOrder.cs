@@ -33,6 +33,7 @@ internal sealed record PlaceOrder(Guid MessageId, string CustomerId, IReadOnlyLi
 }
 
 [ForwardToLeader]
+[RollBackOnCancellation]
 internal sealed class PlaceOrderHandler(IShopStorage storage, IOutbox outbox, TimeProvider clock)
     : IRequestHandler<PlaceOrder, Order>
 {

@@ -8,6 +8,7 @@ namespace OrderSystem.Orders;
 internal sealed record ShipOrder(string OrderId) : ICommand<Order>;
 
 [ForwardToLeader]
+[RollBackOnCancellation]
 internal sealed class ShipOrderHandler(IShopStorage storage, IOutbox outbox) : IRequestHandler<ShipOrder, Order>
 {
     public async ValueTask<CatgaResult<Order>> HandleAsync(ShipOrder request, CancellationToken cancellationToken)

@@ -16,6 +16,7 @@ internal sealed record CountStep(string OrderId, OrderStatus? Before, OrderStatu
 }
 
 /// <summary>Counts each change once, even if its message is delivered again, because the command has an id.</summary>
+[RollBackOnCancellation]
 internal sealed class CountStepHandler(IShopStorage storage) : IRequestHandler<CountStep>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(CountStep request, CancellationToken cancellationToken)

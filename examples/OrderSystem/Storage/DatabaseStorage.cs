@@ -54,10 +54,17 @@ internal sealed class DatabaseStorage(ShopContext context) : IShopStorage
 
     public async ValueTask UpdateStatisticsAsync(CountStep step, CancellationToken cancellationToken)
     {
-        string lane = OrderEvents.LaneOf(step.OrderId);
-        if (await context.Lanes.FindAsync([lane], cancellationToken) is { } row)
-            context.Entry(row).CurrentValues.SetValues(LaneRow.Of(lane, row.ToFigures().After(step)));
-        else
-            context.Lanes.Add(LaneRow.Of(lane, LaneFigures.None.After(step)));
+        // The database adds the change itself, because events of one lane can be handled concurrently after a crash.
+        LaneRow change = LaneRow.Of(OrderEvents.LaneOf(step.OrderId), LaneFigures.None.After(step));
+        int updated = await context.Lanes.Where(row => row.Lane == change.Lane).ExecuteUpdateAsync(
+            update => update
+                .SetProperty(row => row.Revenue, row => row.Revenue + change.Revenue)
+                .SetProperty(row => row.Pending, row => row.Pending + change.Pending)
+                .SetProperty(row => row.Paid, row => row.Paid + change.Paid)
+                .SetProperty(row => row.Shipped, row => row.Shipped + change.Shipped)
+                .SetProperty(row => row.Cancelled, row => row.Cancelled + change.Cancelled),
+            cancellationToken);
+        if (updated == 0)
+            context.Lanes.Add(change);
     }
 }
