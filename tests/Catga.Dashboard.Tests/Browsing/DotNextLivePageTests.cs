@@ -41,7 +41,7 @@ public sealed class DotNextLivePageTests(Browser browser) : IDisposable
 
         // The paused node can hold SQLite's only write lock, so orders may have to wait until it resumes.
         string paused = await FailLeaderAsync(window, nodes, "Pause");
-        Signal.SendContinue(script.ReadProcessIds()[Array.IndexOf(nodes, paused)]);
+        await window.PressAsync($"Start {paused}");
         await AwaitOrdersOnAllNodesAsync(window);
 
         await window.Button("Stop placing orders").ClickAsync();

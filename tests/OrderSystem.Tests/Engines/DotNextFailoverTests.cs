@@ -14,6 +14,7 @@ public sealed class DotNextFailoverTests
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly OrderingClients _clients = new();
+    private readonly ChaosReport _report = new();
 
     private int Confirmed => _clients.Orders.Count(order => order.Verdict == Verdict.Done);
 
@@ -30,39 +31,42 @@ public sealed class DotNextFailoverTests
                 ["Cluster__ElectionTimeout"] = "00:00:02", // The machine may be busy.
             },
             engine: "dotnext");
-        ChaosReport report = new();
 
-        Task kills = KillAsync(cluster);
-        await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
+        await OrderAsync(cluster, halfway: async () => await (await cluster.LeaderAsync()).KillAsync());
+        await cluster.StartAllAsync();
+        await OrderAsync(cluster, halfway: async () =>
         {
-            Random random = new(number);
-            using Caller caller = new(cluster.Nodes, random, report);
-            while (!kills.IsCompleted)
-                await _clients.OrderAsync(caller, $"customer-{number}", random);
-        }).Append(kills));
+            await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
+            await cluster.StartAllAsync();
+        });
 
         OrderNode leader = await cluster.LeaderAsync();
         IReadOnlyList<OrderReply> stored = await ShopAudit.CheckOrdersAsync(leader, _clients.Orders);
         await ShopAudit.CheckStatisticsAsync(leader, stored, countsPublished: false);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{Confirmed} orders confirmed, {stored.Count} stored; {report}");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{Confirmed} orders confirmed, {stored.Count} stored; {_report}");
     }
 
-    // The clients keep ordering, so each kill interrupts some orders.
-    private async Task KillAsync(OrderCluster cluster)
+    // Places half of all orders. The clients keep ordering during the fault, so it interrupts some orders.
+    private async Task OrderAsync(OrderCluster cluster, Func<Task> halfway)
     {
-        await AwaitOrdersAsync();
-        await (await cluster.LeaderAsync()).KillAsync();
-        await AwaitOrdersAsync();
-        await cluster.StartAllAsync();
-        await AwaitOrdersAsync();
-        await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
-        await cluster.StartAllAsync();
-        await AwaitOrdersAsync();
+        int start = Confirmed;
+        Task fault = StrikeAsync();
+        await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
+        {
+            Random random = new();
+            using Caller caller = new(cluster.Nodes, random, _report);
+            while (!fault.IsCompleted)
+                await _clients.OrderAsync(caller, $"customer-{number}", random);
+        }).Append(fault));
+
+        async Task StrikeAsync()
+        {
+            await AwaitOrdersAsync(start + (Orders / 4));
+            await halfway();
+            await AwaitOrdersAsync(Confirmed + (Orders / 4));
+        }
     }
 
-    private Task AwaitOrdersAsync()
-    {
-        int target = Confirmed + (Orders / 4);
-        return Poll.UntilAsync($"{target} orders are confirmed", () => Confirmed >= target, Patience);
-    }
+    private Task AwaitOrdersAsync(int target) =>
+        Poll.UntilAsync($"{target} orders are confirmed", () => Confirmed >= target, Patience);
 }
