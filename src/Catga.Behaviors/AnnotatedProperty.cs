@@ -1,9 +1,12 @@
 using System.ComponentModel.DataAnnotations;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace Catga.Behaviors;
 
 /// <summary>A public property and its annotations.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = AnnotationDetector.IsPreserved)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = AnnotationDetector.IsPreserved)]
 internal sealed class AnnotatedProperty
 {
     private readonly PropertyInfo _property;

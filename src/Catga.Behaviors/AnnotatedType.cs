@@ -1,11 +1,13 @@
 using System.Collections;
 using System.ComponentModel.DataAnnotations;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Catga.Behaviors;
 
 /// <summary>The validation metadata of one type: its rules, its properties and its items.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = AnnotationDetector.IsPreserved)]
 internal sealed class AnnotatedType
 {
     internal AnnotatedType(Type type)

@@ -1,11 +1,15 @@
 using System.ComponentModel.DataAnnotations;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace Catga.Behaviors;
 
 /// <summary>Determines from a declared type whether its values can have annotations.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = IsPreserved)]
 internal static class AnnotationDetector
 {
+    internal const string IsPreserved = "The generator keeps the members of all types that lead to an annotation.";
+
     /// <summary>True for framework types, which have no annotations.</summary>
     internal static bool IsFrameworkType(Type type) => type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 
@@ -28,9 +32,9 @@ internal static class AnnotationDetector
     /// <summary>True when the type, its items or its properties have annotations.</summary>
     internal static bool DeclaresRules(Type type) => DeclaresRules(type, []);
 
-    // Only these framework types can have subtypes in the application.
+    // Only these framework types can have subtypes in the application. Trimming can hide the constructor of object.
     private static bool CanBeImplemented(Type type) =>
-        type.IsInterface
+        type.IsInterface || type == typeof(object)
         || (!type.IsSealed && Array.Exists(
             type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic),
             constructor => constructor.IsPublic || constructor.IsFamily || constructor.IsFamilyOrAssembly));

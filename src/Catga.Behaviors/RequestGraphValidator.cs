@@ -210,6 +210,7 @@ internal sealed class RequestGraphValidator
         from member in result.MemberNames.DefaultIfEmpty("")
         select (path.NameOf(member), result.ErrorMessage ?? "The value is not valid.")).Take(MaxErrors + 1));
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = AnnotationDetector.IsPreserved)]
     private static List<ValidationResult> Validate(
         object? value, ValidationContext context, ValidationAttribute[] rules)
     {
@@ -218,6 +219,7 @@ internal sealed class RequestGraphValidator
         return results;
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = AnnotationDetector.IsPreserved)]
     private static ValidationContext ContextOf(object value, string? member = null) =>
         new(value) { MemberName = member };
 }

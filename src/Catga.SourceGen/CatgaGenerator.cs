@@ -56,6 +56,7 @@ public sealed class CatgaGenerator : IIncrementalGenerator
 
         // Write.
         WriteChains(context, chains.Where(static chain => !chain.IsPlain), notifications, project);
+        WritePreservedTypes(context, project);
         context.RegisterImplementationSourceOutput(module.Combine(project), static (output, pair) =>
         {
             if (pair.Right is { } known)
@@ -95,6 +96,24 @@ public sealed class CatgaGenerator : IIncrementalGenerator
                 if (known is not null)
                     output.AddSource(FileNames.Of(plan.Notification, names), NotificationWriter.Write(known, plan));
             });
+    }
+
+    // The search covers whole assemblies, so it runs only in projects that can be trimmed.
+    private static void WritePreservedTypes(
+        IncrementalGeneratorInitializationContext context, IncrementalValueProvider<ProjectModel?> project)
+    {
+        var types = context.AnalyzerConfigOptionsProvider
+            .Select(static (options, _) => PreservedTypeReader.IsTrimmed(options))
+            .Combine(context.CompilationProvider)
+            .Select(static (pair, cancellationToken) => pair.Left
+                ? PreservedTypeReader.Read(pair.Right, cancellationToken)
+                : EquatableArray<PreservedTypeModel>.Empty)
+            .WithTrackingName(StepNames.PreservedTypes);
+        context.RegisterImplementationSourceOutput(types.Combine(project), static (output, pair) =>
+        {
+            if (pair is { Left.Count: > 0, Right: { } known })
+                output.AddSource("Catga.PreservedTypes.g.cs", PreservedTypeWriter.Write(known, pair.Left));
+        });
     }
 
     private static void WriteInterceptors(

@@ -11,6 +11,7 @@ internal static class StepNames
     internal const string Notifications = nameof(Notifications);
     internal const string RepeatedFileNames = nameof(RepeatedFileNames);
     internal const string Module = nameof(Module);
+    internal const string PreservedTypes = nameof(PreservedTypes);
     internal const string Interception = nameof(Interception);
     internal const string Calls = nameof(Calls);
     internal const string DeclaredNotifications = nameof(DeclaredNotifications);

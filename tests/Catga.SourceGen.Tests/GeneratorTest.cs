@@ -24,9 +24,9 @@ internal static class GeneratorTest
 
     internal static GeneratorRun Run(params string[] sources) => Run(Project(sources));
 
-    internal static GeneratorRun Run(CSharpCompilation project, bool intercept = true)
+    internal static GeneratorRun Run(CSharpCompilation project, bool intercept = true, bool isNative = false)
     {
-        GeneratorRun run = GeneratorRun.First(project, Driver(intercept));
+        GeneratorRun run = GeneratorRun.First(project, Driver(intercept, isNative));
         Assert.Empty(run.Problems());
         Assert.Empty(run.AfterEdit(WithUnrelatedEdit).WhatRanAgain());
         return run;
@@ -54,10 +54,11 @@ internal static class GeneratorTest
     private const string GlobalUsings =
         "using System; using System.Collections.Generic; using System.Threading; using System.Threading.Tasks; using Catga;\n";
 
-    private static GeneratorDriver Driver(bool intercept) => CSharpGeneratorDriver.Create(
+    private static GeneratorDriver Driver(bool intercept, bool isNative) => CSharpGeneratorDriver.Create(
         [new CatgaGenerator().AsSourceGenerator()],
         parseOptions: Parsing,
-        optionsProvider: new ProjectProperties(("CatgaInterceptCalls", intercept ? "true" : "false")),
+        optionsProvider: new ProjectProperties(
+            ("CatgaInterceptCalls", intercept ? "true" : "false"), ("PublishAot", isNative ? "true" : "")),
         driverOptions: new GeneratorDriverOptions(IncrementalGeneratorOutputKind.None, trackIncrementalGeneratorSteps: true));
 
     private static CSharpCompilation WithUnrelatedEdit(CSharpCompilation project) =>

@@ -1,3 +1,4 @@
+using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
 
 namespace Catga.SourceGen.Diagnostics;
@@ -7,7 +8,7 @@ internal static class SymbolWalk
 {
     /// <summary>All types of an assembly, including nested types, ordered by full name.</summary>
     internal static IEnumerable<INamedTypeSymbol> TypesOf(IAssemblySymbol assembly) =>
-        TypesIn(assembly.GlobalNamespace).OrderBy(type => type.ToDisplayString(), StringComparer.Ordinal);
+        assembly.AllTypes().OrderBy(type => type.ToDisplayString(), StringComparer.Ordinal);
 
     /// <summary>True when another assembly can use the type.</summary>
     internal static bool IsPublic(INamedTypeSymbol type)
@@ -32,15 +33,4 @@ internal static class SymbolWalk
         elements
             .OrderBy(each => placeOf(each).SourceTree?.FilePath, StringComparer.Ordinal)
             .ThenBy(each => placeOf(each).SourceSpan.Start);
-
-    private static IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol container)
-    {
-        foreach (INamespaceOrTypeSymbol member in container.GetMembers().OfType<INamespaceOrTypeSymbol>())
-        {
-            if (member is INamedTypeSymbol type)
-                yield return type;
-            foreach (INamedTypeSymbol nested in TypesIn(member))
-                yield return nested;
-        }
-    }
 }

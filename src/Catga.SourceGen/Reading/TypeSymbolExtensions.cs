@@ -64,4 +64,19 @@ internal static class TypeSymbolExtensions
             && named.TypeArguments.All(argument => argument.CanBeNamedIn(compilation)),
         _ => type.TypeKind is not (TypeKind.TypeParameter or TypeKind.Error or TypeKind.Pointer),
     };
+
+    /// <summary>All types of an assembly, including nested types.</summary>
+    internal static IEnumerable<INamedTypeSymbol> AllTypes(this IAssemblySymbol assembly) =>
+        TypesIn(assembly.GlobalNamespace);
+
+    private static IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol container)
+    {
+        foreach (INamespaceOrTypeSymbol member in container.GetMembers().OfType<INamespaceOrTypeSymbol>())
+        {
+            if (member is INamedTypeSymbol type)
+                yield return type;
+            foreach (INamedTypeSymbol nested in TypesIn(member))
+                yield return nested;
+        }
+    }
 }

@@ -5,11 +5,11 @@ namespace Catga.ResultTypes;
 
 /// <summary>Reads a response that is itself a success or a failure. The base class handles custom types.</summary>
 /// <remarks>The derived classes know their libraries only by the names of public members.</remarks>
-[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = IsNamed)]
-[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = IsNamed)]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = IsPreserved)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = IsPreserved)]
 internal class ResultType(Type type)
 {
-    internal const string IsNamed = "A type without these members is not recognized and is reported at startup.";
+    internal const string IsPreserved = "The generator keeps the members of result types.";
 
     /// <summary>Whether the application has implemented <see cref="IResultType"/>.</summary>
     internal bool IsDeclared => type.IsAssignableTo(typeof(IResultType));

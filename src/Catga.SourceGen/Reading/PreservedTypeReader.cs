@@ -1,0 +1,110 @@
+using Catga.SourceGen.Models;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Catga.SourceGen.Reading;
+
+/// <summary>Finds the types whose members Catga reads by reflection, so that trimming must keep them.</summary>
+/// <remarks>
+/// Without its members, an invalid request would count as valid, a failed result as a success, and a value as complete.
+/// The search includes referenced projects, because only the published project knows that it is trimmed.
+/// </remarks>
+internal static class PreservedTypeReader
+{
+    private const string Annotations = "System.ComponentModel.DataAnnotations.";
+
+    private static readonly string[] TrimmingProperties =
+        ["PublishAot", "PublishTrimmed", "EnableAotAnalyzer", "EnableTrimAnalyzer"];
+
+    private static readonly string[] ResultLibraries =
+        ["Ardalis.Result", "CSharpFunctionalExtensions", "ErrorOr", "FluentResults", "OneOf"];
+
+    /// <summary>Whether the project can be trimmed. The SDK passes the last two properties by itself.</summary>
+    internal static bool IsTrimmed(AnalyzerConfigOptionsProvider options) => TrimmingProperties.Any(name =>
+        options.GlobalOptions.TryGetValue($"build_property.{name}", out string? value)
+        && value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase));
+
+    internal static EquatableArray<PreservedTypeModel> Read(
+        Compilation compilation, CancellationToken cancellationToken)
+    {
+        INamedTypeSymbol[] declared = [.. FindAssemblies(compilation).SelectMany(TypeSymbolExtensions.AllTypes)];
+        INamedTypeSymbol[] requests = [.. declared.Where(type => type.ImplementationsOf(KnownTypeNames.Request).Any())];
+        TypeGraph graph = new(declared);
+        IEnumerable<ITypeSymbol> results = requests
+            .SelectMany(request => request.ImplementationsOf(KnownTypeNames.Request))
+            .Select(request => request.TypeArguments[0])
+            .Where(IsResultType);
+        IEnumerable<ITypeSymbol> serialized = declared.SelectMany(type => type.GetAttributes())
+            .Where(attribute => attribute.AttributeClass.Is("System.Text.Json.Serialization.JsonSerializableAttribute"))
+            .Select(attribute => attribute.ConstructorArguments.FirstOrDefault().Value)
+            .OfType<ITypeSymbol>();
+
+        return graph.Walk(results.Concat(serialized), objects: [], cancellationToken).Keys
+            .Where(type => !TypeGraph.IsOfFramework(type) && !IsOfLibrary(type.ContainingAssembly, compilation))
+            .Concat(FindValidated(graph, requests, [.. declared.Where(HasRules)], cancellationToken))
+            .OfType<INamedTypeSymbol>()
+            .Where(type => type is { SpecialType: SpecialType.None, TypeKind: not (TypeKind.Error or TypeKind.Enum) })
+            .Where(HasMembersToKeep)
+            .Select(type => Describe(type, compilation))
+            .Distinct()
+            .OrderBy(type => type.TypeName, StringComparer.Ordinal)
+            .ToEquatableArray();
+    }
+
+    // Returns the types that have rules, and those through which a request contains them.
+    private static HashSet<ITypeSymbol> FindValidated(
+        TypeGraph graph, INamedTypeSymbol[] requests, INamedTypeSymbol[] withRules, CancellationToken cancellationToken)
+    {
+        Dictionary<ITypeSymbol, List<ITypeSymbol>> owners = graph.Walk(requests, withRules, cancellationToken);
+        HashSet<ITypeSymbol> found = new(SymbolEqualityComparer.Default);
+        Stack<ITypeSymbol> ahead = new(owners.Keys.OfType<INamedTypeSymbol>().Where(HasRules));
+        while (ahead.Count > 0)
+        {
+            ITypeSymbol type = ahead.Pop();
+            if (found.Add(type))
+                owners[type].ForEach(ahead.Push);
+        }
+
+        // [Length] and its relatives read the Count property of a collection.
+        found.UnionWith(found.OfType<INamedTypeSymbol>().Where(HasRules)
+            .SelectMany(type => type.GetMembers().OfType<IPropertySymbol>()).Select(property => property.Type)
+            .Where(type => type.GetMembers("Count").Length > 0).ToArray());
+        return found;
+    }
+
+    private static IEnumerable<IAssemblySymbol> FindAssemblies(Compilation compilation) =>
+        compilation.SourceModule.ReferencedAssemblySymbols
+            .Where(assembly => !IsOfLibrary(assembly, compilation) && (ResultLibraries.Contains(assembly.Name)
+                || assembly.Modules.SelectMany(module => module.ReferencedAssemblies)
+                    .Any(reference => reference.Name is KnownTypeNames.Library or "Catga.Abstractions")))
+            .Prepend(compilation.Assembly);
+
+    // Catga's own types need no reflection. An application's project can have a similar name, but has a module.
+    private static bool IsOfLibrary(IAssemblySymbol? assembly, Compilation compilation) =>
+        assembly?.Name.Split('.')[0] == KnownTypeNames.Library
+        && !SymbolEqualityComparer.Default.Equals(assembly, compilation.Assembly)
+        && !assembly.GetAttributes().Any(attribute => attribute.AttributeClass.Is(KnownTypeNames.ModuleAttribute));
+
+    // Trimming warns about an attribute that keeps nothing. A class always has a constructor.
+    private static bool HasMembersToKeep(INamedTypeSymbol type) =>
+        type.TypeKind == TypeKind.Class || type.Interfaces.Length > 0
+        || type.GetMembers().Any(member => member is IPropertySymbol or IFieldSymbol);
+
+    private static bool IsResultType(ITypeSymbol type) => type.AllInterfaces.Append(type).Any(
+        each => each.Is("Catga.IResultType") || ResultLibraries.Contains(each.ContainingAssembly?.Name));
+
+    private static bool HasRules(INamedTypeSymbol type) => !TypeGraph.IsOfFramework(type)
+        && (type.AllInterfaces.Any(each => each.Is(Annotations + "IValidatableObject"))
+            || type.GetMembers().OfType<IPropertySymbol>()
+                .Concat<ISymbol>(type.InstanceConstructors.SelectMany(constructor => constructor.Parameters))
+                .Append(type)
+                .SelectMany(symbol => symbol.GetAttributes())
+                .Any(attribute => attribute.AttributeClass?.SelfAndBases()
+                    .Any(each => each.Is(Annotations + "ValidationAttribute")) == true));
+
+    // A name as text also reaches private and generic types, but typeof keeps the code for a struct's type arguments.
+    private static PreservedTypeModel Describe(INamedTypeSymbol type, Compilation compilation) =>
+        type.IsGenericType && !type.IsUnboundGenericType && type.CanBeNamedIn(compilation)
+            ? new(type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat), AssemblyName: null)
+            : new(type.OriginalDefinition.MetadataFullName().Replace('+', '.'), type.ContainingAssembly.Name);
+}

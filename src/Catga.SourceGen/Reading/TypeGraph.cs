@@ -1,0 +1,96 @@
+using Microsoft.CodeAnalysis;
+
+namespace Catga.SourceGen.Reading;
+
+/// <summary>Finds the types that a value can contain at run time.</summary>
+internal sealed class TypeGraph
+{
+    // A type such as Tree<T> can have a member of type Tree<List<T>>, and so on without end.
+    private const int MaxNesting = 8;
+
+    private readonly ILookup<ISymbol?, INamedTypeSymbol> _derivedTypes;
+
+    /// <summary>Creates a graph.</summary>
+    /// <param name="declared">The types that can take the place of their base types and interfaces.</param>
+    internal TypeGraph(IEnumerable<INamedTypeSymbol> declared) => _derivedTypes =
+        (from type in declared
+         from parent in type.SelfAndBases().Skip(1).Concat(type.AllInterfaces)
+         where !IsOfFramework(parent)
+         select (Parent: parent.OriginalDefinition, Type: type))
+        .ToLookup(pair => (ISymbol?)pair.Parent, pair => pair.Type, SymbolEqualityComparer.Default);
+
+    internal static bool IsOfFramework(ITypeSymbol type)
+    {
+        INamespaceSymbol? space = type.ContainingNamespace;
+        while (space is { ContainingNamespace.IsGlobalNamespace: false })
+            space = space.ContainingNamespace;
+        return space?.Name is "System" or "Microsoft";
+    }
+
+    /// <summary>Returns the roots and all types in them, each with the types that contain it directly.</summary>
+    /// <param name="roots">The types to start with.</param>
+    /// <param name="objects">The types that an <c>object</c> or a framework interface can hold.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    internal Dictionary<ITypeSymbol, List<ITypeSymbol>> Walk(
+        IEnumerable<ITypeSymbol> roots, IReadOnlyList<INamedTypeSymbol> objects, CancellationToken cancellationToken)
+    {
+        Dictionary<ITypeSymbol, List<ITypeSymbol>> owners = new(SymbolEqualityComparer.Default);
+        Stack<(ITypeSymbol Type, ITypeSymbol? Owner)> ahead = new(roots.Select(root => (root, (ITypeSymbol?)null)));
+        while (ahead.Count > 0)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            (ITypeSymbol type, ITypeSymbol? owner) = ahead.Pop();
+            if (!owners.TryGetValue(type, out List<ITypeSymbol>? known))
+            {
+                owners[type] = known = [];
+                foreach (ITypeSymbol part in PartsOf(type, objects).Where(part => NestingOf(part) <= MaxNesting))
+                    ahead.Push((part, type));
+            }
+
+            if (owner is not null)
+                known.Add(owner);
+        }
+
+        return owners;
+    }
+
+    private static int NestingOf(ITypeSymbol type) => type switch
+    {
+        IArrayTypeSymbol array => 1 + NestingOf(array.ElementType),
+        INamedTypeSymbol { TypeArguments.Length: > 0 } generic => 1 + generic.TypeArguments.Max(NestingOf),
+        _ => 0,
+    };
+
+    private static ITypeSymbol? ValueTypeOf(ISymbol member) => member switch
+    {
+        { IsStatic: true } or { DeclaredAccessibility: not Accessibility.Public } => null,
+        IPropertySymbol { IsIndexer: false } property => property.Type,
+        IFieldSymbol field => field.Type,
+        _ => null,
+    };
+
+    private IEnumerable<ITypeSymbol> PartsOf(ITypeSymbol type, IReadOnlyList<INamedTypeSymbol> objects)
+    {
+        if (type is IArrayTypeSymbol array)
+            return [array.ElementType];
+        if (type is not INamedTypeSymbol named || type.SpecialType == SpecialType.System_String)
+            return [];
+        if (type.SpecialType == SpecialType.System_Object)
+            return objects;
+
+        // The items of a dictionary are pairs, which are not among its type arguments.
+        IEnumerable<ITypeSymbol> parts = named.TypeArguments.Concat(named.AllInterfaces.Where(each =>
+            each.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T));
+        if (IsOfFramework(named))
+        {
+            return named.TypeKind == TypeKind.Interface && !named.IsGenericType
+                ? objects.Where(each => each.AllInterfaces.Contains(named, SymbolEqualityComparer.Default))
+                : parts;
+        }
+
+        return parts
+            .Concat(named.GetMembers().Select(ValueTypeOf).OfType<ITypeSymbol>())
+            .Concat(named.SelfAndBases().Skip(1).Take(1).Where(parent => parent.BaseType is not null))
+            .Concat(_derivedTypes[named.OriginalDefinition]);
+    }
+}
