@@ -25,7 +25,10 @@ internal static class JsonConstructorResolver
         var constructor = contract.ConstructorAttributeProvider as ConstructorInfo;
         string? unknown = constructor?.GetParameters()
             .FirstOrDefault(parameter => !contract.Properties.Any(member => IsSetBy(member, parameter)))?.Name;
-        if (constructor is null ? contract.Properties.Any(IsParameter) : unknown is null)
+
+        // A JSON context creates a struct without a constructor, and passes its init-only members as parameters.
+        bool hasParameters = contract.Properties.Any(member => member.AssociatedParameter is not null);
+        if (constructor is null ? hasParameters : unknown is null)
             return null;
 
         if (contract.Type.GetConstructor(BindingFlags.NonPublic | BindingFlags.Instance, []) is { } empty)

@@ -54,7 +54,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         if (contract is null or { IsReadOnly: true } or { Kind: JsonTypeInfoKind.None })
             return contract;
 
-        if (contract.Kind == JsonTypeInfoKind.Object && JsonSerializer.IsReflectionEnabledByDefault)
+        if (contract.Kind == JsonTypeInfoKind.Object)
         {
             AddFields(contract);
             ResultTypeJsonContracts.Complete(contract);
@@ -73,9 +73,9 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
     private static bool IsRoundTrip(IJsonTypeInfoResolver resolver) => resolver is RoundTripResolver;
 
     // JsonSerializerOptions.IncludeFields would reject a type that has the field "id" beside the property "Id".
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only where the program allows reflection.")]
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Only where the program allows reflection.")]
-    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Only where the program allows reflection.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The generator keeps the fields.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The generator keeps the fields.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The JSON context has the code for each field.")]
     private static void AddFields(JsonTypeInfo contract)
     {
         foreach (FieldInfo field in contract.Type.GetFields(BindingFlags.Public | BindingFlags.Instance))

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Catga.ResultTypes;
@@ -8,9 +9,9 @@ namespace Catga.ResultTypes;
 /// <summary>Lets a result type be recorded and forwarded, although it has either a value or an error.</summary>
 /// <remarks>The members keep their names, so each reply that an earlier release has stored can still be read.</remarks>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NeedsReflection)]
-[UnconditionalSuppressMessage("Trimming", "IL2067", Justification = NeedsReflection)]
-[UnconditionalSuppressMessage("Trimming", "IL2072", Justification = NeedsReflection)]
-[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = NeedsReflection)]
+[UnconditionalSuppressMessage("Trimming", "IL2067", Justification = ResultType.IsPreserved)]
+[UnconditionalSuppressMessage("Trimming", "IL2072", Justification = ResultType.IsPreserved)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = ResultType.IsPreserved)]
 [UnconditionalSuppressMessage("AOT", "IL3050", Justification = NeedsReflection)]
 internal static class ResultTypeJsonContracts
 {
@@ -18,8 +19,12 @@ internal static class ResultTypeJsonContracts
 
     internal static void Complete(JsonTypeInfo contract)
     {
-        if (ResultType.Of(contract.Type) is not { } kind)
+        // A JSON context does not contain the type with which Catga replaces the reasons of a FluentResults result.
+        if (ResultType.Of(contract.Type) is not { } kind
+            || (kind is FluentResult && !JsonSerializer.IsReflectionEnabledByDefault))
+        {
             return;
+        }
 
         foreach (JsonPropertyInfo member in contract.Properties)
         {
@@ -43,7 +48,9 @@ internal static class ResultTypeJsonContracts
         }
     }
 
-    internal static object? DefaultOf(Type type) => Array.CreateInstance(type, 1).GetValue(0);
+    internal static object? DefaultOf(Type type) => type.IsValueType && Nullable.GetUnderlyingType(type) is null
+        ? RuntimeHelpers.GetUninitializedObject(type)
+        : null;
 
     // The serializer calls the getter before it asks whether to write the member.
     private static void OmitWhereLacking(JsonPropertyInfo member, Func<object, object?> get, Predicate<object> lacks)
