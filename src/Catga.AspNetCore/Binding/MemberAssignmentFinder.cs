@@ -52,8 +52,11 @@ internal sealed class MemberAssignmentFinder(MemberInfo member)
             : code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldarg_S.Value, (byte)argument]);
     }
 
+    // An initializer that assigns the default value exists only in a Debug build.
     private static bool LoadsEmptyValue(MethodBase method, ReadOnlySpan<byte> code) =>
         code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldnull.Value])
+        || code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldc_I4_0.Value])
+        || code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldc_I4_0.Value, (byte)OpCodes.Conv_I8.Value])
         || (code.Length > InstructionLength && code[^(InstructionLength + 1)] == OpCodes.Ldarg_0.Value
             && ReadOperand(method, code[^InstructionLength..]) is "" or FieldInfo { Name: nameof(string.Empty) });
 

@@ -73,7 +73,7 @@ public sealed class IgnoredValueTests(Databases databases)
         Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/numbered"));
 
         Assert.Equal(2, new Ticket().Number);
-        Assert.Equal(["Ticket.Shop", "Ticket.Tenant"], ReportedBy(web).Order(StringComparer.Ordinal));
+        Assert.Equal(["Ticket.Floor", "Ticket.Owner", "Ticket.Shop", "Ticket.Tenant"], ReportedBy(web).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -163,7 +163,8 @@ public sealed class IgnoredValueTests(Databases databases)
             File = "a.pdf",
             Graph = Enumerable.Range(0, 50).Aggregate(new Fork(null, null), (shared, _) => new(shared, shared)),
         });
-        app.MapBackground<Numbered>("/numbered", static (command, _) => command with { Ticket = new() { Tenant = "north", Shop = "tea" } });
+        app.MapBackground<Numbered>("/numbered", static (command, _) =>
+            command with { Ticket = new() { Tenant = "north", Shop = "tea", Floor = 7, Owner = 7 } });
         app.MapBackground<Wrapped>("/wrapped", static (command, _) => command with { Lines = Array.AsReadOnly<Line>([new(1, 7)]) });
         app.MapBackground<Filtered>("/filtered").AddEndpointFilter(static (invocation, next) =>
         {
@@ -197,6 +198,19 @@ public sealed class IgnoredValueTests(Databases databases)
     internal sealed class Ticket
     {
         private static readonly StrongBox<int> Issued = new();
+
+        // These statements compile to what a Debug build has for the initializer "= 0".
+        public Ticket()
+        {
+            Floor = 0;
+            Owner = 0;
+        }
+
+        [JsonIgnore]
+        public int Floor { get; init; }
+
+        [JsonIgnore]
+        public long Owner { get; init; }
 
         [JsonIgnore]
         public int Number { get; init; } = Interlocked.Increment(ref Issued.Value);
