@@ -128,8 +128,8 @@ internal sealed class StoreTransactionRunner(
         runtimeWarnings?.Warn(
             WarningCode.RolledBackAfterCancellation,
             $"The handler of {request.Name} returned a success after it was canceled, and is rolled back because it "
-            + "uses its cancellation token. Choose the outcome with [CommitOnCancellation] or "
-            + "[RollBackOnCancellation].");
+            + "may have stopped early. Catga assumes that if the handler uses a cancellation token, is not async, or "
+            + "runs with Native AOT. Choose the outcome with [CommitOnCancellation] or [RollBackOnCancellation].");
         return false;
     }
 

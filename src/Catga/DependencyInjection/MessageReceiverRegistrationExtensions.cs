@@ -57,6 +57,7 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, EventOptionsCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IdempotencyKeyOwnerCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, FailureResponseStartupCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DebugCancellationCheck>());
         SettingsSection.AddTo<EventOptions>(services, "Events");
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -24,22 +25,37 @@ internal static class CancellationTokenUsage
         if (AttributeReader.Find<CommitOnCancellationAttribute>(handler) is not null)
             return false;
 
-        MethodInfo[] methods = Array.FindAll(handler.GetMethods(Members), method =>
-            method.Name.EndsWith("HandleAsync", StringComparison.Ordinal)
-            && method.GetParameters() is [var message, _] && message.ParameterType.IsAssignableFrom(messageType));
-        return !RuntimeFeature.IsDynamicCodeSupported || methods.Length == 0 || Array.Exists(methods, MayRead);
+        MethodInfo[] methods = FindMethods(handler, messageType);
+        return !RuntimeFeature.IsDynamicCodeSupported || methods.Length == 0
+            || Array.Exists(methods, method => FindTokens(method) is not []);
     }
 
-    // The state machine has a field for each parameter that it uses. In a debug build, it has the others too.
-    private static bool MayRead(MethodInfo method)
+    /// <summary>Whether the handler counts as using a token in this Debug build, but may not in Release.</summary>
+    /// <remarks>Debug has a field for each local variable, and Release only for those used across an await.</remarks>
+    internal static bool DependsOnBuild(Type handler, Type messageType) =>
+        RuntimeFeature.IsDynamicCodeSupported
+        && AttributeReader.Find<DebuggableAttribute>(handler.Assembly) is { IsJITOptimizerDisabled: true }
+        && AttributeReader.Find<CommitOnCancellationAttribute>(handler) is null
+        && AttributeReader.Find<RollBackOnCancellationAttribute>(handler) is null
+        && FindMethods(handler, messageType) is [var method] && FindTokens(method) is [_, ..] tokens
+        && Array.TrueForAll(tokens, token => token.Name.StartsWith('<'));
+
+    private static MethodInfo[] FindMethods(Type handler, Type messageType) =>
+        Array.FindAll(handler.GetMethods(Members), method =>
+            method.Name.EndsWith("HandleAsync", StringComparison.Ordinal)
+            && method.GetParameters() is [var message, _] && message.ParameterType.IsAssignableFrom(messageType));
+
+    /// <summary>Returns the tokens that the method's state machine uses; null if it has no state machine.</summary>
+    /// <remarks>It has a field for each parameter that it uses. In a Debug build, it has the others too.</remarks>
+    private static FieldInfo[]? FindTokens(MethodInfo method)
     {
         if (method.GetCustomAttribute<AsyncStateMachineAttribute>()?.StateMachineType is not { } machine)
-            return true;
+            return null;
 
         byte[]? code = machine.IsGenericType
             ? null
             : machine.GetMethod(nameof(IAsyncStateMachine.MoveNext), Members)?.GetMethodBody()?.GetILAsByteArray();
-        return Array.Exists(machine.GetFields(Members), member => member.FieldType == typeof(CancellationToken)
+        return Array.FindAll(machine.GetFields(Members), member => member.FieldType == typeof(CancellationToken)
             && (code is null || code.AsSpan().IndexOf(BitConverter.GetBytes(member.MetadataToken)) >= 0));
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Catga.Dispatch;
 
 namespace Catga.KeyedLocks;
@@ -9,9 +10,10 @@ namespace Catga.KeyedLocks;
 internal sealed class LockKeyReader(PropertyInfo member)
 {
     /// <summary>Whether all values of the key have the same text, which is the name of their type.</summary>
+    /// <remarks>Native AOT hides the overrides of <c>ToString</c> from reflection, even that of a string.</remarks>
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Trimming keeps the overrides of ToString.")]
-    internal bool HasNoText =>
-        (Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType) is { IsAbstract: false } type
+    internal bool HasNoText => RuntimeFeature.IsDynamicCodeSupported
+        && (Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType) is { IsAbstract: false } type
         && type != typeof(object) && !type.IsAssignableTo(typeof(IFormattable))
         && type.GetMethod(nameof(ToString), [])?.DeclaringType is { } owner
         && (owner == typeof(object) || owner == typeof(ValueType));

@@ -75,17 +75,44 @@ internal static class AttemptBehavior
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The type parameters have no requirements.")]
     internal static void AddTo(RouteCatalog catalog)
     {
-        if (!RuntimeFeature.IsDynamicCodeSupported)
-            return;
-
         catalog.Services.TryAddSingleton<FailedAttemptUndoPolicy>();
+        if (!RuntimeFeature.IsDynamicCodeSupported)
+        {
+            catalog.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, KeptAttemptsCheck>());
+            return;
+        }
+
         catalog.Add(new OpenBehavior(typeof(AttemptBehavior<,>), ServiceLifetime.Scoped, int.MaxValue)
         {
             DependsOnChain = true,
-            Applies = route => !route.IsInternal && catalog.BehaviorsOf(route, declaredOnly: true)
-                .SkipWhile(part => !part.Is(typeof(TransactionalBehavior<,>)))
-                .Any(part => part.Type.Assembly.GetName().Name
-                    is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Store")),
+            Applies = route => IsNeededFor(route, catalog),
         });
+    }
+
+    private static bool IsNeededFor(HandlerRoute route, RouteCatalog catalog) =>
+        !route.IsInternal && catalog.BehaviorsOf(route, declaredOnly: true)
+            .SkipWhile(part => !part.Is(typeof(TransactionalBehavior<,>)))
+            .Any(part => part.Type.Assembly.GetName().Name
+                is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Store"));
+
+    /// <summary>Reports the commands that lack the behavior, because Native AOT cannot create it.</summary>
+    private sealed class KeptAttemptsCheck(RouteCatalog catalog, FailedAttemptUndoPolicy policy) : IStartupCheck
+    {
+        public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
+        {
+            string commands = StartupReport.List(catalog.Routes.OfType<HandlerRoute>()
+                .Where(route => IsNeededFor(route, catalog)).Select(route => TypeNames.Of(route.MessageType)));
+            if (policy.IsEnabled && commands.Length > 0)
+            {
+                report.Warn(
+                    WarningCode.FailedAttemptsKept,
+                    $"These commands have a behavior inside their transaction: {commands}. With Native AOT, if that "
+                    + "behavior retries a failed handler or returns a fallback, the changes of the failed attempt are "
+                    + "committed too. Give such a behavior an order below BehaviorOrder.Transaction. If no behavior "
+                    + "does that, set Catga:UndoesFailedAttempts to false.");
+            }
+
+            return default;
+        }
     }
 }

@@ -473,6 +473,12 @@ internal enum WarningCode
     /// <summary>The replicated store rolled back a handler that succeeded after it was canceled.</summary>
     RolledBackAfterCancellation = 7923,
 
+    /// <summary>With Native AOT, a failed attempt is not undone before a behavior retries it.</summary>
+    FailedAttemptsKept = 7925,
+
+    /// <summary>A canceled handler is rolled back in a Debug build, but may commit in a Release build.</summary>
+    CancellationDependsOnBuild = 7926,
+
     /// <summary>The replicated store deletes its oldest dead letters.</summary>
     DeadLettersFull = 7924,
 
