@@ -33,6 +33,7 @@ public sealed class CatgaGenerator : IIncrementalGenerator
             .Where(static model => model is not null).WithTrackingName(StepNames.Calls);
         var enqueued = EnqueuedMessageReader.Find(context.SyntaxProvider);
         var declared = DeclaredNotificationReader.Find(context.SyntaxProvider);
+        var registers = RegistrationCallReader.Find(context.SyntaxProvider);
         var interception = context.AnalyzerConfigOptionsProvider
             .Select(static (options, _) => InterceptionSwitch.IsOn(options)).WithTrackingName(StepNames.Interception);
 
@@ -57,10 +58,10 @@ public sealed class CatgaGenerator : IIncrementalGenerator
         // Write.
         WriteChains(context, chains.Where(static chain => !chain.IsPlain), notifications, project);
         WritePreservedTypes(context, project);
-        context.RegisterImplementationSourceOutput(module.Combine(project), static (output, pair) =>
+        context.RegisterImplementationSourceOutput(module.Combine(project).Combine(registers), static (output, all) =>
         {
-            if (pair.Right is { } known)
-                output.AddSource("Catga.Module.g.cs", ModuleWriter.WriteModule(known, pair.Left));
+            if (all.Left.Right is { } known)
+                output.AddSource("Catga.Module.g.cs", ModuleWriter.WriteModule(known, all.Left.Left, all.Right));
         });
         context.RegisterSourceOutput(project, static (output, known) =>
         {

@@ -98,6 +98,8 @@
     href: ../docs/diagnostics/CATGA020.md
   - name: CATGA021
     href: ../docs/diagnostics/CATGA021.md
+  - name: CATGA022
+    href: ../docs/diagnostics/CATGA022.md
   - name: CATGA101
     href: ../docs/diagnostics/CATGA101.md
   - name: CATGA102

@@ -24,6 +24,7 @@ internal static class DiagnosticIds
     internal const string DynamicResult = "CATGA019";
     internal const string UncheckedResultType = "CATGA020";
     internal const string RazorHandler = "CATGA021";
+    internal const string UnregisteredProject = "CATGA022";
 
     /// <summary>The base address of the documentation. A diagnostic's page adds its id and <c>.md</c>.</summary>
     internal const string Pages = "https://github.com/catga/catga/blob/main/docs/diagnostics/";

@@ -22,7 +22,16 @@ internal sealed class ForgottenAddCatgaAnalyzer() : CatgaAnalyzer(Rule)
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.ForgottenAddCatga + ".md",
         customTags: [WellKnownDiagnosticTags.CompilationEnd]);
 
-    protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols)
+    protected override void Start(CompilationStartAnalysisContext context, KnownSymbols symbols) =>
+        OnProgramWithoutRegistration(context, (end, build) =>
+        {
+            if (FirstHandler(symbols) is { } handler)
+                end.ReportDiagnostic(Diagnostic.Create(Rule, build, handler.Name));
+        });
+
+    /// <summary>Calls an action if the project builds its services, but registers no handlers.</summary>
+    internal static void OnProgramWithoutRegistration(
+        CompilationStartAnalysisContext context, Action<CompilationAnalysisContext, Location> action)
     {
         if (TestProject.IsTestProject(context.Options))
             return;
@@ -41,8 +50,8 @@ internal sealed class ForgottenAddCatgaAnalyzer() : CatgaAnalyzer(Rule)
             OperationKind.Invocation);
         context.RegisterCompilationEndAction(end =>
         {
-            if (!builds.IsEmpty && registrations.IsEmpty && FirstHandler(symbols) is { } handler)
-                end.ReportDiagnostic(Diagnostic.Create(Rule, SymbolWalk.First(builds), handler.Name));
+            if (!builds.IsEmpty && registrations.IsEmpty)
+                action(end, SymbolWalk.First(builds));
         });
     }
 
@@ -57,7 +66,7 @@ internal sealed class ForgottenAddCatgaAnalyzer() : CatgaAnalyzer(Rule)
         && call.TargetMethod.Name is "AddCatga" or "AddCatgaModule" or "AddRequestHandler" or "AddStreamRequestHandler"
             or "AddNotificationHandler";
 
-    private static INamedTypeSymbol? FirstHandler(KnownSymbols symbols) =>
+    internal static INamedTypeSymbol? FirstHandler(KnownSymbols symbols) =>
         SymbolWalk.TypesOf(symbols.Compilation.Assembly)
             .FirstOrDefault(type => RegisteredHandlers.RequestsHandledBy(type, symbols).Any());
 }

@@ -33,10 +33,18 @@ internal static class HandlerReader
 
     /// <summary>True when the generator can register the class. The caller checks whether it is a handler.</summary>
     internal static bool CanBeGeneratedFor(INamedTypeSymbol type, Compilation compilation) =>
+        IsRegistrable(type) && HandlerOrBehaviorReader.IsUsableInChain(type, compilation);
+
+    /// <summary>True for a handler that the generator of its own project registers. That can be any project.</summary>
+    internal static bool IsRegisteredHandler(INamedTypeSymbol type) =>
+        type.TypeKind == TypeKind.Class && HandlesSomething(type) && IsRegistrable(type) && !type.IsFileLocal
+        && type.SelfAndContainers().All(each => each.DeclaredAccessibility
+            is Accessibility.Public or Accessibility.Internal or Accessibility.ProtectedOrInternal);
+
+    private static bool IsRegistrable(INamedTypeSymbol type) =>
         type is { IsAbstract: false, IsUnboundGenericType: false }
         && !type.SelfAndContainers().Any(each => each.IsGenericType)
-        && !type.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.NotRegisteredAttribute))
-        && HandlerOrBehaviorReader.IsUsableInChain(type, compilation);
+        && !type.GetAttributes().Any(each => each.AttributeClass.Is(KnownTypeNames.NotRegisteredAttribute));
 
     // This check comes first, because most classes with a base type are not handlers.
     private static bool HandlesSomething(INamedTypeSymbol type) => type.AllInterfaces.Any(each =>

@@ -5,10 +5,10 @@ namespace Catga.SourceGen.Writing;
 /// <summary>Writes the module of a project, and the AddCatga method that registers it.</summary>
 internal static class ModuleWriter
 {
-    internal static string WriteModule(ProjectModel project, ModuleModel module)
+    internal static string WriteModule(ProjectModel project, ModuleModel module, bool callsAddCatga)
     {
         CodeWriter code = CodeWriter.File();
-        WriteAttribute(code, project, module);
+        WriteAttribute(code, project, module, callsAddCatga);
         code.Line();
         code.Line("namespace Catga.Generated");
         code.Open();
@@ -61,10 +61,11 @@ internal static class ModuleWriter
         return code.ToString();
     }
 
-    private static void WriteAttribute(CodeWriter code, ProjectModel project, ModuleModel module)
+    private static void WriteAttribute(CodeWriter code, ProjectModel project, ModuleModel module, bool callsAddCatga)
     {
         string type = $"global::Catga.Generated.{project.ModuleName}";
-        string attribute = $"[assembly: global::Catga.Dispatch.CatgaModule(typeof({type})";
+        string attribute = $"[assembly: global::Catga.Dispatch.CatgaModule(typeof({type})"
+            + (callsAddCatga ? ", CallsAddCatga = true" : "");
         if (module.Handles.Count == 0)
         {
             code.Line(attribute + ")]");

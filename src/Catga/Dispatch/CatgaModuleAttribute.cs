@@ -13,4 +13,7 @@ public sealed class CatgaModuleAttribute(Type moduleType) : Attribute
 
     /// <summary>The requests and stream requests that the module's handlers handle, including internal ones.</summary>
     public Type[] Handles { get; init; } = [];
+
+    /// <summary>Whether the assembly calls its <c>AddCatga</c> method. Only the analyzers read this value.</summary>
+    public bool CallsAddCatga { get; init; }
 }
