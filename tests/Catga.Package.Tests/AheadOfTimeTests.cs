@@ -42,7 +42,7 @@ public sealed class AheadOfTimeTests(PackedCatga package)
     }
 
     [Fact(Explicit = true)]
-    public async Task The_nodes_of_a_cluster_compile_ahead_of_time_without_a_warning_and_count_on_their_leader()
+    public async Task The_nodes_of_a_cluster_compile_ahead_of_time_without_a_warning_and_lose_nothing_when_their_leader_is_killed()
     {
         using FreshFolder folder = Samples();
         string program = await PublishAsync(folder, "ClusterNode");
@@ -62,6 +62,9 @@ public sealed class AheadOfTimeTests(PackedCatga package)
                 node.Refresh();
             Print($"{Megabytes(program)} MB; uses {nodes.Max(node => node.WorkingSet64) / 1e6:0} MB of memory.");
             Print($"Three nodes start, elect a leader and answer within {milliseconds:0} ms.");
+
+            int killed = ports.Index().Single(port => leader == $"node{port.Item}").Index;
+            await DepositThroughAKillAsync(ports[(killed + 1) % 3], nodes[killed]);
         }
         finally
         {
@@ -71,6 +74,34 @@ public sealed class AheadOfTimeTests(PackedCatga package)
                 await node.WaitForExitAsync(CancellationToken.None);
                 node.Dispose();
             }
+        }
+    }
+
+    private static async Task DepositThroughAKillAsync(int follower, Process leader)
+    {
+        const int Deposits = 200;
+        using HttpClient http = new() { BaseAddress = new Uri($"http://localhost:{follower}") };
+        Assert.Equal("catga.invalid", await DepositAsync(-5));
+        Assert.Equal("catga.conflict", await DepositAsync(13));
+
+        for (int balance = 1; balance <= Deposits; balance++)
+        {
+            Task<string> deposit = DepositAsync(1);
+            if (balance == Deposits / 2)
+                leader.Kill();
+            Assert.Equal($"{balance}", await deposit);
+        }
+
+        // The same ID makes it safe to repeat a deposit whose outcome is unknown.
+        Task<string> DepositAsync(int amount)
+        {
+            string path = FormattableString.Invariant($"/deposits/{Guid.NewGuid()}/{amount}");
+            return Poll.UntilAsync("the deposit has an outcome", async () =>
+            {
+                using HttpResponseMessage response = await http.PostAsync(path, content: null);
+                string outcome = await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+                return outcome is "catga.outcome_unknown" or "catga.no_leader" or "catga.not_leader" ? null : outcome;
+            });
         }
     }
 

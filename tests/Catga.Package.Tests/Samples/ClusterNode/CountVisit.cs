@@ -27,4 +27,7 @@ internal sealed class CountVisitHandler(IStoreTransaction store, IConfiguration 
 [JsonSerializable(typeof(CountVisit))]
 [JsonSerializable(typeof(Visits))]
 [JsonSerializable(typeof(int))]
+[JsonSerializable(typeof(Deposit))]
+[JsonSerializable(typeof(Account))]
+[JsonSerializable(typeof(ErrorOr.ErrorOr<int>))]
 internal sealed partial class VisitsJson : JsonSerializerContext;

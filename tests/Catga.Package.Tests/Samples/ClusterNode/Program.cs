@@ -23,4 +23,9 @@ app.MapPost("/visits", async (IMediator mediator, CancellationToken cancellation
         ? Results.Text($"{visits.Value.Count} on {visits.Value.Node}")
         : Results.Text(visits.Error.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
 });
+app.MapPost("/deposits/{id}/{amount}", async (Guid id, int amount, IMediator mediator) =>
+{
+    CatgaResult<ErrorOr.ErrorOr<int>> result = await mediator.SendAsync(new Deposit(id, amount));
+    return result.FindError()?.Code ?? $"{result.Value.Value}";
+});
 app.Run();
