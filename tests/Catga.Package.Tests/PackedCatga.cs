@@ -92,6 +92,18 @@ public sealed class PackedCatga : IAsyncLifetime
         return [.. archive.Entries.Select(entry => entry.FullName)];
     }
 
+    /// <summary>The names of the packages that contain an assembly for applications.</summary>
+    internal string[] FindLibraries() =>
+    [
+        .. _folder.GetFiles("*.nupkg").Where(file =>
+            {
+                using ZipArchive archive = ZipFile.OpenRead(file.FullName);
+                return archive.Entries.Any(entry => entry.FullName.StartsWith("lib/", StringComparison.Ordinal) && entry.Name.EndsWith(".dll", StringComparison.Ordinal));
+            })
+            .Select(file => file.Name[..^$".{Version}.nupkg".Length])
+            .Order(StringComparer.Ordinal),
+    ];
+
     internal string Read(string entry) => Read("Catga", entry);
 
     internal string Read(string packageId, string entry)
