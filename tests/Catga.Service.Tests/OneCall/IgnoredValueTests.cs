@@ -105,6 +105,19 @@ public sealed class IgnoredValueTests(Databases databases)
         Assert.Contains(nodes, node => ReportedBy(node) is ["Scope.Tenant", "Line.Shop"]);
     }
 
+    [Fact]
+    [Trait("Kind", "Elections")]
+    public async Task A_command_that_a_follower_refuses_has_certainly_failed()
+    {
+        IReadOnlyList<int> ports = FreePorts.Choose(2);
+        await using TestService leader = CreateNode(ports[0], ports, Refuses);
+        await using TestService follower = CreateNode(ports[1], ports, Refuses, "Cluster:Standby=true");
+        await Task.WhenAll(leader.StartAsync(), follower.StartAsync());
+        await follower.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled);
+
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(follower, "/sent/north"));
+    }
+
     private static string[] ReportedBy(TestService web) =>
         [.. web.Warnings.Split($"CATGA7514: {nameof(IgnoredValueTests)}.").Skip(1).Select(warning => warning.Split(' ')[0])];
 
@@ -121,7 +134,7 @@ public sealed class IgnoredValueTests(Databases databases)
         Map = Map,
     };
 
-    private TestService CreateNode(int port, IReadOnlyList<int> ports)
+    private TestService CreateNode(int port, IReadOnlyList<int> ports, params string[] settings)
     {
         string address = $"http://localhost:{port}";
         TestService node = new(
@@ -129,6 +142,7 @@ public sealed class IgnoredValueTests(Databases databases)
             $"urls={address}", $"Cluster:LocalNodeEndpoint={address}", "Cluster:Forwarding:Timeout=00:01:30",
             $"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}",
             .. ports.Select((member, place) => $"Cluster:Members:{place}=http://localhost:{member}"),
+            .. settings,
         ])
         {
             Register = static services => Add(services).WithReplicatedStore(),

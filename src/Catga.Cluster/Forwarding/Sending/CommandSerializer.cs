@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Forwarding.Values;
+using Catga.Cluster.Leadership;
 using Catga.Execution;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Http.Features.Authentication;
@@ -61,7 +62,7 @@ internal sealed class CommandSerializer(
         if (body is null)
             return ClusterErrors.TooLarge(wrapped?.Name ?? name, limit, "Cluster:Forwarding:MaxRequestBytes");
 
-        _observers.Notify(wrapped?.Message ?? request);
+        Notify(wrapped?.Message ?? request);
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
         ForwardedCommand written = new()
         {
@@ -133,6 +134,20 @@ internal sealed class CommandSerializer(
             ForwardingLog.AnswerUnreadable(logger, failure, message, command.CommandId);
             return ClusterErrors.OutcomeUnknown(
                 command.CommandId, $"The {command.Receiver}'s response cannot be read.");
+        }
+    }
+
+    private void Notify(object message)
+    {
+        try
+        {
+            _observers.Notify(message);
+        }
+        catch (Exception rejection)
+        {
+            // Nothing was sent, so the caller must not get an unknown outcome.
+            rejection.Data[ClusterGate.ThrownByHandler] = true;
+            throw;
         }
     }
 

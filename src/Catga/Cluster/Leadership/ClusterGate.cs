@@ -11,8 +11,8 @@ namespace Catga.Cluster.Leadership;
 public sealed class ClusterGate
 {
     /// <summary>
-    /// The forwarder adds this key to the <see cref="Exception.Data"/> of what a handler on another node has thrown.
-    /// Such an exception reaches the caller as in one process.
+    /// The forwarder adds this key to the <see cref="Exception.Data"/> of what a handler on another node has thrown,
+    /// and of a rejection before the command is sent. Such an exception reaches the caller as in one process.
     /// </summary>
     internal const string ThrownByHandler = "Catga.Cluster.ThrownByHandler";
 
