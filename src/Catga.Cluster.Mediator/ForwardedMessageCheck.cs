@@ -10,12 +10,13 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
+        // These findings have their own code, because the project templates treat those of Catga's commands as errors.
         foreach (CommandTarget message in messages.All)
         {
             if (UnserializedMemberDetector.DescribeLost(message.Type) is { } lost)
-                report.Warn(WarningCode.IgnoredMember, lost);
+                report.Warn(WarningCode.MediatorMessageMember, lost);
             if (UnserializedMemberDetector.DescribeUnwritable(message.Type) is { } unwritable)
-                report.Warn(WarningCode.PrincipalMember, unwritable);
+                report.Warn(WarningCode.MediatorMessageMember, unwritable);
         }
 
         foreach (IGrouping<string, CommandTarget> shared in messages.SharedNames)

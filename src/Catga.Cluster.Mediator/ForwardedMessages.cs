@@ -64,6 +64,8 @@ internal sealed class ForwardedMessages : IWrappedTargets
     internal static string NameOf(Type message) =>
         message.GetCustomAttribute<MessageNameAttribute>()?.Name ?? message.FullName!;
 
+    public bool IsWrapped(Type message) => message.IsAssignableTo(typeof(global::Mediator.IMessage));
+
     public CommandTarget? Find(string name) =>
         (_byName.Contains(name) ? _byName : _byFormerName)[name].ToArray() is [var only] ? only : null;
 

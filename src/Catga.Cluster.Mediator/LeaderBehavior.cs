@@ -50,6 +50,7 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
         WrappedMessage wrapped = new()
         {
             Message = message,
+            MessageType = typeof(TMessage),
             Name = _name,
             ResponseType = typeof(TResponse),
             IsQuery = message is global::Mediator.IBaseQuery,

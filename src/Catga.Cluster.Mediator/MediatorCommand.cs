@@ -25,8 +25,8 @@ internal sealed class MediatorCommand : ICommand<JsonElement>, IMessageWrapper
     /// <summary>The message as JSON. The sending node serializes it only if it is forwarded.</summary>
     public JsonElement Body
     {
-        get => _wrapped is { Message: var message }
-            ? JsonSerializer.SerializeToElement(message, _json!.GetTypeInfo(message.GetType()))
+        get => _wrapped is { } wrapped
+            ? JsonSerializer.SerializeToElement(wrapped.Message, _json!.GetTypeInfo(wrapped.MessageType))
             : field;
         init;
     }

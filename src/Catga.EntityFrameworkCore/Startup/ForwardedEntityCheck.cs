@@ -34,13 +34,13 @@ internal sealed class ForwardedEntityCheck(
         [
             .. catalog.Routes.Where(route => !route.IsInternal)
                 .Select(route => (Type: route.MessageType, Code: CodeOf(route)))
-                .Concat(wrapped?.All.Select(each => (each.Type, Code: WarningCode.LeaderCommandContainsEntity)) ?? [])
+                .Concat(wrapped?.All.Select(each => (each.Type, Code: WarningCode.MediatorMessageMember)) ?? [])
                 .Where(message => warnings.Allows(message.Code)),
         ];
         if (messages.Length == 0)
             return;
 
-        List<string> forLeader = [];
+        List<(WarningCode Code, string Text)> forLeader = [];
         AsyncServiceScope scope = database.Open(out DbContext context);
         await using (scope.ConfigureAwait(false))
         {
@@ -49,19 +49,19 @@ internal sealed class ForwardedEntityCheck(
                 if (CalledMethodFinder.Try(() => FindEntity(type, context.Model)) is not { } entity)
                     continue;
 
-                if (code == WarningCode.LeaderCommandContainsEntity)
-                    forLeader.Add($"{TypeNames.Of(type)} ({entity.Name})");
-                else
+                if (code == WarningCode.MessageContainsEntity)
                     WarnWhenSerialized(type, entity);
+                else
+                    forLeader.Add((code, $"{TypeNames.Of(type)} ({entity.Name})"));
             }
         }
 
         // The leader passes the sender's instance to the handler, so a single node never serializes these requests.
-        if (forLeader.Count > 0)
+        foreach (IGrouping<WarningCode, string> found in forLeader.GroupBy(each => each.Code, each => each.Text))
         {
             report.Warn(
-                WarningCode.LeaderCommandContainsEntity,
-                $"These [ForwardToLeader] requests contain entities: {StartupReport.List(forLeader)}. If a follower "
+                found.Key,
+                $"These [ForwardToLeader] requests contain entities: {StartupReport.List(found)}. If a follower "
                 + $"forwards one, the {Consequence}");
         }
     }

@@ -8,6 +8,9 @@ internal interface IWrappedTargets
     /// <summary>Whether the message IDs and the context hooks apply to these messages.</summary>
     bool ForwardsContext { get; }
 
+    /// <summary>Whether a type is a message of that library.</summary>
+    bool IsWrapped(Type message);
+
     /// <summary>Finds a message by its name, or by a former one.</summary>
     CommandTarget? Find(string name);
 

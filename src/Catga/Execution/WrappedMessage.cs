@@ -8,6 +8,9 @@ internal sealed class WrappedMessage
 {
     internal required object Message { get; init; }
 
+    /// <summary>The type for which the message has a handler. The message itself can be of a derived type.</summary>
+    internal required Type MessageType { get; init; }
+
     /// <summary>The name of the message outside this process.</summary>
     internal required string Name { get; init; }
 

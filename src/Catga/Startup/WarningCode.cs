@@ -398,6 +398,12 @@ internal enum WarningCode
     /// <summary>Two forwarded messages of the Mediator package have the same name.</summary>
     SharedMediatorMessageName = 7963,
 
+    /// <summary>A forwarded message of the Mediator package contains the user or an entity.</summary>
+    MediatorMessageMember = 7964,
+
+    /// <summary>Code forwards a message of the Mediator package after its leadership term.</summary>
+    LateMediatorMessage = 7965,
+
     /// <summary>A message for one node reached another node.</summary>
     SharedNodeAddress = 7421,
 

@@ -107,14 +107,14 @@ public sealed class ForwardedMessageTests
     }
 
     [Theory]
-    [InlineData(Library.Catga)]
-    [InlineData(Library.Mediator)]
-    public async Task Startup_reports_members_with_the_user(Library library)
+    [InlineData(Library.Catga, "CATGA7107", "CATGA7108")]
+    [InlineData(Library.Mediator, "CATGA7964", "CATGA7964")]
+    public async Task Startup_reports_members_with_the_user(Library library, string ignoredCode, string sentCode)
     {
         await using HttpNode node = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, library));
 
-        Assert.Single(node.Log.Lines, line => line.Contains("CATGA7107") && line.Contains("WithUsers.Ignored"));
-        Assert.Single(node.Log.Lines, line => line.Contains("CATGA7108") && line.Contains("WithUsers.Sent"));
+        Assert.Single(node.Log.Lines, line => line.Contains(ignoredCode) && line.Contains("WithUsers.Ignored"));
+        Assert.Single(node.Log.Lines, line => line.Contains(sentCode) && line.Contains("WithUsers.Sent"));
     }
 
     [Theory]
@@ -173,6 +173,16 @@ public sealed class ForwardedMessageTests
         Assert.Single(nodes.Leader.Log.Lines, line => line.Contains("CATGA7963") && line.Contains("shop.named"));
     }
 
+    [Fact]
+    public async Task A_derived_message_of_Mediator_arrives_with_its_type_and_runs_once()
+    {
+        await using TwoNodes nodes = await StartAsync(services => Add<Refund>(services, Library.Mediator));
+
+        await nodes.Follower.Services.SendAsync(Library.Mediator, new CardRefund("1234"));
+
+        Assert.Equal(new CardRefund("1234"), Assert.Single(nodes.Leader.Services.GetRequiredService<List<object>>()));
+    }
+
     private static int RunsOn(HttpNode node) => node.Services.GetRequiredService<List<object>>().Count;
 
     private static Task<TwoNodes> StartAsync(Action<IServiceCollection> register) => TwoNodes.StartAsync(builder => register(builder.Services));
@@ -222,6 +232,12 @@ public sealed class ForwardedMessageTests
 
     [ForwardToLeader]
     internal sealed record Ship(Guid MessageId) : IMessageOfBoth<Reply>, IIdentified;
+
+    [ForwardToLeader]
+    [JsonDerivedType(typeof(CardRefund), "card")]
+    internal record Refund : IMessageOfBoth<Reply>;
+
+    internal sealed record CardRefund(string Card) : Refund;
 #pragma warning restore CATGA011
 
     internal sealed record Reply(string? Tenant, Guid? Id)

@@ -77,7 +77,8 @@ internal static class LibraryExtensions
     private sealed class FakeSender(IServiceProvider services) : Other.ISender
     {
         public ValueTask<object?> Send(object message, CancellationToken cancellationToken = default) =>
-            services.GetRequiredKeyedService<Pipeline>(message.GetType())(services, message, cancellationToken);
+            (services.GetKeyedService<Pipeline>(message.GetType()) ?? services.GetRequiredKeyedService<Pipeline>(message.GetType().BaseType))
+                .Invoke(services, message, cancellationToken);
 
         public async ValueTask<TResponse> Send<TResponse>(Other.IRequest<TResponse> request, CancellationToken cancellationToken = default) =>
             (TResponse)(await Send((object)request, cancellationToken))!;

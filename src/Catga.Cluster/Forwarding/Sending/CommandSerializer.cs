@@ -39,7 +39,7 @@ internal sealed class CommandSerializer(
     {
         command = null;
         WrappedMessage? wrapped = WrappedMessage.In(request);
-        Type type = (wrapped?.Message ?? request).GetType();
+        Type type = wrapped?.MessageType ?? request.GetType();
         if (FindUnserializable(type, wrapped?.ResponseType ?? responseType) is { } unknown)
             return unknown;
 

@@ -11,7 +11,8 @@ internal sealed class SerializationLossCheck(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messageOptions,
     WarningDeduplicator warnings,
-    ILogger<ValueCheck> logger)
+    ILogger<ValueCheck> logger,
+    IWrappedTargets? wrappedTargets = null)
     : IForwardabilityValidator
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
@@ -23,12 +24,13 @@ internal sealed class SerializationLossCheck(
 
     public CatgaError? CheckRequest(object request)
     {
-        Type type = request.GetType();
+        WrappedMessage? wrapped = WrappedMessage.In(request);
+        Type type = wrapped?.MessageType ?? request.GetType();
         if (RulesOf(type) is not { IsChecked: true } rules)
             return null;
 
         SerializationInspector inspector = new(_shapes);
-        double bytes = inspector.Run(request, type);
+        double bytes = inspector.Run(wrapped?.Message ?? request, type);
         if (inspector.Problems is { } problems && rules.Refuses)
         {
             return CatgaError.Invalid(
@@ -82,17 +84,19 @@ internal sealed class SerializationLossCheck(
         }
     }
 
-    private Rules RulesOf(Type request) => _rules.GetOrAdd(request, Read);
+    private Rules RulesOf(Type request) => _rules.GetOrAdd(request, Read, wrappedTargets);
 
-    private static Rules Read(Type request)
+    private static Rules Read(Type request, IWrappedTargets? wrapped)
     {
         try
         {
             // Catga's own messages are designed to be forwarded, so they are not checked.
+            // An assembly's attribute covers only Catga's commands, because it would reject other working messages.
             return new(
                 IsChecked: !MessageNames.Of(request).StartsWith("catga.", StringComparison.Ordinal),
                 Refuses: request.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false)
-                    || request.Assembly.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false));
+                    || (request.Assembly.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false)
+                        && wrapped?.All.Any(target => target.Type == request) != true));
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {

@@ -90,9 +90,9 @@ public sealed class ClusterGate
 
         if (_commands.Running is { Leadership: { } leadership } running)
         {
-            object? wrapped = WrappedMessage.In(request)?.Message;
-            Type type = wrapped?.GetType() ?? typeof(TRequest);
-            bool isItself = running.MessageType == type && running.Is(wrapped ?? request);
+            WrappedMessage? wrapped = WrappedMessage.In(request);
+            Type type = wrapped?.MessageType ?? typeof(TRequest);
+            bool isItself = running.MessageType == type && running.Is(wrapped?.Message ?? request);
             bool isLost = leadership.Lost.IsCancellationRequested;
             if (!isLost && (isItself || BelongsTo(running, type, cancellationToken)))
                 return next.InvokeAsync(request, cancellationToken);
@@ -116,11 +116,11 @@ public sealed class ClusterGate
         // Requests that leader-only work sends are never forwarded, regardless of the cluster size.
         IForwardabilityValidator? check = canForward && _commands.Leadership is null ? _check : null;
         WrappedMessage? wrapped = WrappedMessage.In(request);
-        Type type = wrapped?.Message.GetType() ?? typeof(TRequest);
-        if (check?.CheckRequest(wrapped?.Message ?? request) is { } refusal)
+        Type type = wrapped?.MessageType ?? typeof(TRequest);
+        if (check?.CheckRequest(request) is { } refusal)
             return refusal;
         if (canForward && FormerLeaderCommandCheck is { } former && !(wrapped?.IsQuery ?? request is IQuery<TResponse>))
-            await former.CheckAsync(type).ConfigureAwait(false);
+            await former.CheckAsync(type, isWrapped: wrapped is not null).ConfigureAwait(false);
 
         CommandContext context = CommandContext.Of(request, _timeout, _caller, _clock);
         long start = _clock.GetTimestamp();
@@ -169,9 +169,12 @@ public sealed class ClusterGate
     }
 
     /// <summary>Whether the handler of an admitted command has sent a request that shares its admission.</summary>
-    private static bool BelongsTo(RunningCommand running, Type messageType, CancellationToken cancellationToken) =>
+    private bool BelongsTo(RunningCommand running, Type messageType, CancellationToken cancellationToken) =>
         running.Cancelled == cancellationToken
-        || (running.Progress == CommandProgress.Admitted && running.MessageType == messageType);
+        || (running.Progress == CommandProgress.Admitted
+            && (running.MessageType == messageType || (IsWrapped(running.MessageType) && IsWrapped(messageType))));
+
+    private bool IsWrapped(Type? message) => message is not null && WrappedTargets?.IsWrapped(message) == true;
 
     /// <summary>Returns this node's term. During a hand-over, only commands from running work get one.</summary>
     private LeadershipTerm? FindLeadership(ClusterStatus status) =>
@@ -194,7 +197,7 @@ public sealed class ClusterGate
             when (!failure.Data.Contains(ThrownByHandler)
                 && (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested))
         {
-            Type type = WrappedMessage.In(request)?.Message.GetType() ?? typeof(TRequest);
+            Type type = WrappedMessage.In(request)?.MessageType ?? typeof(TRequest);
             ClusterLog.ForwarderFailed(_logger, failure, type.Name, context.CommandId, leaderEndpoint);
             return ClusterErrors.OutcomeUnknown(context.CommandId, "The forwarder failed.");
         }
