@@ -12,18 +12,23 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
     private WorkLogScopes? _scopes;
     private WorkLogScope? _outer;
 
-    // Some providers merge all scopes into one dictionary, so a scope has no values inside another one.
-    public int Count => Encloses(_scopes?.Innermost) ? 0 : 4;
+    public int Count => Visible.Length;
 
     // Some providers cast each value to a string.
-    public KeyValuePair<string, object?> this[int index] => index switch
-    {
-        0 => new(CatgaTelemetry.MessageId, id.ToString()),
-        1 => new(nameTag, name),
-        2 => new(sourceTag, source),
-        3 => new(Attempt, attempt.ToString(CultureInfo.InvariantCulture)),
-        _ => throw new ArgumentOutOfRangeException(nameof(index)),
-    };
+    private KeyValuePair<string, object?>[] All => field ??=
+    [
+        new(CatgaTelemetry.MessageId, id.ToString()),
+        new(nameTag, name),
+        new(sourceTag, source),
+        new(Attempt, attempt.ToString(CultureInfo.InvariantCulture)),
+    ];
+
+    // Some providers merge all scopes into one dictionary, so a scope omits the names that an inner one has.
+    private KeyValuePair<string, object?>[] Visible => _scopes?.Innermost is { } inner && Encloses(inner)
+        ? Array.FindAll(All, value => !IsRepeatedBy(inner, value.Key))
+        : All;
+
+    public KeyValuePair<string, object?> this[int index] => Visible[index];
 
     internal static WorkLogScope OfRun(Guid id, string command, string queue, int attempt) =>
         new(id, CatgaTelemetry.RequestName, command, CatgaTelemetry.QueueName, queue, attempt);
@@ -41,11 +46,7 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
         return new OpenScope(scope, _scopes, _outer);
     }
 
-    public IEnumerator<KeyValuePair<string, object?>> GetEnumerator()
-    {
-        for (int index = 0, count = Count; index < count; index++)
-            yield return this[index];
-    }
+    public IEnumerator<KeyValuePair<string, object?>> GetEnumerator() => Visible.AsEnumerable().GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -55,6 +56,9 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
             .ReplaceLineEndings(" ");
 
     private bool Encloses(WorkLogScope? other) => other?._outer is { } outer && (outer == this || Encloses(outer));
+
+    private bool IsRepeatedBy(WorkLogScope inner, string key) =>
+        inner != this && (Array.Exists(inner.All, value => value.Key == key) || IsRepeatedBy(inner._outer!, key));
 
     private sealed class OpenScope(IDisposable scope, WorkLogScopes scopes, WorkLogScope? outer) : IDisposable
     {

@@ -100,9 +100,10 @@ public sealed class LogScopeTests(TestServers servers)
         Guid id = await site.EnqueueAsync(new Mail("hello"));
         await site.RunUntilIdleAsync();
 
-        Assert.Equal(
-            [$"messaging.message.id={message.Id} messaging.destination.name=scoped.ordered catga.delivery.origin=outbox catga.attempt=1"],
-            log.ScopesOf("Handled partner"));
+        Assert.Matches(
+            $@"^catga.request.name=\S+ catga.queue.name=\S+ messaging.message.id={message.Id} "
+            + "messaging.destination.name=scoped.ordered catga.delivery.origin=outbox catga.attempt=1$",
+            Assert.Single(log.ScopesOf("Handled partner")));
         Assert.StartsWith($"messaging.message.id={id} ", Assert.Single(log.ScopesOf("Handled hello")));
     }
 
