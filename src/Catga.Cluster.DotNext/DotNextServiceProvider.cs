@@ -1,5 +1,6 @@
 using Catga.Cluster.Engines;
 using Catga.Cluster.Membership;
+using Catga.Raft.Hosting.Runtime;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
 using IDotNextFailureDetector = DotNext.Diagnostics.IFailureDetector;
@@ -9,6 +10,8 @@ namespace Catga.Cluster.DotNext;
 /// <summary>Provides the services of a cluster that Catga has set up. It adapts the logger and the detector.</summary>
 internal sealed class DotNextServiceProvider(IServiceProvider services) : IServiceProvider
 {
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
     /// <summary>Changes the registration that <c>ConfigureLocalNode</c> has added.</summary>
     public static void AddTo(IServiceCollection services)
     {
@@ -30,19 +33,26 @@ internal sealed class DotNextServiceProvider(IServiceProvider services) : IServi
 
     private Func<TimeSpan, IRaftClusterMember, IDotNextFailureDetector> Adapt(
         Func<TimeSpan, IRaftClusterMember, IDotNextFailureDetector> create) =>
-        (estimate, member) => new RemovingDetector(create(estimate, member), () => Remove(member));
+        (estimate, member) => new RemovingDetector(create(estimate, member), () => RemoveAsync(member));
 
-    private void Remove(IRaftClusterMember member) => _ = services.GetRequiredService<MemberChangeRunner>()
-        .StartAsync(MemberChange.Remove, services.GetRequiredService<IDotNextTransport>().NameOf(member.EndPoint));
+    private async Task RemoveAsync(IRaftClusterMember member)
+    {
+        string name = services.GetRequiredService<IDotNextTransport>().NameOf(member.EndPoint);
+        await services.GetRequiredService<MemberChangeRunner>().StartAsync(MemberChange.Remove, name)
+            .ConfigureAwait(false);
+
+        // If the removal has failed, the detector tries again after this time.
+        await Task.Delay(RetryDelay, BootClock.Best).ConfigureAwait(false);
+    }
 
     /// <summary>Lets Catga remove a failed member, and tells DotNext that the member is healthy.</summary>
     /// <remarks>
     /// If DotNext 6.12 removes the member itself, it keeps its membership lock. That node then rejects all further
     /// changes until it restarts, so the member cannot return.
     /// </remarks>
-    private sealed class RemovingDetector(IDotNextFailureDetector detector, Action remove) : IDotNextFailureDetector
+    private sealed class RemovingDetector(IDotNextFailureDetector detector, Func<Task> remove) : IDotNextFailureDetector
     {
-        private bool _hasFailed;
+        private Task _removal = Task.CompletedTask;
 
         public bool IsMonitoring => detector.IsMonitoring;
 
@@ -50,12 +60,8 @@ internal sealed class DotNextServiceProvider(IServiceProvider services) : IServi
         {
             get
             {
-                if (!_hasFailed && !detector.IsHealthy)
-                {
-                    _hasFailed = true;
-                    remove();
-                }
-
+                if (_removal.IsCompleted && !detector.IsHealthy)
+                    _removal = remove();
                 return true;
             }
         }

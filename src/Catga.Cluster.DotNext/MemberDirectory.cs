@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.ObjectModel;
 using System.Diagnostics;
 using System.Net;
+using System.Numerics;
 using Catga.Raft.Hosting.Runtime;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft.Extensions;
@@ -18,11 +19,14 @@ internal sealed class MemberDirectory(IDotNextTransport transport, Action change
     /// <summary>The metadata key with which a node tells the others that it never leads.</summary>
     public const string RoleKey = "catga-role";
 
+    private const int MaxSkippedRounds = 64;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly Description Unknown = new(ReadOnlyDictionary<string, string>.Empty);
 
     private readonly ConcurrentDictionary<string, Description> _descriptions = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<IClusterMember, bool> _pendingRequests = new();
+    private readonly ConcurrentDictionary<string, int> _unavailableRounds = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
     private IReadOnlyList<ClusterMember> _reported = [];
 
@@ -52,9 +56,23 @@ internal sealed class MemberDirectory(IDotNextTransport transport, Action change
     /// <summary>Asks each member for its metadata, unless a request to that member is in progress.</summary>
     public void Refresh(CancellationToken cancellationToken)
     {
-        foreach (IClusterMember member in transport.Cluster.Members)
+        foreach (IClusterMember member in transport.Cluster.Members.Where(IsDue))
             _ = RefreshAsync(member, cancellationToken);
         ReportChange();
+    }
+
+    // DotNext logs each failed request with a stack trace, so an unavailable member is asked with a backoff.
+    private bool IsDue(IClusterMember member)
+    {
+        string name = transport.NameOf(member.EndPoint);
+        if (member.Status != ClusterMemberStatus.Unavailable || member.IsLeader)
+        {
+            _unavailableRounds.TryRemove(name, out _);
+            return true;
+        }
+
+        int round = _unavailableRounds.AddOrUpdate(name, 1, static (_, rounds) => rounds + 1);
+        return BitOperations.IsPow2(round) || round % MaxSkippedRounds == 0;
     }
 
     private async Task RefreshAsync(IClusterMember member, CancellationToken cancellationToken)
