@@ -18,7 +18,8 @@ internal sealed class ApplicationState(IReplicatedState state, ILogger logger) :
         {
             return state.Apply(index, command);
         }
-        catch (Exception rejection) when (command.Span is [(byte)CommandKind.FencingToken])
+        catch (Exception rejection) when (command.Span is [(byte)CommandKind.FencingToken]
+            && rejection is not (IOException or OutOfMemoryException))
         {
             if (!_hasLogged)
                 ReplicationLog.FencingCommandSkipped(logger, state.GetType().Name, index.Value, rejection);
