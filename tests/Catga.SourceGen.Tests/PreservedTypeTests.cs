@@ -54,6 +54,15 @@ public sealed partial class PreservedTypeTests
             record Plant(Tree<int> Tree) : ICommand<int>;
             """));
 
+    [Fact]
+    public void An_obsolete_type_argument_is_not_named_in_code() => Assert.Equal(
+        ["Old", "Page`1"],
+        FindPreserved("""
+            [System.Obsolete("Use another type.", true)] record Old(int Number);
+            record Page<T>(T Item);
+            [System.Obsolete, System.Text.Json.Serialization.JsonSerializable(typeof(Page<Old>))] class ShopJson;
+            """));
+
     private static string[] FindPreserved(string source, params MetadataReference[] references) =>
     [
         .. Dependency().Matches(GeneratorTest.Run(GeneratorTest.Project([source], "Shop", references), isNative: true).File(File))

@@ -28,7 +28,8 @@ internal sealed class UnregisteredProjectAnalyzer() : CatgaAnalyzer(Rule)
             if (ForgottenAddCatgaAnalyzer.FirstHandler(symbols) is not null)
                 return;
 
-            foreach (IAssemblySymbol project in FindUncovered(symbols.Compilation).Prepend(symbols.Compilation.Assembly))
+            Compilation compilation = symbols.Compilation;
+            foreach (IAssemblySymbol project in FindUncovered(compilation).Prepend(compilation.Assembly))
             {
                 if (SymbolWalk.TypesOf(project).FirstOrDefault(HandlerReader.IsRegisteredHandler) is { } handler)
                     end.ReportDiagnostic(Diagnostic.Create(Rule, build, handler.Name, project.Name));

@@ -105,6 +105,20 @@ internal static class PreservedTypeReader
     // A name as text also reaches private and generic types, but typeof keeps the code for a struct's type arguments.
     private static PreservedTypeModel Describe(INamedTypeSymbol type, Compilation compilation) =>
         type.IsGenericType && !type.IsUnboundGenericType && type.CanBeNamedIn(compilation)
+        && Compiles(type, compilation)
             ? new(type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat), AssemblyName: null)
             : new(type.OriginalDefinition.MetadataFullName().Replace('+', '.'), type.ContainingAssembly.Name);
+
+    // No pragma suppresses the error for an obsolete type, or for one that needs an extern alias.
+    private static bool Compiles(ITypeSymbol type, Compilation compilation) => type switch
+    {
+        IArrayTypeSymbol array => Compiles(array.ElementType, compilation),
+        INamedTypeSymbol named =>
+            !named.GetAttributes().Any(attribute => attribute.AttributeClass.Is("System.ObsoleteAttribute"))
+            && (compilation.GetMetadataReference(named.ContainingAssembly)?.Properties.Aliases is not { } aliases
+                || aliases.IsEmpty || aliases.Contains(MetadataReferenceProperties.GlobalAlias, StringComparer.Ordinal))
+            && (named.ContainingType is not { } outer || Compiles(outer, compilation))
+            && named.TypeArguments.All(argument => Compiles(argument, compilation)),
+        _ => true,
+    };
 }
