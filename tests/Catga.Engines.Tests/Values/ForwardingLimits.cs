@@ -87,7 +87,7 @@ public sealed class ForwardingLimits(Servers servers)
     private static WebApplicationBuilder Add(WebApplicationBuilder builder, Library library)
     {
         if (library == Library.Mediator)
-            builder.Services.AddForwarded<PlaceOrder, Receipt, PlaceOrderHandler>(library).AddForwarded<Bake, Unit, BakeHandler>(library);
+            builder.Services.AddForwarded<PlaceOrder, Receipt, ReceiptHandler>(library).AddForwarded<Bake, Unit, BakeHandler>(library);
         return builder;
     }
 
@@ -109,4 +109,12 @@ internal sealed class BakeHandler : IRequestHandler<Bake>
         await Poll.LastAsync(request.Duration);
         return CatgaResult.Success();
     }
+}
+
+/// <summary>Handles an order without the store, because a handler of Mediator has no transaction.</summary>
+[NotRegistered]
+internal sealed class ReceiptHandler : IRequestHandler<PlaceOrder, Receipt>
+{
+    public ValueTask<CatgaResult<Receipt>> HandleAsync(PlaceOrder request, CancellationToken cancellationToken) =>
+        new(new Receipt(request.Item, User: null, request.Note.Length, new('x', request.ReceiptLetters)));
 }
