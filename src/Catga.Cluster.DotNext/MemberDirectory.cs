@@ -142,7 +142,7 @@ internal sealed class MemberDirectory(IDotNextTransport transport, Action change
     private sealed class Description(IReadOnlyDictionary<string, string> published)
     {
         /// <summary>All metadata of the member.</summary>
-        public IReadOnlyDictionary<string, string> Published { get; } = published.ToDictionary(StringComparer.Ordinal);
+        public Dictionary<string, string> Published { get; } = published.ToDictionary(StringComparer.Ordinal);
 
         /// <summary>The metadata without Catga's own keys.</summary>
         public IReadOnlyDictionary<string, string> Metadata { get; } = published

@@ -5,7 +5,6 @@ using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Outbox;
-using Catga.Raft.Hosting;
 using Catga.Settings;
 using Catga.Startup;
 using Catga.Store.Adapters;

@@ -62,10 +62,12 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock, IReplicat
     // The index of a committed entry is greater than all earlier ones, on any node and after any restart.
     public async ValueTask<FencingToken?> NextFencingTokenAsync(CancellationToken cancellationToken)
     {
+        byte[] command = [(byte)CommandKind.FencingToken];
+
         // An application's own state must receive only the application's commands.
-        ProposalOutcome outcome = await (state is not IBuiltInState && host is IAppendsNoOps log
-            ? log.ProposeNoOpAsync(cancellationToken)
-            : host.ProposeAsync(new[] { (byte)CommandKind.FencingToken }, cancellationToken)).ConfigureAwait(false);
+        ProposalOutcome outcome = state is not IBuiltInState && host is IAppendsNoOps log
+            ? await log.ProposeNoOpAsync(cancellationToken).ConfigureAwait(false)
+            : await host.ProposeAsync(command, cancellationToken).ConfigureAwait(false);
         return outcome is ProposalOutcome.Applied applied ? new FencingToken(applied.Index.Value) : null;
     }
 
