@@ -206,11 +206,14 @@ internal sealed class DotNextEngine : IClusterEngine, IHasLimits, IHostedLifecyc
             return $"The leader has not sent the address of its server in the metadata '{TcpTransport.EndpointKey}'.";
         }
 
-        // Over TCP, a member that has never responded has no HTTP address by which to list it.
+        // Unlike the embedded Raft, DotNext needs only a majority for its first election. Over TCP, a member that has
+        // never responded has no HTTP address, so the list contains IDs.
         string silent = string.Join(", ", members
-            .Where(member => member is { IsHealthy: false, Endpoint: RaftClusterConfiguration.NoEndpoint })
+            .Where(member => !member.IsHealthy
+                && (_raft.AuditTrail.Term == 0 || member.Endpoint == RaftClusterConfiguration.NoEndpoint))
             .Select(member => member.NodeId));
-        return silent.Length > 0 ? $"These members do not respond: {silent}." : _failures.Describe(members);
+        return _failures.Describe(members)
+            ?? (silent.Length > 0 ? $"A leader needs a majority. These members do not respond: {silent}." : null);
     }
 
     // DotNext calls this under the lock that guards term changes, so the leader and the term are consistent.

@@ -34,10 +34,14 @@ internal sealed class PeerFailureHandler(PeerFailures failures) : DelegatingHand
         }
     }
 
-    private string? Explain(Uri node, HttpStatusCode status) => DescribeProxy(node)
-        ?? (status is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
-            ? $"The response has status {(int)status}. Check Cluster:Secret, Cluster:AllowedNetworks and the clocks."
-            : null);
+    private string? Explain(Uri node, HttpStatusCode status) => DescribeProxy(node) ?? (int)status switch
+    {
+        401 or 403 =>
+            $"The response has status {(int)status}. Check Cluster:Secret, Cluster:AllowedNetworks and the clocks.",
+        >= 400 and < 500 => $"The response has status {(int)status}. Check that the path {node.AbsolutePath} reaches "
+            + "DotNext before your own middleware.",
+        _ => null,
+    };
 
     private string? Explain(Uri node, Exception failure) =>
         failure is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }

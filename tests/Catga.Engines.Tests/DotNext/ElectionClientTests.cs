@@ -124,6 +124,27 @@ public sealed class ElectionClientTests(Servers servers)
         await WaitForHealthAsync(shop.Nodes[0].Application, "Check Cluster:Secret");
     }
 
+    [Fact]
+    public async Task A_member_whose_own_middleware_responds_is_not_reported_as_missing()
+    {
+        await using NodeSet nodes = new();
+
+        WebApplication node = await nodes.StartAsync(
+            0, members: 2, Intercept(static () => new HttpResponseMessage(HttpStatusCode.BadRequest)));
+
+        await WaitForHealthAsync(node, "The response has status 400");
+    }
+
+    [Fact]
+    public async Task The_first_node_of_a_new_cluster_asks_for_a_majority()
+    {
+        await using NodeSet nodes = new();
+
+        WebApplication node = await nodes.StartAsync(0, members: 3, Intercept(static () => null));
+
+        await WaitForHealthAsync(node, "A leader needs a majority");
+    }
+
     private static Action<WebApplicationBuilder> Intercept(Func<HttpResponseMessage?> respond) => builder =>
     {
         builder.Services.AddDotNextEngine().AddCatgaCluster().AddHealthChecks().AddClusterHealthCheck();
