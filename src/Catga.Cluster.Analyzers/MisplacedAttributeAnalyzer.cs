@@ -32,7 +32,7 @@ internal sealed class MisplacedAttributeAnalyzer() : ClassAnalyzer(Rule)
                     "handles a stream", "use a request that returns a page, or remove the attribute"),
                 _ when ClusterSymbols.MediatorMessagesOf(type).Any() => (
                     "is a handler of the Mediator package", "put the attribute on the message"),
-                _ => ("handles no request", "put the attribute on a request handler"),
+                _ => ("handles no request", "put the attribute on a request handler, or on a message of Mediator"),
             };
             if (problem is not { } reason || attribute.ApplicationSyntaxReference is not { } place)
                 continue;

@@ -27,6 +27,14 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
                 + "message its own [MessageName].");
         }
 
+        foreach (Type message in messages.Handled.Where(LacksAttributeOfBase))
+        {
+            report.Warn(
+                WarningCode.MediatorAttributeNotInherited,
+                $"{message.Name} runs on any node, because it does not inherit [ForwardToLeader] or [LeaderOnly] from "
+                + "its base type. If it needs the leader, add the attribute to it.");
+        }
+
         bool hasHooks = services.IsService(typeof(IContextHook));
         CommandTarget[] affected =
             [.. messages.All.Where(message => hasHooks || message.Type.IsAssignableTo(typeof(IIdentified)))];
@@ -41,6 +49,13 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
 
         return default;
     }
+
+    private static bool LacksAttributeOfBase(Type message) =>
+        !NeedsLeader(message) && message.BaseType is { } parent
+        && (NeedsLeader(parent) || LacksAttributeOfBase(parent));
+
+    private static bool NeedsLeader(Type message) =>
+        ForwardedMessages.IsForwarded(message) || message.IsDefined(typeof(LeaderOnlyAttribute), inherit: false);
 
     private static string List(IEnumerable<CommandTarget> messages) =>
         StartupReport.List(messages.Select(message => message.Type.Name));

@@ -29,12 +29,16 @@ internal sealed class ForwardedMessages : IWrappedTargets
     {
         _json = json;
         ForwardsContext = services.Any(service => service.ServiceType == typeof(MediatorContextCollector));
-        All =
+        Type[] handlers =
         [
             .. services.Select(service => service.ServiceType)
                 .Where(type => type.IsConstructedGenericType && HandlerTypes.Contains(type.GetGenericTypeDefinition()))
-                .Where(handler => IsForwarded(handler.GenericTypeArguments[0]))
-                .DistinctBy(handler => handler.GenericTypeArguments[0])
+                .DistinctBy(handler => handler.GenericTypeArguments[0]),
+        ];
+        Handled = [.. handlers.Select(handler => handler.GenericTypeArguments[0])];
+        All =
+        [
+            .. handlers.Where(handler => IsForwarded(handler.GenericTypeArguments[0]))
                 .Select(handler => new Target(handler, ForwardsContext)
                 {
                     NeedsLeader = true,
@@ -49,6 +53,9 @@ internal sealed class ForwardedMessages : IWrappedTargets
     public IReadOnlyList<CommandTarget> All { get; }
 
     public bool ForwardsContext { get; }
+
+    /// <summary>All messages that have a handler, including those that are not forwarded.</summary>
+    internal IReadOnlyList<Type> Handled { get; }
 
     /// <summary>The names that belong to more than one message, and therefore identify none.</summary>
     internal IEnumerable<IGrouping<string, CommandTarget>> SharedNames => _byName

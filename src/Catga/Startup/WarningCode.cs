@@ -404,6 +404,9 @@ internal enum WarningCode
     /// <summary>Code forwards a message of the Mediator package after its leadership term.</summary>
     LateMediatorMessage = 7965,
 
+    /// <summary>Only the base type of a message of the Mediator package needs the leader.</summary>
+    MediatorAttributeNotInherited = 7966,
+
     /// <summary>A message for one node reached another node.</summary>
     SharedNodeAddress = 7421,
 

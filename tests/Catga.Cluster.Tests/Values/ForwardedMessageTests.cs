@@ -183,6 +183,15 @@ public sealed class ForwardedMessageTests
         Assert.Equal(new CardRefund("1234"), Assert.Single(nodes.Leader.Services.GetRequiredService<List<object>>()));
     }
 
+    [Fact]
+    public async Task Startup_reports_a_message_with_its_own_handler_whose_base_type_has_the_attribute()
+    {
+        await using HttpNode node = await HttpNode.StartAsync(
+            FreePorts.Endpoints(1)[0], builder => Add<CardRefund>(Add<Refund>(builder.Services, Library.Mediator), Library.Mediator));
+
+        Assert.Contains("CardRefund runs on any node", Assert.Single(node.Log.Lines, line => line.Contains("CATGA7966")));
+    }
+
     private static int RunsOn(HttpNode node) => node.Services.GetRequiredService<List<object>>().Count;
 
     private static Task<TwoNodes> StartAsync(Action<IServiceCollection> register) => TwoNodes.StartAsync(builder => register(builder.Services));
