@@ -35,7 +35,7 @@ internal static class HandlerReader
     internal static bool CanBeGeneratedFor(INamedTypeSymbol type, Compilation compilation) =>
         IsRegistrable(type) && HandlerOrBehaviorReader.IsUsableInChain(type, compilation);
 
-    /// <summary>True for a handler that the generator of its own project registers. That can be any project.</summary>
+    /// <summary>Determines whether a handler in any project is registered by the generator of that project.</summary>
     internal static bool IsRegisteredHandler(INamedTypeSymbol type) =>
         type.TypeKind == TypeKind.Class && HandlesSomething(type) && IsRegistrable(type) && !type.IsFileLocal
         && type.SelfAndContainers().All(each => each.DeclaredAccessibility

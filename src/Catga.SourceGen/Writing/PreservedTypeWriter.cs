@@ -22,7 +22,7 @@ internal static class PreservedTypeWriter
         // Trimming always keeps a module initializer, even if AddCatga() is called in another project.
         code.Line("[ModuleInitializer]");
 
-        // A kept member can have annotations of its own. Catga only reads and sets values, so they do not apply.
+        // Trimming annotations on preserved members do not apply, because Catga only reads and sets values.
         foreach (string warning in (string[])["IL2026", "IL2110", "IL2111", "IL3050"])
             code.Line($"[UnconditionalSuppressMessage(\"Trimming\", \"{warning}\")]");
         foreach ((string type, string? assembly) in types)
