@@ -39,6 +39,9 @@ public sealed record RaftHostStatus
     /// <summary>Whether files of the running node were deleted or replaced.</summary>
     internal bool AreFilesLost { get; init; }
 
+    /// <inheritdoc cref="Runtime.LagTracker.EntriesBehind"/>
+    internal long EntriesBehind { get; init; }
+
     /// <summary>Why the node is not a member, and the fix; null if it is a member or only has to wait.</summary>
     internal string? Problem { get; init; }
 

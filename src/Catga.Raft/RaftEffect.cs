@@ -112,7 +112,8 @@ public abstract record RaftEffect
     public sealed record ReadEntries(MemberId For, LogIndex From, int MaxEntries, int MaxBytes) : RaftEffect;
 
     /// <summary>
-    /// Reads a chunk of the newest snapshot. The host responds with <see cref="RaftInput.SnapshotRead"/>.
+    /// Reads a chunk of a snapshot, or of the newest one if that snapshot is gone. The host responds with
+    /// <see cref="RaftInput.SnapshotRead"/>.
     /// </summary>
     /// <param name="For">The follower.</param>
     /// <param name="SnapshotIndex">The snapshot that the follower is receiving.</param>

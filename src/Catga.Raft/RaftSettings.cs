@@ -51,7 +51,7 @@ public sealed record RaftSettings
     /// <value>At least 1. Default: 64 KiB, so that heartbeats do not wait long behind large messages.</value>
     public int MaxBytesPerAppend { get; init; } = 64 * 1024;
 
-    /// <summary>The maximum number of unacknowledged messages with entries per follower.</summary>
+    /// <summary>The maximum number of unacknowledged messages with entries or snapshot chunks per follower.</summary>
     /// <value>At least 1. Default: 16.</value>
     public int MaxInFlightAppends { get; init; } = 16;
 

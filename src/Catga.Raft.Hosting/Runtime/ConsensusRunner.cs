@@ -14,6 +14,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     private readonly Applier _applier;
     private readonly LeadershipLease _lease;
     private readonly RaftDriver _driver;
+    private readonly LagTracker _lag;
     private readonly Dictionary<long, PendingRequest> _waitingRequests = [];
     private readonly Dictionary<MemberId, LogIndex> _matches = [];
     private LogIndex _roundEnd;
@@ -29,6 +30,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
         NodeServices services, Applier applier, LeadershipLease lease, MemberId self, DurableState durable)
     {
         (_services, _applier, _lease) = (services, applier, lease);
+        _lag = new LagTracker(services);
         _driver = new RaftDriver(new RaftNode(self, services.Settings(), durable), this);
         (Status, _now) = (_driver.Node.Status, services.Now);
 
@@ -37,6 +39,9 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     }
 
     public RaftStatus Status { get; private set; }
+
+    /// <inheritdoc cref="LagTracker.EntriesBehind"/>
+    public long EntriesBehind => _lag.EntriesBehind;
 
     /// <summary>The time when the consensus timer elapses.</summary>
     public TimeSpan TimerAt { get; private set; } = TimeSpan.MaxValue;
@@ -65,6 +70,8 @@ internal sealed class ConsensusRunner : IDriverEnvironment
         if (message is AppendAccepted accepted)
             _matches[from] = LogIndex.Max(accepted.MatchIndex, _matches.GetValueOrDefault(from));
         Take(new RaftInput.MessageReceived(ReadClock(), from, message));
+        if (message is AppendEntries append && _driver.Node.Status is var status && append.Term == status.Term)
+            _lag.OnLeaderHeard(append.CommitIndex, status.LastIndex);
     }
 
     public void OnPeerConnected(MemberId peer) => Take(new RaftInput.PeerConnected(ReadClock(), peer));
@@ -135,6 +142,7 @@ internal sealed class ConsensusRunner : IDriverEnvironment
     public void Publish()
     {
         Status = _driver.Node.Status;
+        _lag.Update(Status);
         bool leads = Status.Role == RaftRole.Leader && Status.Term == _announcedTerm && !_isRetired;
         _lease.Renew(Status.Term, leads ? Status.LeaseUntil : null);
     }

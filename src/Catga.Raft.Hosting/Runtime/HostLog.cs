@@ -75,6 +75,15 @@ internal static partial class HostLog
             + "unhealthy")]
     internal static partial void DiskHangs(ILogger logger, TimeSpan duration);
 
+    [LoggerMessage(EventId = 2023, Level = LogLevel.Warning,
+        Message = "CATGA2023: This node is {Entries} log entries behind the leader, and has been behind for "
+            + "{Duration}. Its local reads are stale until it catches up. If that does not happen, its link or its "
+            + "disk is slower than the writes")]
+    internal static partial void IsLagging(ILogger logger, long entries, TimeSpan duration);
+
+    [LoggerMessage(EventId = 2024, Level = LogLevel.Information, Message = "This node has caught up with the leader")]
+    internal static partial void HasCaughtUp(ILogger logger);
+
     [LoggerMessage(EventId = 2012, Level = LogLevel.Warning,
         Message = "CATGA2012: The number of configured members is {Count}. An even number tolerates no more failures "
             + "than a cluster with one fewer member")]

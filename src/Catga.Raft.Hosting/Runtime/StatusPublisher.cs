@@ -52,6 +52,7 @@ internal sealed class StatusPublisher(
             Members = MembersOf(raft?.Configuration, former),
             IsDiskHanging = services.Disk.BusyFor >= DiskHangThreshold,
             AreFilesLost = _folderMonitor.AreFilesLost,
+            EntriesBehind = membership.Consensus?.EntriesBehind ?? 0,
             Problem = FindProblem(),
         };
         if (current.Cluster != former.Cluster && membership.Self.Founding is { } founding)

@@ -28,7 +28,7 @@ internal interface IRaftStorage : IDisposable
     /// <summary>Reads at least one entry, within the limits. Returns none if the log starts later.</summary>
     IReadOnlyList<LogEntry> ReadEntries(LogIndex from, int maxEntries, int maxBytes);
 
-    /// <summary>Reads a part of the newest snapshot.</summary>
+    /// <summary>Reads a part of a snapshot, or the beginning of the newest one if that snapshot is gone.</summary>
     SnapshotPiece ReadSnapshot(LogIndex asked, long offset, int maxBytes);
 
     /// <summary>Opens the content of the newest snapshot. It is empty at the start of a cluster.</summary>
@@ -57,7 +57,7 @@ internal interface IRaftStorage : IDisposable
     bool DetectLostFiles(LostFileProbe probe) => false;
 }
 
-/// <summary>A part of the newest snapshot. The offset is zero if an older snapshot was requested.</summary>
+/// <summary>A part of a snapshot.</summary>
 internal sealed record SnapshotPiece(SnapshotPoint Point, long Offset, ReadOnlyMemory<byte> Content, bool IsLast);
 
 /// <summary>The sizes of the files of the storage.</summary>

@@ -174,6 +174,7 @@ internal sealed class NodeStorage : IRaftStorage
                 break;
             case RaftEffect.DropPrefix cut:
                 Journal.DropUpTo(cut.UpTo);
+                _snapshots.CloseBefore(cut.UpTo);
                 break;
             case RaftEffect.WriteSnapshot piece:
                 _snapshots.WriteIncoming(piece.Point, piece.Offset, piece.Content.Span);

@@ -5,6 +5,9 @@ namespace Catga.Raft.Hosting.Transport;
 /// <summary>Reads encrypted frames.</summary>
 internal sealed class FrameReader(BufferedStreamReader source, FrameCipher cipher, int maxFrameBytes) : IDisposable
 {
+    /// <inheritdoc cref="BufferedStreamReader.ReceivedBytes"/>
+    public long ReceivedBytes => source.ReceivedBytes;
+
     public async ValueTask<(FrameKind Kind, ReadOnlyMemory<byte> Payload)> ReadAsync(
         CancellationToken cancellationToken)
     {
@@ -52,6 +55,10 @@ internal sealed class BufferedStreamReader(Stream stream)
     private byte[] _buffer = new byte[4 * 1024];
     private int _start;
     private int _end;
+    private long _receivedBytes;
+
+    /// <summary>The number of bytes that have arrived. Any thread can read it.</summary>
+    public long ReceivedBytes => Volatile.Read(ref _receivedBytes);
 
     /// <summary>Returns the next bytes without consuming them. They are valid until the next call.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> PeekAsync(int count, CancellationToken cancellationToken)
@@ -68,6 +75,7 @@ internal sealed class BufferedStreamReader(Stream stream)
             }
 
             _end += read;
+            Volatile.Write(ref _receivedBytes, _receivedBytes + read);
         }
 
         return _buffer.AsMemory(_start, count);

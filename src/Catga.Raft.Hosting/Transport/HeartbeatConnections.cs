@@ -6,7 +6,8 @@ namespace Catga.Raft.Hosting.Transport;
 /// <summary>Keeps a leader and its followers in contact while the thread pool of one of them is starved.</summary>
 /// <remarks>
 /// The main connection needs the thread pools of both nodes. So each node also opens a heartbeat connection to each
-/// peer, and serves its end on dedicated threads. While the main connection is silent, pings use both of these.
+/// peer, and serves its end on dedicated threads. While the main connection is silent or busy with data on a slow link,
+/// pings use both of these.
 /// </remarks>
 internal sealed class HeartbeatConnections(RaftTransportOptions options, TimeProvider clock)
 {
@@ -70,6 +71,7 @@ internal sealed class HeartbeatConnections(RaftTransportOptions options, TimePro
         RaftMessage? ping = message switch
         {
             PingReply => message,
+            Ping { IsUrgent: true } when FindSilence(to) is not null => message,
             Ping when IsSilent(to) => message,
             AppendEntries append when IsSilent(to) => new Ping(append.Term, append.Round),
             _ => null,
@@ -101,7 +103,8 @@ internal sealed class HeartbeatConnections(RaftTransportOptions options, TimePro
         Close(static _ => true);
     }
 
-    private bool IsSilent(MemberId peer) =>
-        _mains.GetValueOrDefault(peer.Node)?.Silence is { } silence
-        && silence > options.HeartbeatFallbackAfter && silence < MaxSilence;
+    private bool IsSilent(MemberId peer) => FindSilence(peer) > options.HeartbeatFallbackAfter;
+
+    private TimeSpan? FindSilence(MemberId peer) =>
+        _mains.GetValueOrDefault(peer.Node)?.Silence is { } silence && silence < MaxSilence ? silence : null;
 }

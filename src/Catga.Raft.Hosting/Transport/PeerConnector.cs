@@ -95,7 +95,10 @@ internal sealed class PeerConnector : IDisposable
         {
             HttpStatusCode.ServiceUnavailable => new PeerConnectionException(PeerConnectionFailure.Unreachable, answer),
             HttpStatusCode.Forbidden => new PeerConnectionException(
-                PeerConnectionFailure.NotAuthenticated, $"{answer}: is Cluster:Secret the same on both nodes?"),
+                PeerConnectionFailure.NotAuthenticated,
+                $"{answer}. If that node has logged no rejection, a proxy or service mesh has refused the upgrade to "
+                + $"{RaftTransportOptions.Protocol}, and must pass this port through as TCP. Otherwise, its log has "
+                + "the reason: is Cluster:Secret the same on both nodes?"),
             _ => new PeerConnectionException(
                 PeerConnectionFailure.NotAuthenticated,
                 $"{answer}: does this address lead to a node of the cluster, without a proxy in between?"),

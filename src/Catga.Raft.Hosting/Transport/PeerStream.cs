@@ -24,6 +24,7 @@ internal sealed class PeerStream
     private readonly TaskCompletionSource _offersHeartbeatConnection =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastHeardAt;
+    private long _heardBytes;
     private volatile bool _isPingDue = true;
     private ConnectionCloseReason? _closeReason;
 
@@ -134,7 +135,7 @@ internal sealed class PeerStream
     {
         (FrameKind kind, ReadOnlyMemory<byte> payload) = await _stream.Reader.ReadAsync(_dead.Token)
             .ConfigureAwait(false);
-        Volatile.Write(ref _lastHeardAt, _clock.GetTimestamp());
+        RecordHeard();
         switch (kind)
         {
             case FrameKind.Messages when payload.IsEmpty:
@@ -232,10 +233,19 @@ internal sealed class PeerStream
 
     private void CheckLiveness()
     {
+        // On a slow link, one large frame can take longer than the limit.
+        if (_stream.Reader.ReceivedBytes != Volatile.Read(ref _heardBytes))
+            RecordHeard();
         if (Silence > _options.SilenceLimit)
             Abort($"nothing was received for {_options.SilenceLimit.TotalSeconds:0.#} s");
         _isPingDue = true;
         _queue.Wake();
+    }
+
+    private void RecordHeard()
+    {
+        Volatile.Write(ref _heardBytes, _stream.Reader.ReceivedBytes);
+        Volatile.Write(ref _lastHeardAt, _clock.GetTimestamp());
     }
 
     private bool TryEnd(ConnectionCloseReason closeReason) =>

@@ -109,14 +109,14 @@ internal sealed class RaftLog
     }
 
     /// <summary>Drops entries that a durable snapshot of this node's own state covers.</summary>
-    public void Compact(LogIndex snapshotIndex, int entriesKept)
+    public void Compact(LogIndex snapshotIndex, int entriesKept, LogIndex keepsAfter)
     {
         Invariant.Holds(snapshotIndex <= CommitIndex, "A snapshot holds committed entries only (Raft §7).");
         if (snapshotIndex <= Snapshot.Index)
             return;
 
         Snapshot = new(snapshotIndex, TermAt(snapshotIndex)!.Value, Configurations.At(snapshotIndex));
-        LogIndex start = LogIndex.Min(snapshotIndex, PersistedIndex) + -entriesKept;
+        LogIndex start = LogIndex.Min(LogIndex.Min(snapshotIndex, PersistedIndex) + -entriesKept, keepsAfter);
         if (start <= Start)
             return;
 

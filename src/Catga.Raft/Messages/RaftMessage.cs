@@ -61,12 +61,19 @@ public sealed record AppendEntries(
     long Round) : RaftMessage(Term);
 
 /// <summary>
-/// Signals that the leader is alive while its heartbeat is waiting for a disk write. A ping carries no log information,
-/// so neither the ping nor its reply waits for entries that are being written.
+/// Signals that the leader is alive while its heartbeat is waiting for a disk write or a slow link. A ping carries no
+/// log information, so neither the ping nor its reply waits for entries.
 /// </summary>
 /// <param name="Term">The leader's term.</param>
 /// <param name="Round">The leader's round. The reply repeats it.</param>
-public sealed record Ping(Term Term, long Round) : RaftMessage(Term);
+public sealed record Ping(Term Term, long Round) : RaftMessage(Term)
+{
+    /// <summary>
+    /// True if earlier data is still on its way to the receiver, so the host should use another connection if it has
+    /// one. The receiver does not need this value.
+    /// </summary>
+    public bool IsUrgent { get; init; }
+}
 
 /// <summary>A reply to the leader. Every reply shows that the sender follows this leader.</summary>
 /// <param name="Term">The follower's term.</param>

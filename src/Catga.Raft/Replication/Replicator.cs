@@ -14,13 +14,18 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
     private readonly RaftLog _log = node.Log;
     private readonly RaftSettings _settings = node.Settings;
 
-    /// <summary>Sends the entries that a follower lacks, within the limit of unacknowledged messages.</summary>
+    /// <summary>Sends what a follower lacks, within the limit of unacknowledged messages.</summary>
     public void Send(FollowerProgress follower)
     {
+        // Without the entries after it, the snapshot that is being sent would only lead to another one.
+        if (follower.SnapshotIndex < _log.Start)
+            follower.TakeSnapshot(_log.Snapshot.Index);
         while (follower.MaySend && follower.Next <= _log.LastIndex)
         {
-            if (follower.Next <= _log.Start)
-                SendSnapshot(follower);
+            if (follower.SnapshotIndex is not null)
+                ReadSnapshot(follower);
+            else if (follower.Next <= _log.Start)
+                follower.TakeSnapshot(_log.Snapshot.Index);
             else if (_log.IsInMemory(follower.Next))
                 SendEntries(follower, _log.Read(
                     follower.Next, _log.LastIndex, _settings.MaxEntriesPerAppend, _settings.MaxBytesPerAppend));
@@ -32,22 +37,18 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
     /// <summary>Sends a heartbeat. It never contains entries, so even a slow follower can handle it.</summary>
     public void Heartbeat(FollowerProgress follower)
     {
-        if (node.DiskSilentSince is not null)
-            node.Send(follower.Member, new Ping(node.Term, rounds.Current));
+        // On a slow link, the heartbeat waits behind the data. A ping does not, so the follower keeps its leader.
+        bool isUrgent = node.Now - follower.InFlight.OldestSentAt >= _settings.HeartbeatInterval / 2
+            && node.Now - follower.PingedAt >= _settings.HeartbeatInterval / 2;
+        if (isUrgent)
+            follower.PingedAt = node.Now;
+        if (isUrgent || node.DiskSilentSince is not null)
+            node.Send(follower.Member, new Ping(node.Term, rounds.Current) { IsUrgent = isUrgent });
 
         // While the matching point is unknown, the heartbeat helps to find it. Otherwise it refers to an entry that is
         // known to match.
-        LogIndex place = follower.State switch
-        {
-            ProgressState.Probing => follower.Next.Previous,
-            ProgressState.Replicating => follower.Match,
-            _ => LogIndex.Zero,
-        };
-        SendAppend(follower, _log.TermAt(place) is null ? LogIndex.Zero : place, []);
-
-        bool isChunkOverdue = follower.SnapshotIndex is not null && follower.ChunkRound < rounds.Current - 1;
-        if (isChunkOverdue && !follower.AwaitsDisk)
-            ReadSnapshot(follower);
+        bool hasPlace = follower.SnapshotIndex is null && _log.TermAt(follower.Position) is not null;
+        SendAppend(follower, hasPlace ? follower.Position : LogIndex.Zero, []);
     }
 
     public void Answered(FollowerProgress follower, LeaderReply reply)
@@ -57,8 +58,6 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
             case AppendAccepted accepted:
                 Invariant.Holds(accepted.MatchIndex <= _log.LastIndex, "No follower is ahead of its leader.");
                 follower.Accepted(accepted.MatchIndex);
-                if (follower.HasLost(accepted.Round))
-                    follower.Probe(follower.Match.Next);
                 break;
             case AppendRejected rejected:
                 BackOff(follower, rejected);
@@ -66,12 +65,13 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
             case SnapshotReply { Installed: true } done:
                 follower.Accepted(done.SnapshotIndex);
                 break;
-            case SnapshotReply more when more.SnapshotIndex == follower.SnapshotIndex && !follower.AwaitsDisk:
-                follower.SnapshotOffset = more.NextOffset;
-                ReadSnapshot(follower);
+            case SnapshotReply more when more.SnapshotIndex == follower.SnapshotIndex:
+                follower.AcceptedChunks(more.NextOffset);
                 break;
         }
 
+        if (reply is not PingReply && follower.InFlight.HasLost(reply.Round))
+            follower.Rewind();
         Send(follower);
     }
 
@@ -79,8 +79,12 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
     public void Continue(FollowerProgress follower, RaftInput.EntriesRead read)
     {
         follower.AwaitsDisk = false;
-        if (follower.MaySend && read.Entries.Count > 0 && read.Entries[0].Index == follower.Next)
+        if (follower is { MaySend: true, SnapshotIndex: null }
+            && read.Entries.Count > 0 && read.Entries[0].Index == follower.Next)
+        {
             SendEntries(follower, read.Entries);
+        }
+
         Send(follower);
     }
 
@@ -88,27 +92,25 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
     public void Continue(FollowerProgress follower, RaftInput.SnapshotRead read)
     {
         follower.AwaitsDisk = false;
-        if (follower.SnapshotIndex is null)
-            return;
-
-        if (follower.SnapshotIndex != read.Point.Index)
+        if (read.Point.Index > follower.SnapshotIndex)
             follower.TakeSnapshot(read.Point.Index);
-        if (read.Offset != follower.SnapshotOffset)
+        if (follower.MaySend && read.Point.Index == follower.SnapshotIndex && read.Offset == follower.SnapshotOffset)
         {
-            ReadSnapshot(follower);
-            return;
+            node.Send(follower.Member, new SnapshotChunk(
+                node.Term, read.Point, read.Offset, read.Content, read.IsLast, rounds.Current));
+            follower.SentChunk(read.Content.Length, read.IsLast, rounds.Current, node.Now);
         }
 
-        follower.ChunkRound = rounds.Current;
-        node.Send(follower.Member, new SnapshotChunk(
-            node.Term, read.Point, read.Offset, read.Content, read.IsLast, rounds.Current));
+        Send(follower);
     }
 
     /// <summary>Skips all terms that the follower cannot have, in one step (Raft §5.3, last paragraph).</summary>
     private void BackOff(FollowerProgress follower, AppendRejected rejected)
     {
-        bool isOldNews = rejected.PreviousIndex <= follower.Match || follower.State == ProgressState.ReceivingSnapshot;
-        if (isOldNews)
+        // The follower also rejects the messages that were sent before the probe. They must not restart it.
+        bool isOutdated = rejected.PreviousIndex <= follower.Match || follower.SnapshotIndex is not null
+            || (follower.State == ProgressState.Probing && rejected.PreviousIndex != follower.Position);
+        if (isOutdated)
             return;
 
         LogIndex mayAgree = _log.LastAtMost(rejected.HintIndex, rejected.HintTerm);
@@ -118,7 +120,10 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
     private void SendEntries(FollowerProgress follower, IReadOnlyList<LogEntry> entries)
     {
         SendAppend(follower, follower.Next.Previous, entries);
-        follower.Sent(entries[^1].Index, rounds.Current);
+        int bytes = 0;
+        for (int at = 0; at < entries.Count; at++)
+            bytes += entries[at].SizeBytes;
+        follower.SentEntries(entries[^1].Index, bytes, rounds.Current, node.Now);
     }
 
     private void SendAppend(FollowerProgress follower, LogIndex previous, IReadOnlyList<LogEntry> entries) =>
@@ -130,12 +135,6 @@ internal sealed class Replicator(NodeState node, HeartbeatRoundTracker rounds)
         follower.AwaitsDisk = true;
         node.Perform(new RaftEffect.ReadEntries(
             follower.Member, follower.Next, _settings.MaxEntriesPerAppend, _settings.MaxBytesPerAppend));
-    }
-
-    private void SendSnapshot(FollowerProgress follower)
-    {
-        follower.TakeSnapshot(_log.Snapshot.Index);
-        ReadSnapshot(follower);
     }
 
     private void ReadSnapshot(FollowerProgress follower)

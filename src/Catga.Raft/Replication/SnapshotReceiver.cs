@@ -1,4 +1,3 @@
-using Catga.Raft.Identity;
 using Catga.Raft.Log;
 using Catga.Raft.Messages;
 using Catga.Raft.State;
@@ -6,38 +5,34 @@ using Catga.Raft.State;
 namespace Catga.Raft.Replication;
 
 /// <summary>Receives a snapshot in parts (Raft §7). A newer snapshot starts from the beginning.</summary>
-internal sealed class SnapshotReceiver(NodeState node)
+internal static class SnapshotReceiver
 {
-    private LogIndex _snapshotIndex;
-    private long _nextOffset;
-
-    public SnapshotReply Take(SnapshotChunk chunk)
+    public static SnapshotReply Take(NodeState node, SnapshotChunk chunk)
     {
         SnapshotPoint point = chunk.Point;
         if (node.Rules.IsSnapshotRedundant(node.Log, point))
         {
             // The log contains everything that the snapshot contains, and perhaps more, so it is kept.
             node.CommitTo(point.Index);
-            return Reply(chunk, installed: true);
+            return Reply(node, chunk, installed: true);
         }
 
-        if (point.Index != _snapshotIndex)
-            (_snapshotIndex, _nextOffset) = (point.Index, 0);
-        if (chunk.Offset != _nextOffset)
-            return Reply(chunk, installed: false);
+        if (node.IncomingSnapshot.Term != chunk.Term || node.IncomingSnapshot.Index != point.Index)
+            node.IncomingSnapshot = (chunk.Term, point.Index, 0);
+        if (chunk.Offset != node.IncomingSnapshot.NextOffset)
+            return Reply(node, chunk, installed: false);
 
         node.Perform(new RaftEffect.WriteSnapshot(point, chunk.Offset, chunk.Content));
-        _nextOffset += chunk.Content.Length;
+        node.IncomingSnapshot = (chunk.Term, point.Index, chunk.Offset + chunk.Content.Length);
         if (!chunk.IsLast)
-            return Reply(chunk, installed: false);
+            return Reply(node, chunk, installed: false);
 
         node.StartAfter(point);
         node.Perform(new RaftEffect.InstallSnapshot(point));
         node.FinishReads();
-        _snapshotIndex = LogIndex.Zero;
-        return Reply(chunk, installed: true);
+        return Reply(node, chunk, installed: true);
     }
 
-    private SnapshotReply Reply(SnapshotChunk chunk, bool installed) =>
-        new(node.Term, chunk.Round, node.Promise, chunk.Point.Index, _nextOffset, installed);
+    private static SnapshotReply Reply(NodeState node, SnapshotChunk chunk, bool installed) =>
+        new(node.Term, chunk.Round, node.Promise, chunk.Point.Index, node.IncomingSnapshot.NextOffset, installed);
 }

@@ -12,7 +12,6 @@ internal sealed class Follower(NodeState node, Term? newTerm = null) : Role(node
 {
     private const int StandbyWaitTimeouts = 10;
 
-    private readonly SnapshotReceiver _snapshot = new(node);
     private readonly ForwardedReads _reads = new(node);
     private TimeSpan _electionDeadline;
 
@@ -68,7 +67,7 @@ internal sealed class Follower(NodeState node, Term? newTerm = null) : Role(node
             return base.OnSnapshotChunk(from, chunk);
 
         Hear(from);
-        Node.Send(from, _snapshot.Take(chunk));
+        Node.Send(from, SnapshotReceiver.Take(Node, chunk));
         return this;
     }
 

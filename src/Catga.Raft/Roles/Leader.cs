@@ -203,6 +203,22 @@ internal sealed class Leader : Role
     }
 
     /// <summary>
+    /// Keeps the entries that followers need while they gain on the log. Otherwise, a transfer that takes longer than
+    /// the time between two snapshots would never end. The log can grow by at most what such a follower has received.
+    /// </summary>
+    public override void OnSnapshotTaken(LogIndex index)
+    {
+        LogIndex keepsAfter = index;
+        foreach (FollowerProgress follower in _followers.All)
+        {
+            if (follower.IsGaining && follower.Position >= Node.Log.Start)
+                keepsAfter = LogIndex.Min(keepsAfter, follower.Position);
+        }
+
+        Node.Compact(index, keepsAfter);
+    }
+
+    /// <summary>
     /// The entry that a read must wait for. Only from the first entry of its own term on does a leader know what is
     /// committed (dissertation §6.4).
     /// </summary>
@@ -214,21 +230,26 @@ internal sealed class Leader : Role
     /// </summary>
     private void Append(IReadOnlyList<LogEntry> entries)
     {
+        long bytes = 0;
         foreach (LogEntry entry in entries)
         {
             Node.Log.Append(entry);
+            bytes += entry.SizeBytes;
             if (entry.Configuration is { } configuration)
                 Adopt(configuration);
         }
 
         foreach (FollowerProgress follower in _followers.All)
+        {
+            follower.LogGrew(bytes);
             _replicator.Send(follower);
+        }
+
         Node.Persist(entries);
     }
 
     private void Adopt(ClusterConfiguration configuration) =>
-        _followers.Adopt(configuration, member => new FollowerProgress(
-            member, Node.Log.LastIndex.Next, Node.Settings.MaxInFlightAppends));
+        _followers.Adopt(configuration, member => new FollowerProgress(member, Node.Log.LastIndex.Next, Node.Settings));
 
     private Role AdvanceCommit()
     {

@@ -133,7 +133,7 @@ public sealed class RaftNode
                 _role.OnSnapshotRead(read);
                 break;
             case RaftInput.SnapshotTaken(_, LogIndex index):
-                _node.Compact(index);
+                _role.OnSnapshotTaken(index);
                 break;
         }
     }

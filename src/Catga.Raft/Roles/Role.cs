@@ -106,6 +106,8 @@ internal abstract class Role(NodeState node)
     {
     }
 
+    public virtual void OnSnapshotTaken(LogIndex index) => Node.Compact(index, keepsAfter: index);
+
     private void RefuseOldLeader(MemberId from, RaftMessage message, LogIndex place, long round)
     {
         Invariant.Holds(message.Term < Node.Term, "Only a follower receives messages from the leader of its term.");

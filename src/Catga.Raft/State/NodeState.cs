@@ -112,6 +112,12 @@ internal sealed class NodeState
     /// <summary>On a standby node, the voter that wants to lead but lacks this node's entries, if any.</summary>
     public MemberId? Successor { get; set; }
 
+    /// <summary>
+    /// The snapshot that is being received. It outlasts the role, because a slow link can make a follower start an
+    /// election. The term identifies the sender, whose bytes can differ from those of another node.
+    /// </summary>
+    public (Term Term, LogIndex Index, long NextOffset) IncomingSnapshot { get; set; }
+
     public void BeginStep(TimeSpan now)
     {
         Invariant.Holds(now >= Now, "Time does not run backwards.");
@@ -255,10 +261,10 @@ internal sealed class NodeState
         CommittedIn = Term;
     }
 
-    public void Compact(LogIndex snapshotIndex)
+    public void Compact(LogIndex snapshotIndex, LogIndex keepsAfter)
     {
         LogIndex start = Log.Start;
-        Log.Compact(snapshotIndex, Settings.EntriesKeptBehindSnapshot);
+        Log.Compact(snapshotIndex, Settings.EntriesKeptBehindSnapshot, keepsAfter);
         if (Log.Start > start)
             Perform(new RaftEffect.DropPrefix(Log.Start));
     }

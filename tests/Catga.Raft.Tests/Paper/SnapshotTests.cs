@@ -83,6 +83,34 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    public void A_follower_that_starts_an_election_keeps_the_chunks_that_it_has()
+    {
+        _cluster.TakeSnapshot("a", Content);
+        _cluster.Heartbeat("a");
+        _cluster.Talk("ac", message => message is not SnapshotChunk { Offset: >= 60 });
+
+        _cluster.Step("c", new RaftInput.TimerElapsed(_cluster.Now + (2 * ScriptedCluster.ElectionTimeout)));
+        _cluster.Pass(2 * ScriptedCluster.ElectionTimeout);
+        _cluster.Talk("ac", message => message is SnapshotChunk);
+
+        Assert.Equal(Content, _cluster.SnapshotOf("c"));
+    }
+
+    [Fact]
+    public void A_leader_does_not_keep_its_log_for_a_follower_that_receives_nothing()
+    {
+        _cluster.TakeSnapshot("a", Content);
+        _cluster.Heartbeat("a");
+        _cluster.Talk("ac", message => message is not SnapshotChunk { Offset: >= 30 });
+        _cluster.Propose("a");
+        _cluster.Talk("ab");
+
+        _cluster.TakeSnapshot("a", Content);
+
+        Assert.Equal(new LogIndex(7), _cluster["a"].Log.Start);
+    }
+
+    [Fact]
     public void A_lost_snapshot_chunk_is_sent_again()
     {
         _cluster.TakeSnapshot("a", Content);

@@ -16,6 +16,7 @@ internal sealed class Clients(SimulatedCluster world)
     private readonly Dictionary<(NodeId Node, LogIndex Index), (Term Term, Operation Operation)> _accepted = [];
     private long _lastId;
     private SimulatedNode? _hint;
+    private bool _isStopped;
 
     public IReadOnlyCollection<Operation> History => _operations.Values;
 
@@ -24,6 +25,8 @@ internal sealed class Clients(SimulatedCluster world)
         for (int i = 0; i < count; i++)
             world.Schedule.After(world.Random.Around(TimeSpan.FromMilliseconds(100)), Next);
     }
+
+    public void Stop() => _isStopped = true;
 
     public Operation Invoke(SimulatedNode node, bool isRead)
     {
@@ -108,7 +111,7 @@ internal sealed class Clients(SimulatedCluster world)
 
     private void Next()
     {
-        if (world.Network.IsHealed)
+        if (_isStopped)
             return;
 
         // Reads go to any node, so a deposed leader that hasn't noticed gets as many as the real one.
@@ -137,7 +140,7 @@ internal sealed class Clients(SimulatedCluster world)
         world.Schedule.After(pause, () =>
         {
             bool isOver = operation.IsAnswered || (operation.IsRead && operation.IsVoid);
-            if (isOver || world.Schedule.Now >= giveUp || world.Network.IsHealed)
+            if (isOver || world.Schedule.Now >= giveUp || _isStopped)
             {
                 Next();
                 return;

@@ -7,7 +7,7 @@ namespace Catga.Raft.Tests.Simulation;
 /// The replicated state. Each counter stores the operation that last changed it. The replies of the latest operations
 /// are stored too, so that a repeated operation takes effect once.
 /// </summary>
-public sealed class CounterMap(bool forgetsAnswers = false) : ICountingState
+public sealed class CounterMap(bool forgetsAnswers = false, int commandPadding = 0, int snapshotPadding = 0) : ICountingState
 {
     private const int CountBytes = 20;
     private const int AnswerBytes = 16;
@@ -34,7 +34,7 @@ public sealed class CounterMap(bool forgetsAnswers = false) : ICountingState
         return new Answer(Outcome.Counted, count);
     }
 
-    public byte[] CommandFor(Operation operation) => CommandFor(operation.Id, operation.Key);
+    public byte[] CommandFor(Operation operation) => [.. CommandFor(operation.Id, operation.Key), .. new byte[commandPadding]];
 
     public static byte[] CommandFor(long operation, int key)
     {
@@ -49,7 +49,7 @@ public sealed class CounterMap(bool forgetsAnswers = false) : ICountingState
 
     public IStateSnapshot TakeSnapshot()
     {
-        byte[] bytes = new byte[4 + (_counts.Count * CountBytes) + (Remembered * AnswerBytes)];
+        byte[] bytes = new byte[4 + (_counts.Count * CountBytes) + (Remembered * AnswerBytes) + snapshotPadding];
         BinaryPrimitives.WriteInt32LittleEndian(bytes, _counts.Count);
         Span<byte> rest = bytes.AsSpan(4);
         foreach ((int key, Count count) in _counts)
@@ -101,8 +101,8 @@ public sealed class CounterMap(bool forgetsAnswers = false) : ICountingState
     {
         public void WriteTo(Stream destination)
         {
-            foreach (byte[] piece in bytes.Chunk(512))
-                destination.Write(piece);
+            for (int offset = 0; offset < bytes.Length; offset += 512)
+                destination.Write(bytes, offset, Math.Min(512, bytes.Length - offset));
         }
 
         public void Dispose()

@@ -7,6 +7,7 @@ internal sealed class FaultInjector(SimulatedCluster world)
     {
         Repeat(world.Profile.PartitionEvery, () => Partition.Break(world));
         Repeat(world.Profile.CrashEvery, () => world.CrashForAWhile(world.Random.Pick(world.Nodes)));
+        Repeat(world.Profile.OutageEvery, Outage);
         Repeat(world.Profile.BlackoutEvery, Blackout);
         Repeat(world.Profile.StallEvery, Stall);
         Repeat(world.Profile.PauseEvery, Pause);
@@ -27,6 +28,13 @@ internal sealed class FaultInjector(SimulatedCluster world)
             fault();
             Repeat(mean, fault);
         });
+    }
+
+    private void Outage()
+    {
+        SimulatedNode node = world.Random.Pick(world.Nodes);
+        node.Crash(losesPower: false);
+        world.Schedule.After(world.Random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5)), node.Restart);
     }
 
     private void Blackout()

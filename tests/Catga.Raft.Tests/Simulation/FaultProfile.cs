@@ -17,6 +17,16 @@ public sealed record FaultProfile(string Name)
 
     public bool MayOvertake { get; init; }
 
+    /// <summary>The least bandwidth of a link. Each has up to three times as much. Zero for no limit.</summary>
+    public int BytesPerSecond { get; init; }
+
+    public bool HasSlowLinks => BytesPerSecond > 0;
+
+    /// <summary>The bytes that are added to each command, and to each snapshot.</summary>
+    public int CommandPadding { get; init; }
+
+    public int SnapshotPadding { get; init; }
+
     /// <summary>How long a sync takes, and the chance that it takes twenty times as long.</summary>
     public TimeSpan MaxSync { get; init; } = TimeSpan.FromMilliseconds(3);
 
@@ -32,6 +42,9 @@ public sealed record FaultProfile(string Name)
     public TimeSpan PartitionEvery { get; init; }
 
     public TimeSpan CrashEvery { get; init; }
+
+    /// <summary>A node is down for up to five seconds.</summary>
+    public TimeSpan OutageEvery { get; init; }
 
     /// <summary>All nodes crash at once, as in a power failure.</summary>
     public TimeSpan BlackoutEvery { get; init; }
@@ -209,8 +222,24 @@ public sealed record FaultProfile(string Name)
         LogBytesInMemory = 4096,
     };
 
+    /// <summary>
+    /// Nodes return from outages behind slow links. Sending a snapshot can take longer than the time between two.
+    /// </summary>
+    public static FaultProfile SlowLinks { get; } = new("slow-links")
+    {
+        BytesPerSecond = 40_000,
+        MaxDelay = TimeSpan.FromMilliseconds(100),
+        CommandPadding = 480,
+        SnapshotPadding = 96 * 1024,
+        SnapshotChunkBytes = 4096,
+        OutageEvery = Seconds(6),
+        PartitionEvery = Seconds(10),
+        SnapshotEvery = 40,
+        LogBytesInMemory = 32 * 1024,
+    };
+
     public static IReadOnlyList<FaultProfile> Faulty { get; } =
-        [Storm, Fractures, Ruins, Migration, Fog, Handovers, Copies, Scanners];
+        [Storm, Fractures, Ruins, Migration, Fog, Handovers, Copies, Scanners, SlowLinks];
 
     public static FaultProfile Find(string name) => name == Calm.Name
         ? Calm

@@ -5,6 +5,8 @@ namespace Catga.Raft.Tests.Simulation;
 /// <summary>One simulation of nodes, clients and faults in virtual time, determined by one seed.</summary>
 internal sealed class SimulatedCluster
 {
+    public const int MaxInFlight = 4;
+
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan LongestElectionTimeout = TimeSpan.FromMilliseconds(150);
     private readonly int _seed;
@@ -22,7 +24,7 @@ internal sealed class SimulatedCluster
         Random = new Random(seed);
         Profile = profile;
         Bug = bug ?? PlantedBug.None;
-        NewState = newState ?? (() => new CounterMap(Bug.ForgetsAnswers));
+        NewState = newState ?? (() => new CounterMap(Bug.ForgetsAnswers, profile.CommandPadding, profile.SnapshotPadding));
         IsOtherState = newState is not null;
         _transcript = new Transcript(withTranscript);
         Network = new SimulatedNetwork(Schedule, Random, profile);
@@ -144,7 +146,8 @@ internal sealed class SimulatedCluster
         MaxTermStepAfterStart = Profile.RestoreEvery > TimeSpan.Zero ? 1000 : 1,
         LeaseReads = Profile.LeaseReads,
         MaxEntriesPerAppend = 8,
-        MaxInFlightAppends = 4,
+        MaxInFlightAppends = MaxInFlight,
+        MaxBytesPerAppend = Profile.HasSlowLinks ? Profile.SnapshotChunkBytes : 64 * 1024,
         MaxCommandBytes = 1024,
         MaxLogBytesInMemory = Profile.LogBytesInMemory,
         EntriesKeptBehindSnapshot = Profile.EntriesKept,
@@ -157,11 +160,14 @@ internal sealed class SimulatedCluster
         Reminder = message as Reminder ?? Reminder;
         SimulatedNode sender = Find(from.Node);
         int restored = sender.Restored;
-        Network.Send(from.Node, to.Node, () =>
+        Network.Send(from.Node, to.Node, message, () =>
         {
             SimulatedNode node = Find(to.Node);
             if (node.Self != to || !node.IsUp || sender.Restored != restored)
+            {
+                Network.RepeatedBytes?.Lost(from.Node, to.Node);
                 return; // Another incarnation is another member, and broken connections deliver nothing.
+            }
 
             if (IsTold)
                 Tell($"{from.Node} → {to.Node}  {TranscriptFormatter.Of(message)}");
@@ -221,6 +227,9 @@ internal sealed class SimulatedCluster
             node.Restart();
         }
 
+        if (Profile.HasSlowLinks)
+            CatchUpDuringWrites();
+        Clients.Stop();
         Schedule.RunUntil(Schedule.Now + Recovery);
         SimulatedNode leader = Nodes
             .Where(node => node.ConsensusRunner.Status.Leader == node.Self)
@@ -239,6 +248,21 @@ internal sealed class SimulatedCluster
             if (node.Self == member && node.Applied != leader.Applied)
                 throw new SimulationException($"Progress: {member} has {node.Applied}, the leader {leader.Applied}");
         }
+    }
+
+    /// <summary>Every node must come within a second of the cluster's commits, while the clients keep writing.</summary>
+    private void CatchUpDuringWrites()
+    {
+        List<SimulatedNode> behind = [.. Nodes];
+        for (int second = 0; second < 20 && behind.Count > 0; second++)
+        {
+            LogIndex committed = new(Observer.Committed);
+            Schedule.RunUntil(Schedule.Now + TimeSpan.FromSeconds(1));
+            behind.RemoveAll(node => node.Applied >= committed);
+        }
+
+        if (behind.Count > 0)
+            throw new SimulationException($"Progress: {behind[0].Self} has {behind[0].Applied} of {Observer.Committed} after 20 s of writes");
     }
 
     private static MemberId Name(int number) => new(((char)('a' + number)).ToString(), 1);

@@ -95,6 +95,7 @@ internal sealed class SimulatedNode
         else
             _disk.Kill();
         _world.Clients.Forgotten(this);
+        _world.Network.RepeatedBytes?.Crashed(Self.Node);
     }
 
     public void Restart()

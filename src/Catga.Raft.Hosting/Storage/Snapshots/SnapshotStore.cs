@@ -4,7 +4,8 @@ namespace Catga.Raft.Hosting.Storage.Snapshots;
 
 /// <summary>
 /// Keeps the newest snapshot, and up to two that are being written: one of this node's state and one from a leader. A
-/// snapshot gets its final name when it is complete and durable. After that, the older one is deleted.
+/// snapshot gets its final name when it is complete and durable. After that, the older one is deleted. If a follower
+/// may be receiving it, it stays open.
 /// </summary>
 internal sealed class SnapshotStore : IDisposable
 {
@@ -12,7 +13,9 @@ internal sealed class SnapshotStore : IDisposable
     private const string IncomingName = "incoming-snapshot.tmp";
 
     private readonly IFileSystem _files;
+    private readonly List<SnapshotReader> _replaced = [];
     private SnapshotReader? _newest;
+    private bool _isNewestSent;
     private LocalSnapshotWriteStream? _localStream;
     private SnapshotWriter? _incomingWriter;
     private bool _isOwnSkipped;
@@ -36,18 +39,29 @@ internal sealed class SnapshotStore : IDisposable
     /// <summary>Opens the content of the newest snapshot once more, so that any thread can read it.</summary>
     public Stream? OpenNewest() => Newest is { } point ? Open(SnapshotLayout.NameOf(point)) : null;
 
-    /// <summary>Reads a part of the newest snapshot, or its beginning if another one was requested.</summary>
+    /// <summary>Reads a part of a snapshot, or the beginning of the newest one if that snapshot is gone.</summary>
     public SnapshotPiece? Read(LogIndex asked, long offset, int maxBytes)
     {
-        if (_newest is null)
+        if ((_replaced.Find(each => each.Header.Point.Index == asked) ?? _newest) is not { } snapshot)
             return null;
 
-        SnapshotPoint point = _newest.Header.Point;
-        if (asked != point.Index || offset > _newest.ContentLength)
+        SnapshotPoint point = snapshot.Header.Point;
+        if (asked != point.Index || offset > snapshot.ContentLength)
             offset = 0;
-        byte[] content = new byte[(int)Math.Min(maxBytes, _newest.ContentLength - offset)];
-        _newest.ReadAt(offset, content);
-        return new SnapshotPiece(point, offset, content, offset + content.Length == _newest.ContentLength);
+        _isNewestSent |= snapshot == _newest;
+        byte[] content = new byte[(int)Math.Min(maxBytes, snapshot.ContentLength - offset)];
+        snapshot.ReadAt(offset, content);
+        return new SnapshotPiece(point, offset, content, offset + content.Length == snapshot.ContentLength);
+    }
+
+    /// <summary>Closes the replaced snapshots that are useless, because the log no longer continues them.</summary>
+    public void CloseBefore(LogIndex logStart)
+    {
+        while (_replaced is [{ } oldest, ..] && oldest.Header.Point.Index < logStart)
+        {
+            oldest.Dispose();
+            _replaced.RemoveAt(0);
+        }
     }
 
     public Stream CreateOwn(SnapshotPoint point)
@@ -118,12 +132,15 @@ internal sealed class SnapshotStore : IDisposable
         _incomingWriter.Complete();
         _incomingWriter.Dispose();
         _incomingWriter = null;
+        _isNewestSent = false;
+        CloseBefore(point.Index);
         Publish(IncomingName, point);
     }
 
     public void Dispose()
     {
         _newest?.Dispose();
+        _replaced.ForEach(snapshot => snapshot.Dispose());
         _localStream?.Dispose();
         _incomingWriter?.Dispose();
     }
@@ -156,8 +173,11 @@ internal sealed class SnapshotStore : IDisposable
         _files.Rename(temporary, name);
         _files.SyncNames(DiskSyncReason.SnapshotName);
         SnapshotReader published = Open(name);
-        _newest?.Dispose();
-        _newest = published;
+        if (_isNewestSent)
+            _replaced.Add(_newest!);
+        else
+            _newest?.Dispose();
+        (_newest, _isNewestSent) = (published, false);
         foreach (string older in _files.List().Where(SnapshotLayout.IsName).Where(older => older != name))
             _files.DeleteObsolete(older);
     }

@@ -1,16 +1,17 @@
 using Catga.Raft.Tests.Hosting.Fakes;
+using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
 
 namespace Catga.Raft.Tests.Hosting.Streams;
 
-/// <summary>Bulk data doesn't delay heartbeats, and a slow peer doesn't cause unbounded memory use.</summary>
+/// <summary>Bulk data doesn't delay pings, and a slow peer doesn't cause unbounded memory use.</summary>
 [Collection(nameof(MeasuredMemory))]
 public sealed class BulkTests
 {
     private const int ChunkBytes = 64 * 1024;
 
     [Fact]
-    public async Task A_heartbeat_overtakes_megabytes_of_queued_data()
+    public async Task A_ping_overtakes_megabytes_of_queued_data()
     {
         const int Chunks = 512;
         await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
@@ -30,7 +31,7 @@ public sealed class BulkTests
 
         for (int count = 0; count < Chunks; count++)
             one.Transport.Send(two.Self, Chunk(count));
-        one.Transport.Send(two.Self, new AppendEntries(new Term(1), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, 1));
+        one.Transport.Send(two.Self, new Ping(new Term(1), 1));
         gate.Set();
 
         await Poll.UntilAsync(
@@ -40,7 +41,7 @@ public sealed class BulkTests
                 lock (heard)
                     return heard.Count == Chunks + 1;
             });
-        int before = heard.FindIndex(message => message is AppendEntries);
+        int before = heard.FindIndex(message => message is Ping);
         Assert.InRange(before, 0, Chunks / 4);
         Assert.Equal(
             Enumerable.Range(0, Chunks).Select(count => (long)count), heard.OfType<SnapshotChunk>().Select(chunk => chunk.Round));
@@ -82,6 +83,21 @@ public sealed class BulkTests
         await Poll.UntilAsync("both are heard", () => two.Events.HeardCount == 2);
         AppendEntries heard = two.Events.Told.Select(told => told.What).OfType<AppendEntries>().Single();
         Assert.True(heard.Entries[0].Command.Span.SequenceEqual(command));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_frame_that_takes_longer_than_the_silence_limit_arrives()
+    {
+        await using PeerNode one = await PeerNode.StartAsync("one");
+        await using PeerNode two = await PeerNode.StartAsync("two");
+        using SlowProxy link = new(two.Port) { BytesPerSecond = 140_000 };
+        one.Transport.SetPeers([link.Address]);
+        await Poll.UntilAsync(() => one.Transport.Find(two.Self.Node) is not null);
+
+        one.Transport.Send(two.Self, Append(new byte[1024 * 1024]));
+
+        await Poll.UntilAsync("the entry is heard", () => two.Events.HeardCount == 1);
     }
 
     [Fact]

@@ -8,9 +8,9 @@ public sealed class OutgoingQueueTests
     private readonly OutgoingQueue _queue = new(maxBytes: 1024 * 1024, maxMessages: 100);
 
     [Fact]
-    public void Small_messages_and_small_amounts_of_bulk_data_keep_their_order()
+    public void A_heartbeat_never_overtakes_entries()
     {
-        object[] said = [Append(1000), Heartbeat(1), Append(2000), Heartbeat(2)];
+        object[] said = [Append(60_000), Append(60_000), Append(60_000), Heartbeat(1), Append(2000), Heartbeat(2)];
 
         foreach (object message in said)
             Assert.True(_queue.TryAdd(message));
@@ -19,34 +19,15 @@ public sealed class OutgoingQueueTests
     }
 
     [Fact]
-    public void A_heartbeat_overtakes_bulk_data_only_if_more_than_64_KiB_is_queued()
+    public void Other_small_messages_overtake_entries_but_not_each_other()
     {
-        object[] bulk = [Append(60_000), Append(60_000), Append(60_000), Append(60_000)];
-        object heartbeat = Heartbeat(1);
+        object[] small = [new Ping(new Term(1), 1), new TimeoutNow(new Term(1))];
+        object[] bulk = [Append(1000), Append(60_000)];
 
-        foreach (object message in bulk)
+        foreach (object message in (object[])[bulk[0], small[0], bulk[1], small[1]])
             _queue.TryAdd(message);
-        _queue.TryAdd(heartbeat);
 
-        Assert.Equal([heartbeat, .. bulk], TakeAll());
-
-        _queue.TryAdd(bulk[0]);
-        _queue.TryAdd(heartbeat);
-        Assert.Equal([bulk[0], heartbeat], TakeAll());
-    }
-
-    [Fact]
-    public void Small_messages_never_overtake_each_other()
-    {
-        object[] small = [Heartbeat(1), new TimeoutNow(new Term(1)), Heartbeat(2)];
-
-        _queue.TryAdd(small[0]);
-        for (int count = 0; count < 5; count++)
-            _queue.TryAdd(Append(60_000));
-        _queue.TryAdd(small[1]);
-        _queue.TryAdd(small[2]);
-
-        Assert.Equal(small, TakeAll().Where(message => message is not AppendEntries { Entries.Count: > 0 }));
+        Assert.Equal([.. small, .. bulk], TakeAll());
     }
 
     [Fact]

@@ -23,7 +23,8 @@ public sealed class OneFolderOneProcess
                 $"--Raft:NodeId={first.Name}",
                 $"--Raft:PersistentStatePath={first.StatePath}",
             ],
-            log);
+            log,
+            AppContext.BaseDirectory);
         int exitCode = await second.WaitForExitAsync();
 
         Assert.NotEqual(0, exitCode);

@@ -7,6 +7,8 @@ namespace Catga.Raft.Tests.Processes.Harness;
 /// <summary>A node of a test cluster, which keeps its settings when its process restarts.</summary>
 internal sealed class ClusterNode(Uri endpoint, string folder, string[] around, NetworkLab? lab) : IAsyncDisposable
 {
+    private string _programFolder = AppContext.BaseDirectory;
+
     /// <summary>The node's settings other than its addresses, by key in the Raft section.</summary>
     public Dictionary<string, string> Settings { get; } = new(StringComparer.Ordinal);
 
@@ -29,8 +31,16 @@ internal sealed class ClusterNode(Uri endpoint, string folder, string[] around, 
     /// <summary>Where all nodes keep their state, each in a folder of its own.</summary>
     public string StatePath { get; } = Path.Combine(folder, $"{endpoint.Port}-{endpoint.Host}");
 
+    /// <summary>Runs the node with the Raft libraries in another folder, such as those of a release.</summary>
+    public void UseLibrariesOf(string libraries)
+    {
+        _programFolder = Directory.CreateDirectory($"{StatePath}.program").FullName;
+        foreach (string file in Directory.GetFiles(AppContext.BaseDirectory).Concat(Directory.GetFiles(libraries, "Catga.Raft*.dll")))
+            File.Copy(file, Path.Combine(_programFolder, Path.GetFileName(file)), overwrite: true);
+    }
+
     /// <summary>Starts the process; it is not ready yet.</summary>
-    public void Launch() => Process = NodeProcess.Start(Arguments(), Log, around);
+    public void Launch() => Process = NodeProcess.Start(Arguments(), Log, _programFolder, around);
 
     /// <summary>Starts the process and waits until it responds.</summary>
     public async Task StartAsync()

@@ -19,11 +19,12 @@ internal sealed class NodeProcess : IAsyncDisposable
     /// <summary>Starts a node.</summary>
     /// <param name="arguments">Its command line.</param>
     /// <param name="log">The file to which its output is appended.</param>
+    /// <param name="folder">The folder with the program and its libraries.</param>
     /// <param name="around">A wrapper command that executes the node, such as one that enters a namespace.</param>
-    public static NodeProcess Start(IEnumerable<string> arguments, string log, params string[] around)
+    public static NodeProcess Start(IEnumerable<string> arguments, string log, string folder, params string[] around)
     {
         string[] settings = [.. arguments];
-        string node = Path.Combine(AppContext.BaseDirectory, "CounterNode");
+        string node = Path.Combine(folder, "CounterNode");
         string[] program = Array.Exists(settings, TestSettingsLauncher.IsTestSetting)
             ? ["--runtimeconfig", $"{node}.runtimeconfig.json", typeof(NodeProcess).Assembly.Location, TestSettingsLauncher.Verb]
             : [$"{node}.dll"];

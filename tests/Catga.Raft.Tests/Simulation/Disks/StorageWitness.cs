@@ -11,6 +11,9 @@ internal sealed class StorageWitness(MemberId self, StoredState durable)
     private readonly StoredState _durable = durable;
     private readonly List<Action> _unsynced = [];
 
+    // The storage can keep these open after they are replaced.
+    private readonly Dictionary<SnapshotPoint, byte[]> _readSnapshots = [];
+
     private StoredIdentity? _identity;
     private StoredIdentity? _newIdentity;
 
@@ -89,9 +92,10 @@ internal sealed class StorageWitness(MemberId self, StoredState durable)
 
     public void Read(SnapshotPiece piece)
     {
-        ReadOnlySpan<byte> stored = _durable.SnapshotContent.AsSpan((int)piece.Offset, piece.Content.Length);
-        bool endsThere = piece.Offset + piece.Content.Length == _durable.SnapshotContent.Length;
-        if (piece.Point != _durable.Snapshot || !piece.Content.Span.SequenceEqual(stored) || piece.IsLast != endsThere)
+        _readSnapshots[_durable.Snapshot] = _durable.SnapshotContent;
+        if (!_readSnapshots.TryGetValue(piece.Point, out byte[]? stored)
+            || !piece.Content.Span.SequenceEqual(stored.AsSpan((int)piece.Offset, piece.Content.Length))
+            || piece.IsLast != (piece.Offset + piece.Content.Length == stored.Length))
             throw Broken($"reads another snapshot than it has stored, at {piece.Offset}");
     }
 

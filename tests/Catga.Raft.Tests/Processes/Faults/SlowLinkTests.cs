@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using Catga.Raft.Tests.Processes.Harness;
+using Catga.Raft.Tests.Processes.Oracle;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Raft.Tests.Processes.Faults;
+
+/// <summary>A follower catches up on 12 MB. The simulation's profile "slow-links" is the faster counterpart.</summary>
+[Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
+public sealed class SlowLinkTests
+{
+    private const int LinkBytesPerSecond = 1_000_000;
+    private const int WriteBytes = 1_000;
+
+    // The leader keeps 10,000 entries before its snapshot, so the follower must lack more than that to need one.
+    private const int Backlog = 12_000;
+
+    private int _writes;
+
+    [Theory]
+    [InlineData(false, false, 0)]
+    [InlineData(true, false, 0, Explicit = true)]
+    [InlineData(false, true, 0, Explicit = true)]
+    [InlineData(true, true, 0, Explicit = true)]
+    [InlineData(false, false, 100, Explicit = true)]
+    [InlineData(true, false, 100, Explicit = true)]
+    [InlineData(false, true, 100, Explicit = true)]
+    [InlineData(true, true, 100, Explicit = true)]
+    public async Task A_follower_behind_a_slow_link_says_so_and_catches_up(bool needsSnapshot, bool keepsWriting, int delayMilliseconds)
+    {
+        await using ProxiedCluster nodes = await StartAsync(needsSnapshot);
+
+        ClusterNode follower = await CatchUpAsync(nodes, LinkBytesPerSecond, keepsWriting, TimeSpan.FromMilliseconds(delayMilliseconds));
+
+        string log = ChildProcess.ReadLog(follower.Log);
+        Assert.Contains("CATGA2023", log);
+        Assert.Equal(needsSnapshot ? 1 : 0, log.AsSpan().Count("A snapshot from the leader"));
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task A_mixed_cluster_catches_up(bool isLeaderOld, bool needsSnapshot)
+    {
+        string libraries = await Release.Previous.BuildAsync();
+        await using ProxiedCluster nodes = await StartAsync(needsSnapshot, (node, index) =>
+        {
+            if ((index < 2) == isLeaderOld)
+                node.UseLibrariesOf(libraries);
+        });
+
+        // The previous release does not cope with a slow link when it leads.
+        await CatchUpAsync(nodes, isLeaderOld ? double.PositiveInfinity : LinkBytesPerSecond, keepsWriting: false, TimeSpan.Zero, isBounded: !isLeaderOld);
+    }
+
+    private static async Task<ProxiedCluster> StartAsync(bool needsSnapshot, Action<ClusterNode, int>? configure = null)
+    {
+        TestCluster cluster = TestCluster.Create(
+            [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")], lab: null,
+            ("SnapshotEveryEntries", needsSnapshot ? "1000" : "100000"), ("ElectionTimeout", "00:00:01"), ("HeartbeatInterval", "00:00:00.050"));
+        ProxiedCluster nodes = new(cluster, [.. cluster.Nodes.Select(node => new SlowProxy(node.Endpoint.Port))]);
+        foreach ((int index, ClusterNode node) in cluster.Nodes.Index())
+        {
+            node.Members = [.. nodes.Proxies.Select(proxy => proxy.Address)];
+            node.Settings["LocalEndpoint"] = $"{nodes.Proxies[index].Address}";
+            node.Settings["Kestrel:Endpoints:Node:Url"] = $"{node.Endpoint}";
+            node.Settings["IsStandby"] = $"{index == 2}";
+            configure?.Invoke(node, index);
+        }
+
+        await cluster.StartAllAsync();
+        return nodes;
+    }
+
+    private async Task<ClusterNode> CatchUpAsync(
+        ProxiedCluster nodes, double bytesPerSecond, bool keepsWriting, TimeSpan delay, bool isBounded = true)
+    {
+        await nodes.Cluster.SettleAsync();
+        (ClusterNode leader, ClusterNode follower) = (await nodes.Cluster.LeaderAsync(), nodes.Cluster.Nodes[2]);
+        await follower.Process!.KillAsync();
+        await Parallel.ForAsync(0, Backlog, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (_, _) => await WriteAsync(leader));
+        await nodes.Cluster.DrainAsync();
+        foreach (SlowProxy proxy in nodes.Proxies)
+            (proxy.BytesPerSecond, proxy.Delay) = (bytesPerSecond, delay);
+
+        long before = nodes.Bytes;
+        await follower.StartAsync();
+        long start = Stopwatch.GetTimestamp();
+        Task caughtUp = Poll.UntilAsync("the follower has caught up", HasCaughtUpAsync, TimeSpan.FromSeconds(100), () => $"{nodes.Bytes - before} bytes");
+        await Task.WhenAll(caughtUp, keepsWriting ? WriteUntilAsync(leader, caughtUp) : Task.CompletedTask);
+        (long bytes, TimeSpan time) = (nodes.Bytes - before, Stopwatch.GetElapsedTime(start));
+
+        // Each new write travels to both followers.
+        long newBytes = 2L * (_writes - Backlog) * WriteBytes;
+        TestContext.Current.TestOutputHelper!.WriteLine($"{bytes / 1e6:0.0} MB in {time.TotalSeconds:0.0} s, including {newBytes / 1e6:0.0} MB of new writes");
+        Assert.InRange(bytes, Backlog * WriteBytes, isBounded ? ((Backlog * WriteBytes) + newBytes) * 3 / 2 : long.MaxValue);
+        await nodes.Cluster.DrainAsync();
+        Assert.Equal(_writes, await follower.Client.ReadAsync(Writers.Key, isLocal: true));
+        return follower;
+
+        // During writes, the follower is always behind by the entries that are on the link.
+        async Task<bool> HasCaughtUpAsync() =>
+            (await leader.Client.StatusAsync())?.Commit - (await follower.Client.StatusAsync())?.Applied <= (keepsWriting ? 100 : 0);
+    }
+
+    private async Task WriteUntilAsync(ClusterNode leader, Task end)
+    {
+        List<Task> writes = [];
+        for (long start = Stopwatch.GetTimestamp(); !end.IsCompleted; await Poll.LastAsync(TimeSpan.FromMilliseconds(20)))
+        {
+            while (writes.Count * WriteBytes < Stopwatch.GetElapsedTime(start).TotalSeconds * LinkBytesPerSecond / 3)
+                writes.Add(WriteAsync(leader));
+        }
+
+        await Task.WhenAll(writes);
+    }
+
+    // The state keeps each ID, so the snapshot is as large as the log.
+    private async Task WriteAsync(ClusterNode leader)
+    {
+        Write write = await leader.Client.CountAsync(Writers.Key, $"{Interlocked.Increment(ref _writes)}".PadLeft(WriteBytes, '0'));
+        Assert.True(write.Outcome == WriteOutcome.Acknowledged, write.Reason);
+    }
+
+    private sealed record ProxiedCluster(TestCluster Cluster, SlowProxy[] Proxies) : IAsyncDisposable
+    {
+        public long Bytes => Proxies.Sum(proxy => proxy.Bytes);
+
+        public async ValueTask DisposeAsync()
+        {
+            await Cluster.DisposeAsync();
+            Array.ForEach(Proxies, proxy => proxy.Dispose());
+        }
+    }
+}
