@@ -20,7 +20,8 @@ spec:
   publishNotReadyAddresses: true
   selector: { app: order-system }
   ports:
-    - { name: http, port: 5000 }
+    # A service mesh would reject the HTTP upgrade with which the nodes connect, so it must treat this port as TCP.
+    - { name: http, port: 5000, appProtocol: tcp }
 ---
 # When machines are drained, the nodes stop one after the other.
 apiVersion: policy/v1

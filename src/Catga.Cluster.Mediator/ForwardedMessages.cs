@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Dispatch;
 using Catga.Execution;
+using Catga.Messaging;
 
 namespace Catga.Cluster.Mediator;
 
@@ -20,14 +21,14 @@ internal sealed class ForwardedMessages : IWrappedTargets
         typeof(global::Mediator.IQueryHandler<,>),
     ];
 
-    private readonly JsonSerializerOptions _json;
+    private readonly MessageSerializerOptions _options;
     private readonly ILookup<string, CommandTarget> _byName;
     private readonly ILookup<string, CommandTarget> _byFormerName;
 
     /// <summary>Finds the messages in the services, where <c>AddMediator</c> registers their handlers.</summary>
-    public ForwardedMessages(IServiceCollection services, JsonSerializerOptions json)
+    public ForwardedMessages(IServiceCollection services, MessageSerializerOptions options)
     {
-        _json = json;
+        _options = options;
         ForwardsContext = services.Any(service => service.ServiceType == typeof(MediatorContextCollector));
         Type[] handlers =
         [
@@ -82,7 +83,7 @@ internal sealed class ForwardedMessages : IWrappedTargets
             return null;
         try
         {
-            var contract = (JsonTypeInfo<MediatorCommand>)_json.GetTypeInfo(typeof(MediatorCommand));
+            var contract = (JsonTypeInfo<MediatorCommand>)_options.InternalJson.GetTypeInfo(typeof(MediatorCommand));
             return JsonSerializer.Deserialize(body, contract)
                 is { Name: not null, Body.ValueKind: not JsonValueKind.Undefined } wrapper
                 ? (wrapper.Name, JsonMarshal.GetRawUtf8Value(wrapper.Body).ToArray())

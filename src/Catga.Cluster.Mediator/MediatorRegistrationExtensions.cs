@@ -32,7 +32,7 @@ public static class MediatorRegistrationExtensions
         services.Insert(0, ServiceDescriptor.Singleton(
             typeof(global::Mediator.IPipelineBehavior<,>), typeof(LeaderBehavior<,>)));
         services.AddSingleton(provider => new ForwardedMessages(
-            services, provider.GetRequiredService<IOptions<MessageSerializerOptions>>().Value.Json));
+            services, provider.GetRequiredService<IOptions<MessageSerializerOptions>>().Value));
         services.AddSingleton<IWrappedTargets>(static provider => provider.GetRequiredService<ForwardedMessages>());
         services.AddSingleton<IStartupCheck, ForwardedMessageCheck>();
         services.AddRequestHandler<MediatorCommand, JsonElement, MediatorCommandHandler>()

@@ -81,6 +81,9 @@ internal sealed record Snapshot
 
     /// <summary>The names of the singleton tasks that have returned on the leader, so that no node runs them.</summary>
     public required IReadOnlyList<string> EndedTasks { get; init; }
+
+    /// <summary>The names of the singleton tasks that other processes have, but the leader lacks.</summary>
+    public required IReadOnlyList<string> UnrunTasks { get; init; }
 }
 
 /// <summary>A node of the cluster.</summary>

@@ -33,7 +33,8 @@ internal sealed class SnapshotReader(
         Task<IReadOnlyList<HeldLock>?> locks = ReadLocksAsync(status, cancellationToken);
         Task<KeyedTasks?> keyedTasks = KeyedTaskReader.ReadAsync(keys, queries, status, members, cancellationToken);
         Task<IReadOnlyList<ClaimsOfNode>?> claims = ReadClaimsAsync(status, cancellationToken);
-        Task<string[]> endedTasks = ReadEndedTasksAsync(status, members, cancellationToken);
+        Task<string[]> endedTasks = ReadTasksOfLeaderAsync(EndedTasks.Report, status, members, cancellationToken);
+        Task<string[]> unrunTasks = ReadTasksOfLeaderAsync(UnrunTasks.Report, status, members, cancellationToken);
         Task<(RequestRateAndLatency All, RequestRateAndLatency Forwarded)> traffic =
             requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<RequestStatisticsByName>?> byName = requests.ReadNamesAsync(members, cancellationToken);
@@ -82,6 +83,7 @@ internal sealed class SnapshotReader(
             KeyedTasks = await keyedTasks.ConfigureAwait(false),
             Claims = await claims.ConfigureAwait(false),
             EndedTasks = await endedTasks.ConfigureAwait(false),
+            UnrunTasks = await unrunTasks.ConfigureAwait(false),
         };
     }
 
@@ -137,14 +139,14 @@ internal sealed class SnapshotReader(
         }
     }
 
-    private async Task<string[]> ReadEndedTasksAsync(
-        ClusterStatus? status, IReadOnlyList<ClusterMember> members, CancellationToken cancellationToken)
+    private async Task<string[]> ReadTasksOfLeaderAsync(
+        string report, ClusterStatus? status, IReadOnlyList<ClusterMember> members, CancellationToken cancellationToken)
     {
         if (status?.LeaderNodeId is not { } leader)
             return [];
 
         IReadOnlyDictionary<string, string[]> reports = await queries.ReadReportsAsync(
-            EndedTasks.Report, EndedTasksJson.Default.StringArray, members.Where(member => member.NodeId == leader),
+            report, EndedTasksJson.Default.StringArray, members.Where(member => member.NodeId == leader),
             cancellationToken).ConfigureAwait(false);
         return reports.GetValueOrDefault(leader) ?? [];
     }

@@ -46,6 +46,7 @@ internal static class CommonServiceRegistrar
     /// <summary>Adds jobs, handler behaviors, health checks and error responses.</summary>
     internal static void Complete(IServiceCollection services)
     {
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ConcurrentHostCheck>());
         services.AddJobs().AddOptions<JobOptions>().Configure<IOptions<HostOptions>>(
             static (jobs, host) => jobs.ShutdownTimeout = host.Value.ShutdownTimeout);
         DefaultBehaviors.AddTo(services);

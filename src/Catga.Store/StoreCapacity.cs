@@ -1,5 +1,7 @@
 using Catga.Cluster;
+using Catga.Startup;
 using Catga.Store.Inboxes;
+using Catga.Store.Machine;
 
 namespace Catga.Store;
 
@@ -9,7 +11,8 @@ namespace Catga.Store;
 /// messages can leave the store only after their work is done. Only new entries are barred from the reserve, not new
 /// bytes: canceling an order makes its entry longer, but adds none.
 /// </remarks>
-internal sealed class StoreCapacity(IOptions<StoreOptions> options, CommandScope commands)
+internal sealed class StoreCapacity(
+    IOptions<StoreOptions> options, CommandScope commands, StoreStateMachine machine, RuntimeWarnings? warnings = null)
 {
     /// <summary>The share of the store that transactions with new entries can use.</summary>
     internal const double OrdinaryShare = 0.9;
@@ -26,13 +29,25 @@ internal sealed class StoreCapacity(IOptions<StoreOptions> options, CommandScope
     /// Replies to clients are stored for the whole window. Replies to consumers of the outbox have their own limited
     /// space, because there are many of them, and a repeat arrives soon or never.
     /// </remarks>
-    internal RecordedReply CreateReply(byte[] key, byte[] digest, byte[] reply) => new()
+    internal RecordedReply CreateReply(byte[] key, byte[] digest, byte[] reply)
     {
-        Kind = commands.ServesOutbox ? ReplyKind.Consumer : ReplyKind.Client,
-        Key = key,
-        Digest = digest,
-        Reply = reply,
-        Window = _options.ReplyWindow,
-        MaxBytes = commands.ServesOutbox ? _options.InternalReplyBytes : long.MaxValue,
-    };
+        if (ReplyTable.CostOfClients(machine.State) > _options.MaxStoreBytes / 3)
+        {
+            warnings?.Warn(
+                WarningCode.RepliesFillStore,
+                "Recorded replies to commands with an ID use more than a third of Catga:Store:MaxStoreBytes, and a "
+                + "full store rejects such commands. Each reply stays for Catga:Store:ReplyWindow. Shorten that "
+                + "window, return smaller responses, or raise the limit.");
+        }
+
+        return new()
+        {
+            Kind = commands.ServesOutbox ? ReplyKind.Consumer : ReplyKind.Client,
+            Key = key,
+            Digest = digest,
+            Reply = reply,
+            Window = _options.ReplyWindow,
+            MaxBytes = commands.ServesOutbox ? _options.InternalReplyBytes : long.MaxValue,
+        };
+    }
 }

@@ -19,9 +19,14 @@ internal static class StoreErrors
     internal static CatgaError Conflict(string key) => CatgaError.Conflict(
         $"Another transaction changed the entry '{key}' after this transaction read it.");
 
-    internal static CatgaError StoreFull(long bytes, long limit) => CatgaError.Unavailable(
-        $"The store is full: it uses {bytes} bytes, and this transaction can increase this to {limit}. Delete entries, "
-        + "or raise StoreOptions.MaxStoreBytes.");
+    internal static CatgaError StoreFull(long bytes, long replyBytes, long limit) => CatgaError.Unavailable(
+        $"The store is full: it uses {bytes} bytes, and this transaction can increase this to {limit}. "
+        + $"{AdviseOnSpace(bytes, replyBytes)}, or raise StoreOptions.MaxStoreBytes.");
+
+    /// <summary>Returns the best way to free space, as the beginning of a sentence.</summary>
+    internal static string AdviseOnSpace(long bytes, long replyBytes) => replyBytes > bytes / 2
+        ? "Most of it holds recorded replies. Shorten StoreOptions.ReplyWindow"
+        : "Delete entries";
 
     internal static CatgaError OutboxFull(int count, long capacity) => CatgaError.Unavailable(
         $"The outbox is full: it contains {count} messages, and StoreOptions.OutboxCapacity allows {capacity}.");

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Catga.Cluster.Telemetry;
 using Catga.Store.Adapters;
+using Catga.Store.Inboxes;
 using Catga.Store.Machine;
 using Catga.Store.State;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -64,13 +65,15 @@ internal sealed class StoreHealthCheck(
         long limit = options.Value.MaxStoreBytes;
         double share = (double)used / limit;
         Dictionary<string, object> facts = new(StringComparer.Ordinal) { ["UsedBytes"] = used, ["MaxBytes"] = limit };
-        return Task.FromResult(share >= WarningShare ? HealthCheckResult.Degraded(Describe(share), data: facts)
+        return Task.FromResult(
+            share >= WarningShare ? HealthCheckResult.Degraded(Describe(share, log.State), data: facts)
             : outbox.HasNoSender ? HealthCheckResult.Degraded(MissingOutboxRelayDetector.Advice, data: facts)
             : HealthCheckResult.Healthy("The store has enough space", facts));
     }
 
-    private static string Describe(double share) => string.Create(
+    private static string Describe(double share, StoreState state) => string.Create(
         CultureInfo.InvariantCulture,
         $"The store uses {100 * share:0} % of StoreOptions.MaxStoreBytes. It rejects new entries at "
-        + $"{100 * StoreCapacity.OrdinaryShare:0} % or more. Delete entries, or raise the limit");
+        + $"{100 * StoreCapacity.OrdinaryShare:0} % or more. "
+        + $"{StoreErrors.AdviseOnSpace(state.Cost, ReplyTable.CostOfClients(state))}, or raise the limit");
 }

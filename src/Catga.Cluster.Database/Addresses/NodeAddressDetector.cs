@@ -39,26 +39,28 @@ internal static class NodeAddressDetector
         };
     }
 
-    /// <summary>Returns the addresses that other machines can reach; IPv6 only if there are no others.</summary>
+    /// <summary>Returns the addresses of this machine that other machines can reach.</summary>
     public static IReadOnlyList<IPAddress> FindOwn()
     {
         try
         {
-            IPAddress[] all =
-            [
-                .. NetworkInterface.GetAllNetworkInterfaces()
-                    .Where(each => each.OperationalStatus == OperationalStatus.Up)
-                    .SelectMany(each => each.GetIPProperties().UnicastAddresses.Select(unicast => unicast.Address))
-                    .Where(address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal),
-            ];
-            IPAddress[] version4 = [.. all.Where(address => address.AddressFamily == AddressFamily.InterNetwork)];
-            return version4.Length > 0 ? version4 : all;
+            return Choose(NetworkInterface.GetAllNetworkInterfaces()
+                .Where(each => each.OperationalStatus == OperationalStatus.Up)
+                .SelectMany(each => each.GetIPProperties().UnicastAddresses.Select(unicast => unicast.Address)));
         }
         catch (NetworkInformationException)
         {
             return []; // Some containers hide the interfaces.
         }
     }
+
+    /// <summary>Prefers IPv4 to IPv6, and both to IPv4 link-local addresses, which AWS Fargate adds.</summary>
+    public static IReadOnlyList<IPAddress> Choose(IEnumerable<IPAddress> addresses) =>
+        addresses.Where(address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)
+            .GroupBy(address => address.AddressFamily != AddressFamily.InterNetwork ? 1
+                : address.GetAddressBytes() is [169, 254, ..] ? 2
+                : 0)
+            .MinBy(kind => kind.Key)?.ToArray() ?? [];
 
     private static bool IsOnlyForGrpc(IConfigurationSection endpoint) =>
         endpoint["Protocols"]?.Contains("Http1", StringComparison.OrdinalIgnoreCase) == false;

@@ -114,6 +114,7 @@ public static class DatabaseEngineRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IgnoredElectionSettingsCheck>());
         services.AddClusterEngine<LeaseEngine>();
         services.AddHostedService<EngineLifetime>();
+        services.AddHostedService<RejectedNodeCheck>();
         services.TryAddSingleton(CreateRules);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();

@@ -22,6 +22,9 @@ internal sealed class LeaseAcquisitionPolicy(NodeDescription self, TimeSpan dura
     public TimeSpan SlowPollInterval =>
         TimeSpan.FromTicks(long.Min((duration / PollsPerLease).Ticks, MaxPollInterval.Ticks));
 
+    /// <summary>How long the other nodes may need to see that the leader's lease is free, and to take it.</summary>
+    public TimeSpan TimeForSuccessor => SlowPollInterval * 3;
+
     /// <summary>The maximum backoff between failed iterations.</summary>
     public TimeSpan MaxBackoff => PollInterval * PollsPerLease;
 

@@ -50,6 +50,13 @@ internal sealed class LeaseEngine
 
     public TermHistory TermHistory => _elector.TermHistory;
 
+    /// <inheritdoc cref="LeaseLeaderElector.IsRejected"/>
+    public bool IsRejected
+    {
+        get => _elector.IsRejected;
+        set => _elector.IsRejected = value;
+    }
+
     private string? Problem => _store.AwaitedLock
         ?? (_isFailing ? "This node cannot reach the cluster leases. See its log for details." : null)
         ?? (_duplicateNode is null ? null : "Another process has the same name as this node. See the log for details.");

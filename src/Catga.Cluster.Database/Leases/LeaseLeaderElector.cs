@@ -29,6 +29,7 @@ internal sealed class LeaseLeaderElector
     private EngineLeadership? _reportedLeadership;
     private bool _hasAnnounced;
     private TimeSpan _ineligibleUntil = TimeSpan.MinValue;
+    private (LeaseRecord? Lease, TimeSpan Since)? _leftToOthers;
 
     /// <summary>
     /// Creates the node, which does nothing until it is called. It calls <paramref name="changed"/> when the status or
@@ -53,6 +54,9 @@ internal sealed class LeaseLeaderElector
 
     /// <summary>Whether an operator has drained the node, so that it must not become the leader.</summary>
     public bool IsDrained { get; set; }
+
+    /// <summary>Whether the other nodes reject this one, so that it leads only if none of them does.</summary>
+    public bool IsRejected { get; set; }
 
     public LeaseRenewalGaps RenewalGaps => _leader.RenewalGaps;
 
@@ -150,8 +154,7 @@ internal sealed class LeaseLeaderElector
                     : CatgaError.Invalid($"{successor} is not running or cannot lead, so it did not take over.");
             }
 
-            // The others need a moment to see that the lease is free, so do not take it again at once.
-            _ineligibleUntil = Now + (_policy.SlowPollInterval * 3);
+            _ineligibleUntil = Now + _policy.TimeForSuccessor;
             await _leader.ReleaseAsync(successor is null ? null : next, limited).ConfigureAwait(false);
             return (CatgaError?)null;
         },
@@ -249,6 +252,8 @@ internal sealed class LeaseLeaderElector
         else if (CanLead && (_policy.MayTake(_tracker, leader, IsListening)
             || (_quick is not null && await _quick.HasEndedAsync(leader, cancellationToken).ConfigureAwait(false))))
         {
+            if (IsRejected && LeavesToOthers(leader))
+                return;
             if (!IsListening
                 && await ClosedPortElectionGate.IsDueAsync(_policy.Self, leader, Successors, _clock, cancellationToken)
                     .ConfigureAwait(false))
@@ -260,6 +265,14 @@ internal sealed class LeaseLeaderElector
             if (!await _leader.TryTakeAsync(cancellationToken).ConfigureAwait(false))
                 _tracker.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
         }
+    }
+
+    // The same instance is returned for as long as a lease is unchanged.
+    private bool LeavesToOthers(LeaseRecord? available)
+    {
+        if (_leftToOthers is not { } left || !ReferenceEquals(left.Lease, available))
+            _leftToOthers = left = (available, Now);
+        return Now - left.Since < _policy.TimeForSuccessor && Successors.Any();
     }
 
     private async Task ForgetNodesAsync(CancellationToken cancellationToken)

@@ -33,4 +33,14 @@ internal static partial class LeaseLog
         Message = "The database rejected a commit from this leader because the 'leader' row in CatgaFences was deleted "
             + "or changed. This node ends its term, and the next election writes the row again")]
     internal static partial void FenceChanged(ILogger logger);
+
+    [LoggerMessage(EventId = 4306, Level = LogLevel.Warning,
+        Message = "This node gives up the leadership, because these nodes reject it and could not send it commands: "
+            + "{Nodes}. Give it their Cluster:Secret, or separate leases if it does not belong to their cluster")]
+    internal static partial void YieldsToRejecting(ILogger logger, string nodes);
+
+    [LoggerMessage(EventId = 4307, Level = LogLevel.Error,
+        Message = "This node keeps the leadership, because no other node has kept it, but these nodes reject it and "
+            + "cannot send it commands: {Nodes}. Give all nodes the same Cluster:Secret")]
+    internal static partial void LeadsAlthoughRejected(ILogger logger, string nodes);
 }

@@ -86,6 +86,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddSingleton<OwnLeadershipTracker>();
         services.TryAddSingleton<LeaderChanges>();
         services.TryAddSingleton<DrainedNodes>();
+        services.TryAddSingleton<SingletonTaskNames>();
         services.RemovePlaceholder(MissingCluster);
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
         services.TryAddSingleton<FormerLeaderCommandCheck>();
@@ -105,6 +106,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeartbeatIntervalCheck>());
         services.AddEngineChecks();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, SecretLengthCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ConcurrentHostCheck>());
         ProcessPart.AddTo(services, ProcessPartKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();

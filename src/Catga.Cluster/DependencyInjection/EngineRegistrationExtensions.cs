@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.Engines;
-using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Listeners;
 using Catga.Cluster.Replication;
 using Catga.Cluster.Telemetry;
@@ -55,9 +54,9 @@ public static class EngineRegistrationExtensions
 
         // Only Catga.Testing passes EmbeddedRaft here. Its nodes send only what a test causes, so no probe runs.
         if (typeof(TEngine) != typeof(EmbeddedRaft))
-            services.AddLeaderProbe();
-        else if (services.FirstOrDefault(IsLeaderProbe) is { } probe)
-            services.Remove(probe);
+            services.AddBackgroundSenders();
+        else
+            services.RemoveBackgroundSenders();
         return services;
     }
 
@@ -109,6 +108,7 @@ public static class EngineRegistrationExtensions
             .Configure<IServiceProvider>(static (host, provider) =>
             {
                 host.WarnsOfEvenCount = new WarningFilter(provider).Allows(WarningCode.EvenMemberCount);
+                host.WarnsOfLag = new WarningFilter(provider).Allows(WarningCode.NodeIsLagging);
                 host.DecorateState = state => state is IBuiltInState
                     ? state
                     : new ApplicationState(state, provider.GetRequiredService<ILogger<ApplicationState>>());
@@ -154,11 +154,8 @@ public static class EngineRegistrationExtensions
             node => provider.GetRequiredService<IOptions<RaftHostOptions>>().Value.PersistentStatePath is { } path
                 ? FolderName.PathIn(path, new NodeId(node))
                 : null));
-        services.AddLeaderProbe();
+        services.AddBackgroundSenders();
     }
-
-    private static bool IsLeaderProbe(ServiceDescriptor service) =>
-        !service.IsKeyedService && service.ImplementationType == typeof(LeaderProbe);
 
     private static void Apply(RaftClusterConfiguration from, RaftHostOptions to)
     {

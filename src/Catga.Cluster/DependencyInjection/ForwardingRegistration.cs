@@ -6,6 +6,7 @@ using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Forwarding.Values;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Receiving;
+using Catga.Cluster.SingletonTasks;
 using Catga.Execution;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Transport;
@@ -47,6 +48,7 @@ internal static class ForwardingRegistration
             provider.GetRequiredService<ILogger<PeerCertificates>>()));
         services.TryAddSingleton<CertificateRejectionLogger>();
         services.TryAddSingleton(CreateQueue);
+        services.TryAddSingleton<StoppingPeers>();
         services.TryAddSingleton<HttpCommandTransport>();
         services.TryAddSingleton<ICommandTransport>(
             static provider => provider.GetRequiredService<HttpCommandTransport>());
@@ -91,14 +93,29 @@ internal static class ForwardingRegistration
             place, ServiceDescriptor.Singleton<IStartupFilter>(static each => each.GetRequiredService<TFilter>()));
     }
 
-    /// <summary>Registers the probe with which a follower checks that the leader accepts its commands.</summary>
-    public static void AddLeaderProbe(this IServiceCollection services)
+    /// <summary>Registers the services that send requests to other nodes without being asked.</summary>
+    public static void AddBackgroundSenders(this IServiceCollection services)
     {
         // A custom forwarder may not use HTTP. It can be registered later, so the registrations are read lazily.
         services.TryAddSingleton(_ => new LeaderProbeState(isNeeded: services
             .LastOrDefault(static each => each.ServiceType == typeof(IClusterForwarder) && !each.IsKeyedService)
             ?.ImplementationType == typeof(HttpClusterForwarder)));
         services.AddHostedService<LeaderProbe>();
+        services.AddHostedService<UnrunTaskCheck>();
+
+        // Services stop in reverse order, so the node accepts commands for as long as any other service delays that.
+        if (!services.Any(static each => !each.IsKeyedService && each.ImplementationType == typeof(StopAnnouncer)))
+            services.Insert(0, ServiceDescriptor.Singleton<IHostedService, StopAnnouncer>());
+    }
+
+    public static void RemoveBackgroundSenders(this IServiceCollection services)
+    {
+        Type?[] senders = [typeof(LeaderProbe), typeof(UnrunTaskCheck), typeof(StopAnnouncer)];
+        foreach (ServiceDescriptor sender in
+            services.Where(each => !each.IsKeyedService && senders.Contains(each.ImplementationType)).ToArray())
+        {
+            services.Remove(sender);
+        }
     }
 
     /// <summary>Checks the networks of callers before the endpoints that are registered so far.</summary>

@@ -3,6 +3,7 @@ using Catga.Cluster.Engines;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Membership;
 using Catga.Cluster.Operations;
+using Catga.Cluster.SingletonTasks;
 using Catga.Messaging;
 using DnsClient;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -37,9 +38,12 @@ internal static class MembershipRegistration
             .AddRequestHandler<DiscardDeadLetter, Unit, DeadLettersHandler>()
             .AddRequestHandler<ReplayDeadLetters, Unit, DeadLettersHandler>()
             .AddRequestHandler<ChangeWaitingMessage, Unit, ChangeWaitingMessageHandler>()
+            .AddRequestHandler<CompareSingletonTasks, string[], UnrunTasks>()
             .AddRequestHandler<GetReport, string, GetReportHandler>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, OperationsJson.Default));
+        services.Configure<MessageSerializerOptions>(
+            static options => options.Json.TypeInfoResolverChain.Insert(0, EndedTasksJson.Default));
     }
 
     public static void AddControl(this IServiceCollection services)

@@ -155,6 +155,7 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock, IReplicat
         HasFailed = source.Phase == ClusterPhase.Failed,
         IsDiskHanging = source.IsDiskHanging,
         AreFilesLost = source.AreFilesLost,
+        EntriesBehind = source.EntriesBehind,
         Problem = source.Problem,
         UnusedNodeFolderWarning = source.UnusedNodeFolderWarning,
     };

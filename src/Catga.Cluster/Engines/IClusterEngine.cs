@@ -148,4 +148,7 @@ public sealed record EngineStatus
 
     /// <summary>Whether files of the running node were deleted or replaced.</summary>
     internal bool AreFilesLost { get; init; }
+
+    /// <summary>The number of missing log entries if the node is behind for a long time; otherwise zero.</summary>
+    internal long EntriesBehind { get; init; }
 }

@@ -9,6 +9,14 @@ internal static class EnvelopeReader
 {
     private const int MaxNameLength = 32;
 
+    /// <summary>Accepts any payload, because only the application's options decide what is valid in it.</summary>
+    public static JsonReaderOptions AnyPayload { get; } = new()
+    {
+        MaxDepth = int.MaxValue,
+        CommentHandling = JsonCommentHandling.Skip,
+        AllowTrailingCommas = true,
+    };
+
     private static ForwardingJson Json => ForwardingJson.Default;
 
     /// <summary>Reads the body of a request, or throws a <see cref="JsonException"/>.</summary>
@@ -17,7 +25,7 @@ internal static class EnvelopeReader
         try
         {
             List<ForwardedCommand> commands = [];
-            Utf8JsonReader reader = new(json);
+            Utf8JsonReader reader = new(json, AnyPayload);
             Require(reader.Read() && reader.TokenType == JsonTokenType.StartArray);
             while (reader.Read() && reader.TokenType == JsonTokenType.StartObject)
                 commands.Add(ReadCommand(ref reader, json));
@@ -33,7 +41,7 @@ internal static class EnvelopeReader
     public static ForwardedCommandResponse ReadResponse(ReadOnlySpan<byte> json)
     {
         (ForwardedCommandResponse response, ForwardedOutcome? outcome) = (new(), null);
-        Utf8JsonReader reader = new(json);
+        Utf8JsonReader reader = new(json, AnyPayload);
         Span<char> name = stackalloc char[MaxNameLength];
         Require(reader.Read() && reader.TokenType == JsonTokenType.StartObject);
         while (TryReadName(ref reader, name, out int length))

@@ -227,7 +227,10 @@ internal sealed class RawJsonConverter : JsonConverter<ReadOnlyMemory<byte>>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    UseStringEnumConverter = true)]
+    UseStringEnumConverter = true,
+    MaxDepth = int.MaxValue,
+    ReadCommentHandling = JsonCommentHandling.Skip,
+    AllowTrailingCommas = true)]
 [JsonSerializable(typeof(ForwardedCommand[]))]
 [JsonSerializable(typeof(ForwardedCommand))]
 [JsonSerializable(typeof(ForwardedCommandResponse))]

@@ -27,6 +27,12 @@ internal sealed class RequestSigner
     /// </summary>
     public const string AnyRecipient = "any";
 
+    /// <summary>
+    /// The recipient of a request with which a stopping process asks for no further commands. Nodes of earlier versions
+    /// reject it like any other wrong ID.
+    /// </summary>
+    public const string StopRecipient = "stopping";
+
     /// <summary>The length of every signature, in hexadecimal digits.</summary>
     public const int Length = 2 * HMACSHA256.HashSizeInBytes;
 

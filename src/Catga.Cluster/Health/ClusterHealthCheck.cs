@@ -2,6 +2,7 @@ using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Leadership;
+using Catga.Startup;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;
@@ -18,12 +19,16 @@ internal sealed class ClusterHealthCheck(
     IClusterCoordinator coordinator,
     IClusterEngine engine,
     TimeProvider clock,
+    IServiceProvider services,
+    SingletonTaskNames? tasks = null,
     LeaderProbeState? probe = null,
     DrainedNodes? drained = null)
     : IHealthCheck
 {
     public const string Name = "cluster";
 
+    private const string EntriesBehind = "EntriesBehind";
+    private const string TasksNotRunning = "TasksNotRunning";
     private const string FilesLost = "This node's files were deleted or replaced, so it loses its data when it stops. "
         + "Before you restart any node, follow the steps of event 2110 in its log";
 
@@ -62,10 +67,21 @@ internal sealed class ClusterHealthCheck(
         }
 
         // The node stays in service, because its data may have been left on purpose.
-        return result.Status == HealthStatus.Healthy && engine.Status.UnusedNodeFolderWarning is { } leftBehind
-            ? HealthCheckResult.Degraded(leftBehind, data: result.Data)
-            : result;
+        return result.Status == HealthStatus.Healthy
+            && (engine.Status.UnusedNodeFolderWarning ?? FindWarningAsError(result.Data)) is { } problem
+                ? HealthCheckResult.Degraded(problem, data: result.Data)
+                : result;
     }
+
+    // These conditions have no operation to reject, so they change the status if the application asks for an error.
+    private string? FindWarningAsError(IReadOnlyDictionary<string, object> facts) =>
+        facts.TryGetValue(EntriesBehind, out object? entries) && IsError(WarningCode.NodeIsLagging)
+            ? $"This node is {entries} log entries behind the leader"
+        : facts.TryGetValue(TasksNotRunning, out object? names) && IsError(WarningCode.SingletonTaskNotOnLeader)
+            ? $"No node runs these singleton tasks, because the leader does not have them: {names}"
+        : null;
+
+    private bool IsError(WarningCode code) => new WarningFilter(services).IsError(code);
 
     private HealthCheckResult Evaluate(ClusterStatus view)
     {
@@ -77,6 +93,10 @@ internal sealed class ClusterHealthCheck(
         };
         if (view.LeadershipTerm?.EndedTasks is { IsEmpty: false } ended)
             facts["EndedTasks"] = string.Join(", ", ended);
+        if (!view.IsSelf && tasks?.MissingOnLeader is [_, ..] missingTasks)
+            facts[TasksNotRunning] = string.Join(", ", missingTasks);
+        if (engine.Status.EntriesBehind is > 0 and var entries)
+            facts[EntriesBehind] = entries;
         MemberRole? role = coordinator.Members.FirstOrDefault(member => member.NodeId == view.NodeId)?.Role;
         return view switch
         {

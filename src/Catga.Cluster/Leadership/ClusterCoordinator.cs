@@ -4,7 +4,7 @@ using Catga.Execution;
 namespace Catga.Cluster.Leadership;
 
 /// <summary>Reports and controls leadership through this node's engine.</summary>
-internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
+internal sealed class ClusterCoordinator : IClusterCoordinator, IListsSingletonTasks, IDisposable
 {
     private readonly IClusterEngine _engine;
     private readonly OwnLeadershipTracker _tracker;
@@ -13,6 +13,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
     private readonly LeadershipHandOver _handOver;
     private readonly ChangeSignal _changed = new();
     private readonly LeaderChanges _leaderChanges;
+    private readonly SingletonTaskNames _tasks;
     private readonly Lock _noting = new();
     private readonly IDisposable _subscription;
 
@@ -23,6 +24,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         DrainedNodes drained,
         CommandExecutor executor,
         LeaderChanges leaderChanges,
+        SingletonTaskNames tasks,
         IOptions<RaftClusterConfiguration> cluster,
         TimeProvider clock,
         ILogger<ClusterCoordinator> logger)
@@ -31,6 +33,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
         _tracker = tracker;
         _executor = executor;
         _leaderChanges = leaderChanges;
+        _tasks = tasks;
         _events = new LeadershipEvents(logger);
         _handOver = new LeadershipHandOver(
             engine, tracker, drained, _changed, cluster.Value.HandOverTimeout, clock, logger);
@@ -126,6 +129,8 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IDisposable
     public ValueTask<CatgaResult<Unit>> HandOverAsync(
         string? nodeId = null, CancellationToken cancellationToken = default) =>
         _handOver.RunAsync(nodeId, cancellationToken);
+
+    public void AddSingletonTask(string name) => _tasks.Add(name);
 
     public void Dispose() => _subscription.Dispose();
 

@@ -1,4 +1,5 @@
 using Catga.Cluster.Engines;
+using Catga.Raft.Hosting.Runtime;
 
 namespace Catga.Cluster.Leadership;
 
@@ -71,6 +72,9 @@ internal sealed class HandOverOnStop(
     IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IEnumerable<IShutdownHandOverParticipant> keys)
     : IHostedLifecycleService
 {
+    // This node cannot tell a worker without a server that it stops. A worker reads the leases more often than this.
+    private static readonly TimeSpan TimeForWorkers = TimeSpan.FromSeconds(2);
+
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -94,6 +98,8 @@ internal sealed class HandOverOnStop(
                 await coordinator.HandOverAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
             if (!handedOver.IsSuccess)
                 LeadershipLog.StopsAsLeader(logger, handedOver.Error.Message);
+            else if (coordinator.Members.Any(IsRunningWorker))
+                await WaitForWorkersAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -109,4 +115,12 @@ internal sealed class HandOverOnStop(
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static bool IsRunningWorker(ClusterMember member) =>
+        member is { IsHealthy: true, Endpoint: RaftClusterConfiguration.NoEndpoint };
+
+    // The application's clock may be a test clock that never advances.
+    private static async Task WaitForWorkersAsync(CancellationToken cancellationToken) =>
+        await Task.Delay(TimeForWorkers, BootClock.Best, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

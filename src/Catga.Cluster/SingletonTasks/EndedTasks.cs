@@ -38,4 +38,5 @@ internal sealed class EndedTasks(
 }
 
 [JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(CompareSingletonTasks))]
 internal sealed partial class EndedTasksJson : JsonSerializerContext;

@@ -16,6 +16,8 @@ internal sealed class HostedServiceOnLeader<TService>(
 {
     private readonly TimeProvider _clock = clock;
 
+    internal override string SharedName => name;
+
     protected override string TaskName => name;
 
     protected override async Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken)

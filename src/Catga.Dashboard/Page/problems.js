@@ -25,6 +25,12 @@ export function findWorkProblems(snapshot) {
         + "that the task has finished.",
       target: "#nodes",
     })),
+    ...(snapshot.unrunTasks ?? []).map(name => ({
+      text: `No node runs the singleton task ${name}`,
+      advice: "The leader does not have it. Register it in every process that can lead, or wait for a rolling "
+        + "deployment to finish.",
+      target: "#nodes",
+    })),
     ...(snapshot.keyedTasks?.problems ?? []).map(text => ({ text, target: "#nodes" })),
     outbox?.hasNoSender && {
       text: "No process is sending outbox messages",

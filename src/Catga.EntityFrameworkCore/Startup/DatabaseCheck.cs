@@ -45,7 +45,7 @@ internal sealed class DatabaseCheck(
             return $"{context.Database.ProviderName}, which has no tables";
 
         DbConnection connection = context.Database.GetDbConnection();
-        return $"the database {connection.Database} at {connection.DataSource}, as the service "
+        return $"the database {connection.Database} at {FindServer(connection)}, as the service "
             + NameOf(database, services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value);
     }
 
@@ -107,6 +107,18 @@ internal sealed class DatabaseCheck(
         string name = options.ServiceName
             ?? $"{database.ContextType.Assembly.GetName().Name}/{database.ContextType.Name}";
         return name[..int.Min(name.Length, EntityFrameworkOptions.MaxServiceNameLength)];
+    }
+
+    // Npgsql names none of several hosts until the connection is open.
+    private static string FindServer(DbConnection connection)
+    {
+        if (!string.IsNullOrEmpty(connection.DataSource))
+            return connection.DataSource;
+
+        DbConnectionStringBuilder settings = new() { ConnectionString = connection.ConnectionString };
+        return settings.TryGetValue("Host", out object? hosts) || settings.TryGetValue("Server", out hosts)
+            ? $"{hosts}"
+            : "";
     }
 
     private async Task CheckSettingsAsync(DbContext context, StartupReport report, CancellationToken cancellationToken)

@@ -32,6 +32,10 @@ internal sealed class ReplyTable(StoreTable replies, StoreTable order, bool trac
     internal static StoredReply? FindHandled(byte[] key, StoreState state, long time) =>
         Clients.Find(key, state, time) ?? Consumers.Find(key, state, time);
 
+    /// <summary>How much memory the replies to clients use, in bytes. Only their window limits them.</summary>
+    internal static long CostOfClients(StoreState state) =>
+        state[StoreTable.Replies].Cost + state[StoreTable.ReplyOrder].Cost;
+
     /// <summary>Whether the state contains a reply to the same message.</summary>
     internal static bool Contains(RecordedReply reply, StoreStateBuilder update) => reply.Kind == ReplyKind.Command
         ? Commands.Contains(reply.Key, update)

@@ -52,6 +52,9 @@ public abstract class SingletonTaskRunner : BackgroundService
     /// <summary>Whether the task belongs to Catga, whose stores check their own tokens.</summary>
     internal virtual bool IsBuiltIn => false;
 
+    /// <summary>Identifies the task among processes. <see cref="TaskName"/> could differ between them.</summary>
+    internal virtual string SharedName => GetType().Name;
+
     /// <summary>The name of the task in the log.</summary>
     protected abstract string TaskName { get; }
 
@@ -83,12 +86,18 @@ public abstract class SingletonTaskRunner : BackgroundService
     protected abstract Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken);
 
     /// <inheritdoc/>
-    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => new RestartingTaskRunner(
-        _checkInterval, (failure, delay) => ClusterLog.TaskFailed(_logger, failure, TaskName, delay), _clock, Progress)
-        .RunAsync<Permit>(
+    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (!IsBuiltIn)
+            (_coordinator as IListsSingletonTasks)?.AddSingletonTask(SharedName);
+        RestartingTaskRunner runner = new(
+            _checkInterval, (failure, delay) => ClusterLog.TaskFailed(_logger, failure, TaskName, delay), _clock,
+            Progress);
+        return runner.RunAsync<Permit>(
             async token => new(await _coordinator.WaitForLeadershipAsync(token).ConfigureAwait(false)),
             RunUnderAsync,
             stoppingToken);
+    }
 
     private async Task RunUnderAsync(Permit permit, CancellationToken cancellationToken)
     {

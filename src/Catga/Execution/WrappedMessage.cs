@@ -40,7 +40,7 @@ internal sealed class WrappedMessage
 }
 
 /// <summary>A request that takes a message of another library to the leader.</summary>
-internal interface IMessageWrapper
+internal interface IMessageWrapper : Messaging.IContainsValidatedJson
 {
     /// <summary>The message on the sending node; null if the request was deserialized.</summary>
     WrappedMessage? Wrapped { get; }

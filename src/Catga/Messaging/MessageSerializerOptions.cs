@@ -8,6 +8,8 @@ namespace Catga.Messaging;
 /// <summary>Options for the serialization of messages.</summary>
 public sealed class MessageSerializerOptions
 {
+    private const int DefaultMaxDepth = 64;
+
     private int? _maxPayloadBytes;
 
     /// <summary>
@@ -47,6 +49,18 @@ public sealed class MessageSerializerOptions
 
     /// <summary>Whether the application itself has turned <see cref="RefusesIncompleteMessages"/> off.</summary>
     internal bool AcceptsAnyContent { get; private set; }
+
+    /// <summary>
+    /// A copy of <see cref="Json"/> for Catga's own messages between nodes. It writes the same text, but reads it
+    /// without the application's stricter rules, and allows one more level for a wrapper around a message.
+    /// </summary>
+    internal JsonSerializerOptions InternalJson => field ??= new(Json)
+    {
+        MaxDepth = int.Min(Json.MaxDepth == 0 ? DefaultMaxDepth : Json.MaxDepth, int.MaxValue - 1) + 1,
+        RespectNullableAnnotations = false,
+        RespectRequiredConstructorParameters = false,
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
+    };
 
     /// <summary>The size of the largest message that the bus carries; zero if it does not say.</summary>
     internal int BusLimit { get; set; }

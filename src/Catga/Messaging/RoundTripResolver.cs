@@ -65,7 +65,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
             : RoundTripAnalysis.OfCollection(contract.Type);
         if (contract.Kind == JsonTypeInfoKind.Object)
             DefaultValuePreserver.KeepIn(contract);
-        if (_copyOptions is not null)
+        if (_copyOptions is not null && !type.IsAssignableTo(typeof(IContainsValidatedJson)))
             RoundTripValidator.AddTo(contract, state, _copyOptions, Warn);
         return contract;
     }
@@ -98,3 +98,6 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         }
     }
 }
+
+/// <summary>Marks a type of Catga that only adds a name to a value, which was validated when it became JSON.</summary>
+internal interface IContainsValidatedJson;

@@ -524,6 +524,18 @@ internal enum WarningCode
     /// <summary>An application's IReplicatedState gets no commands, or takes those of the replicated store.</summary>
     ReplicatedStateUnused = 7945,
 
+    /// <summary>A Raft node keeps lacking entries that the leader has committed.</summary>
+    NodeIsLagging = 2023,
+
+    /// <summary>The leader lacks a singleton task of this process.</summary>
+    SingletonTaskNotOnLeader = 3280,
+
+    /// <summary>The host starts or stops its services concurrently.</summary>
+    HostIgnoresOrder = 7946,
+
+    /// <summary>Recorded replies use a large part of the replicated store.</summary>
+    RepliesFillStore = 7432,
+
     // RabbitMQ
 
     /// <summary>The broker refused a second connection.</summary>

@@ -43,6 +43,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         WarningCode.ClaimLimitReached,
         WarningCode.ClaimFenceLost,
         WarningCode.DrainedNodeKeepsClaims,
+        WarningCode.RepliesFillStore,
     ];
 
     private readonly HashSet<string> _suppressedCodes =

@@ -21,6 +21,13 @@ public sealed class FindingTheAddress
         Assert.Equal((expected, null), NodeAddressDetector.Find(Settings(setting, value), [Own]));
 
     [Theory]
+    [InlineData("127.0.0.1 169.254.172.2 10.0.0.7 fd00::7 fe80::1", "10.0.0.7")]
+    [InlineData("169.254.172.2 fd00::7", "fd00::7")]
+    [InlineData("169.254.172.2 fe80::1", "169.254.172.2")]
+    public void A_link_local_address_is_used_only_if_there_is_no_other(string addresses, string expected) =>
+        Assert.Equal([IPAddress.Parse(expected)], NodeAddressDetector.Choose(addresses.Split(' ').Select(IPAddress.Parse)));
+
+    [Theory]
     [InlineData("false", "http://web:81")]
     [InlineData("true", "http://urls:80")]
     public void Kestrel_endpoints_take_precedence_except_one_for_gRPC(string prefersUrls, string expected)

@@ -118,6 +118,8 @@ internal sealed class FakeRaftHost : IRaftHost, IDisposable
         Tell();
     }
 
+    internal void FallsBehind(long entries) => Status = Status with { EntriesBehind = entries };
+
     internal void Enters(ClusterPhase phase)
     {
         Status = Status with { Phase = phase };

@@ -82,6 +82,19 @@ public sealed class RefusedFollowers(Servers servers)
         Assert.DoesNotContain("Cluster:Secret", warning);
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task The_log_names_a_service_mesh_as_a_cause_of_status_403()
+    {
+        Firewall firewall = new() { Path = "/.catga/raft", Status = 403 };
+        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 2, configure: firewall.AddTo);
+
+        string warning = await Poll.UntilAsync("a node warns", () => Task.FromResult(
+            shop.Nodes.SelectMany(node => node.Warnings).FirstOrDefault(line => line.Contains("responded with 403"))));
+
+        Assert.Contains("service mesh has refused the upgrade to catga-raft", warning);
+    }
+
     private static Task<string> HealthAsync(ShopNode node, HealthStatus status) => Poll.UntilAsync(
         $"the node is {status}",
         async () => await node.CheckHealthAsync() is var health && health.Status == status ? health.Description : null,
@@ -91,6 +104,8 @@ public sealed class RefusedFollowers(Servers servers)
     private sealed class Firewall : IStartupFilter
     {
         public string Path { get; init; } = "/.catga/commands";
+
+        public int Status { get; init; } = 418;
 
         public bool IsClosed { get; set; } = true;
 
@@ -103,7 +118,7 @@ public sealed class RefusedFollowers(Servers servers)
             {
                 if (!IsClosed || context.Request.Path != Path)
                     return following(context);
-                context.Response.StatusCode = 418;
+                context.Response.StatusCode = Status;
                 return Task.CompletedTask;
             });
             next(application);

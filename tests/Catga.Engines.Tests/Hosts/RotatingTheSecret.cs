@@ -42,8 +42,8 @@ public sealed class RotatingTheSecret(Servers servers)
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"{_orders.Count} commands, {_orders.Count(order => order.Error is not null)} errors");
-        Assert.All(_orders.Select(order => order.Error).OfType<CatgaError>(), error => Assert.True(IsLostReply(engine, error), $"{error}"));
-        foreach ((string customer, _) in _orders.Where(order => order.Error is null))
+        Assert.Empty(_orders.Select(order => order.Error).OfType<CatgaError>());
+        foreach ((string customer, _) in _orders)
             Assert.Equal("tea;", (await shop.Nodes[0].SendAsync(new ListOrders(customer))).Value);
         foreach (ShopNode node in shop.Nodes)
         {
@@ -51,11 +51,6 @@ public sealed class RotatingTheSecret(Servers servers)
             Assert.Contains("Cluster:Secret", (await client.GetStatusAsync(TestContext.Current.CancellationToken)).Error?.Message);
         }
     }
-
-    // These shops have no transaction that records a reply, so a leader that stops can leave an outcome unknown.
-    private static bool IsLostReply(Engine engine, CatgaError error) =>
-        engine is not (Engine.Raft or Engine.Database)
-        && error.Code == ClusterErrorCodes.OutcomeUnknown && error.Message.Contains("dropped the connection");
 
     private static async Task RestartAsync(Deployment shop, int number)
     {

@@ -20,6 +20,7 @@ internal sealed class CommandEndpoint(
     IncomingCommandDispatcher dispatcher,
     RequestSigner signer,
     AuthenticationFailureTracker failedCallers,
+    StoppingPeers stopping,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messageOptions,
     ILogger<CommandEndpoint> logger)
@@ -60,8 +61,11 @@ internal sealed class CommandEndpoint(
         string? reason = signer.Check(context, out SignedRequest? request);
         if (reason is null && request!.Recipient != signer.Number)
         {
-            // The sender is verifying an IP address, or does not know this process yet.
-            if (request.Recipient == RequestSigner.RecipientAt(cluster.Value.LocalAddress))
+            // The sender is stopping, is verifying an IP address, or does not know this process yet.
+            bool isStopping = request.Recipient == RequestSigner.StopRecipient;
+            if (isStopping)
+                await stopping.DrainAsync(request.Sender).ConfigureAwait(false);
+            if (isStopping || request.Recipient == RequestSigner.RecipientAt(cluster.Value.LocalAddress))
                 signer.Refuse(context, request, StatusCodes.Status200OK);
             else
                 signer.RefuseRecipient(context, request);
@@ -185,6 +189,9 @@ internal sealed class CommandEndpoint(
     private void Write(PipeWriter writer, ForwardedCommandResponse answer, SignedRequest request)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(answer, ForwardingJson.Default.ForwardedCommandResponse);
+
+        // A line feed would end the response. In JSON, it can only be white space, and so can a carriage return.
+        json.AsSpan().Replace((byte)'\n', (byte)'\r');
         Span<byte> head = stackalloc byte[RequestSigner.Length + 1];
         signer.SignResponse(request, json, head[..^1]);
         head[^1] = (byte)' ';

@@ -143,7 +143,8 @@ internal sealed class ForwardedCommandRunner(
         object message;
         try
         {
-            message = ForwardedPayloadSerializer.ReadRequest(command, _json.GetTypeInfo(target.Type));
+            JsonSerializerOptions json = target.IsInternal ? messageOptions.Value.InternalJson : _json;
+            message = ForwardedPayloadSerializer.ReadRequest(command, json.GetTypeInfo(target.Type));
         }
         catch (JsonException failure)
         {

@@ -47,10 +47,11 @@ internal sealed class CommandSerializer(
         int limit = request is ICarriesMessage || context.Envelope is not null
             ? int.MaxValue
             : _options.MaxRequestBytes;
+        string name = registry.GetName(request.GetType());
         byte[]? body;
         try
         {
-            body = SizeLimitedJsonWriter.Write(request, _json.GetTypeInfo(request.GetType()), limit);
+            body = SizeLimitedJsonWriter.Write(request, JsonFor(name).GetTypeInfo(request.GetType()), limit);
         }
         catch (Exception failure)
         {
@@ -58,7 +59,6 @@ internal sealed class CommandSerializer(
             return CatgaError.Invalid($"{type} cannot be sent as JSON, so nothing was sent. {failure.Message}");
         }
 
-        string name = registry.GetName(request.GetType());
         if (body is null)
             return ClusterErrors.TooLarge(wrapped?.Name ?? name, limit, "Cluster:Forwarding:MaxRequestBytes");
 
@@ -122,7 +122,7 @@ internal sealed class CommandSerializer(
         try
         {
             ReadOnlySpan<byte> value = answer.Value is { } json ? json.Span : "null"u8;
-            var contract = (JsonTypeInfo<TResponse>)_json.GetTypeInfo(typeof(TResponse));
+            var contract = (JsonTypeInfo<TResponse>)JsonFor(command.Message).GetTypeInfo(typeof(TResponse));
             TResponse response = JsonSerializer.Deserialize(value, contract)!;
             JsonTypeInfo checkedContract = wrapped is null ? contract : _json.GetTypeInfo(wrapped.ResponseType);
             wrapped?.Response = JsonSerializer.Deserialize(value, checkedContract);
@@ -136,6 +136,9 @@ internal sealed class CommandSerializer(
                 command.CommandId, $"The {command.Receiver}'s response cannot be read.");
         }
     }
+
+    private JsonSerializerOptions JsonFor(string message) =>
+        message.StartsWith("catga.", StringComparison.Ordinal) ? messageOptions.Value.InternalJson : _json;
 
     private void Notify(object message)
     {

@@ -12,13 +12,15 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
     private readonly ForwardingOptions _options;
     private readonly TimeProvider _clock;
     private readonly CertificateRejectionLogger? _rejectionLogger;
+    private readonly StoppingPeers _stopping;
 
     public HttpCommandTransport(
         IHttpClientFactory clients,
         RequestSigner signer,
         IOptions<RaftClusterConfiguration> cluster,
         TimeProvider clock,
-        CertificateRejectionLogger? refused = null)
+        CertificateRejectionLogger? refused = null,
+        StoppingPeers? stopping = null)
     {
         _http = clients.CreateClient(ForwardingOptions.HttpClientName);
         _http.Timeout = Timeout.InfiniteTimeSpan; // Every request has its own timeout.
@@ -26,6 +28,7 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
         _options = cluster.Value.Forwarding;
         _clock = clock;
         _rejectionLogger = refused;
+        _stopping = stopping ?? new StoppingPeers();
     }
 
     public async Task<ForwardedCommandResponse> SendAsync(
@@ -46,12 +49,16 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
     }
 
     /// <summary>Checks whether a node accepts commands from this one, without sending any.</summary>
-    /// <returns>Why it does not, as a sentence; null if it does.</returns>
-    public async Task<string?> ProbeAsync(string endpoint, CancellationToken cancellationToken)
+    /// <returns>Why it does not; null if it does.</returns>
+    public async Task<NodeFailure?> ProbeAsync(string endpoint, CancellationToken cancellationToken)
     {
         using TimeLimit limit = new(_options.AttemptTimeout, _clock, cancellationToken);
-        return (await Find(endpoint).Connection.PingAsync(limit.Token).ConfigureAwait(false))?.Reason;
+        return await Find(endpoint).Connection.PingAsync(limit.Token).ConfigureAwait(false);
     }
+
+    /// <summary>Asks a node to send no further commands to this process, and waits for its earlier ones.</summary>
+    public Task AnnounceStopAsync(string endpoint, CancellationToken cancellationToken) =>
+        Find(endpoint).Connection.PingAsync(RequestSigner.StopRecipient, cancellationToken);
 
     public void Dispose() => _http.Dispose();
 
@@ -59,5 +66,5 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
         _nodes.GetOrAdd(endpoint, static (endpoint, transport) => transport.Create(endpoint), this);
 
     private RequestBatcher Create(string endpoint) =>
-        new(new NodeConnection(endpoint, _http, _signer, _rejectionLogger), _signer, _options, _clock);
+        new(new NodeConnection(endpoint, _http, _signer, _rejectionLogger), _signer, _stopping, _options, _clock);
 }

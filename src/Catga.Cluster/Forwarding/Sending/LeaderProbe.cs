@@ -54,8 +54,8 @@ internal sealed class LeaderProbe(
         using Activity unrecorded = new Activity(nameof(LeaderProbe)).Start();
         try
         {
-            return await services.GetRequiredService<HttpCommandTransport>().ProbeAsync(leader, cancellationToken)
-                .ConfigureAwait(false);
+            return (await services.GetRequiredService<HttpCommandTransport>().ProbeAsync(leader, cancellationToken)
+                .ConfigureAwait(false))?.Reason;
         }
         catch (Exception failure)
         {

@@ -19,7 +19,11 @@ internal sealed class NodeConnection(
 
     /// <summary>Pings the node with an empty request, to learn its process ID and HTTP version.</summary>
     /// <returns>Why the node does not accept commands; null if it does.</returns>
-    public async Task<NodeFailure?> PingAsync(CancellationToken cancellationToken)
+    public Task<NodeFailure?> PingAsync(CancellationToken cancellationToken) =>
+        PingAsync(RequestSigner.AnyRecipient, cancellationToken);
+
+    /// <summary>Pings the node with a special recipient, which <see cref="RequestSigner"/> defines.</summary>
+    public async Task<NodeFailure?> PingAsync(string recipient, CancellationToken cancellationToken)
     {
         KnownPeer? pinged = null;
         try
@@ -43,8 +47,7 @@ internal sealed class NodeConnection(
         async Task<HttpResponseMessage> SendPingAsync(bool usesHttp2)
         {
             (HttpResponseMessage response, string requestProof) =
-                await SendAsync([], new(RequestSigner.AnyRecipient, usesHttp2), cancellationToken)
-                    .ConfigureAwait(false);
+                await SendAsync([], new(recipient, usesHttp2), cancellationToken).ConfigureAwait(false);
             pinged = signer.ReadRefusal(response, requestProof) is { } number ? new(number, usesHttp2) : null;
             return response;
         }
@@ -91,7 +94,10 @@ internal sealed class NodeConnection(
         string reason = refused?.Find(_address, response)
             ?? $"responded with status {(int)response.StatusCode} and did not authenticate as a node of this cluster. "
                 + $"{Advise(response.StatusCode)}";
-        return new($"{endpoint} {reason}.", MayHaveRun: true);
+        return new($"{endpoint} {reason}.", MayHaveRun: true)
+        {
+            IsUnauthorized = response.StatusCode == HttpStatusCode.Unauthorized,
+        };
     }
 
     /// <summary>Explains why a request has no response, or only a part of it.</summary>
@@ -143,4 +149,8 @@ internal sealed record KnownPeer(string Number, bool NeedsHttp2);
 /// <param name="Reason">A sentence that names the node.</param>
 /// <param name="MayHaveRun">Whether the node may have executed the commands of the request.</param>
 /// <param name="IsLate">Whether the time for the request has run out.</param>
-internal sealed record NodeFailure(string Reason, bool MayHaveRun, bool IsLate = false);
+internal sealed record NodeFailure(string Reason, bool MayHaveRun, bool IsLate = false)
+{
+    /// <summary>Whether the node has rejected this node's secret or certificate.</summary>
+    public bool IsUnauthorized { get; init; }
+}

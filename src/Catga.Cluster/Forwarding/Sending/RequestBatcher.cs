@@ -7,7 +7,8 @@ namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Sends commands to one node in batches.</summary>
 internal sealed class RequestBatcher(
-    NodeConnection connection, RequestSigner signer, ForwardingOptions options, TimeProvider clock)
+    NodeConnection connection, RequestSigner signer, StoppingPeers stopping, ForwardingOptions options,
+    TimeProvider clock)
     : IThreadPoolWorkItem
 {
     // While two requests wait for response headers, further commands are collected for the next batch.
@@ -93,7 +94,7 @@ internal sealed class RequestBatcher(
     private async Task PostAsync(WaitingCommand[] batch)
     {
         using CancellationTokenSource limit = new(batch.Max(each => each.Limit), clock);
-        if (connection.Peer is { } peer)
+        if (connection.Peer is { } peer && stopping.TryBeginRequest(peer.Number))
         {
             if (await ExchangeAsync(batch, peer, limit.Token).ConfigureAwait(false) is { } failure)
                 FailRemaining(batch, failure);
@@ -102,8 +103,10 @@ internal sealed class RequestBatcher(
             return;
         }
 
-        // A node gets no command before it has authenticated.
+        // A node gets no command before it has authenticated. The ping also finds the successor of a stopping process.
         NodeFailure? refusal = await connection.PingAsync(limit.Token).ConfigureAwait(false);
+        if (refusal is null && connection.Peer is { } pinged && stopping.IsStopping(pinged.Number))
+            refusal = new($"{connection.Endpoint} is stopping.", MayHaveRun: false);
         if (refusal is null)
             Requeue(batch);
         else
@@ -130,6 +133,7 @@ internal sealed class RequestBatcher(
             }
             finally
             {
+                stopping.EndRequest(peer.Number);
                 OnRequestStarted();
             }
 

@@ -10,14 +10,12 @@ internal static class JsonMemberMismatchFinder
     private const int MaxDifferences = 10;
     private const int MaxMembersOnStack = 128;
 
-    private static readonly JsonReaderOptions AnyDepth = new() { MaxDepth = int.MaxValue };
-
     /// <summary>Returns a sentence for each member that only one side has; null if there is none.</summary>
     /// <param name="json">JSON that the serializer has accepted.</param>
     /// <param name="expected">The type.</param>
     public static List<string>? Run(ReadOnlySpan<byte> json, ExpectedJsonShape expected)
     {
-        Utf8JsonReader reader = new(json, AnyDepth);
+        Utf8JsonReader reader = new(json, EnvelopeReader.AnyPayload);
         reader.Read();
         return Compare(ref reader, expected) is not { } found ? null :
         [

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
@@ -30,7 +31,15 @@ internal sealed class IdentifiedMessageReader(
     internal static byte[] AddId(ReadOnlySpan<byte> json, JsonPropertyInfo member, Guid id)
     {
         // The sender may have written the member names as declared, instead of in camel case.
-        JsonNode? content = JsonNode.Parse(json, new JsonNodeOptions { PropertyNameCaseInsensitive = true });
+        JsonNode? content = JsonNode.Parse(
+            json,
+            new JsonNodeOptions { PropertyNameCaseInsensitive = true },
+            new JsonDocumentOptions
+            {
+                MaxDepth = member.Options.MaxDepth,
+                CommentHandling = member.Options.ReadCommentHandling,
+                AllowTrailingCommas = member.Options.AllowTrailingCommas,
+            });
         (content as JsonObject)?[member.Name] = id;
         return Encoding.UTF8.GetBytes(content?.ToJsonString() ?? "null");
     }

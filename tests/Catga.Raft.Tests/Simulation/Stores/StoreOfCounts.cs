@@ -22,7 +22,7 @@ internal sealed class StoreOfCounts(bool looksAtNothing = false) : ICountingStat
     private const int ScanEvery = 3;
     private static readonly StoreOptions Options = new();
     private static readonly StoreCapacity Capacity =
-        new(Microsoft.Extensions.Options.Options.Create(Options), new CommandScope());
+        new(Microsoft.Extensions.Options.Options.Create(Options), new CommandScope(), new StoreStateMachine());
     private static readonly CountSerializer Serializer = new();
     private readonly StoreStateMachine _machine = new();
 

@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using Catga.Background;
+using Catga.Raft.Hosting.Runtime;
+
+namespace Catga.Cluster.Forwarding.Sending;
+
+/// <summary>Tells the other nodes to send no further commands, just before this node closes its server.</summary>
+internal sealed class StopAnnouncer(
+    LeaderProbeState probe, IServiceProvider services, IOptions<RaftClusterConfiguration> cluster)
+    : IHostedLifecycleService
+{
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
+
+    private bool _hasStarted;
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        _hasStarted = true;
+        return Task.CompletedTask;
+    }
+
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        if (!Interlocked.Exchange(ref _hasStarted, false) || !probe.IsNeeded
+            || cluster.Value is { IsAlone: true } or { HasNoServer: true })
+        {
+            return;
+        }
+
+        // The application's clock may be a test clock that never advances.
+        using TimeLimit limit = new(MaxWait, BootClock.Best, cancellationToken);
+        await AnnounceAsync(limit.Token).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private async Task AnnounceAsync(CancellationToken cancellationToken)
+    {
+        // An unrecorded parent activity keeps the requests from starting a trace on any node.
+        using Activity unrecorded = new Activity(nameof(StopAnnouncer)).Start();
+        IClusterCoordinator coordinator = services.GetRequiredService<IClusterCoordinator>();
+        await Task.WhenAll(
+            from member in coordinator.Members
+            where member is { IsHealthy: true, Endpoint: not RaftClusterConfiguration.NoEndpoint }
+                && member.NodeId != coordinator.NodeId
+            select services.GetRequiredService<HttpCommandTransport>()
+                .AnnounceStopAsync(member.Endpoint, cancellationToken)).ConfigureAwait(false);
+    }
+}
