@@ -4,19 +4,25 @@ using Catga.Raft.Hosting.Format;
 namespace Catga.Raft.Hosting.Transport;
 
 /// <summary>
-/// The messages that wait to be sent to one peer. Entries, snapshot chunks and heartbeats keep their order, because the
-/// leader treats data that a heartbeat has overtaken as lost. All other messages are sent before them.
+/// The messages that wait to be sent to one peer. They are sent in order, with one exception: a small message overtakes
+/// entries and snapshots if more than 64 KiB of them would be sent before it. A heartbeat never does, because the
+/// leader treats the data that a heartbeat has overtaken as lost.
 /// </summary>
 [SuppressMessage(
     "Design", "CA1001:Types that own disposable fields should be disposable",
     Justification = "The semaphore holds no resources, because its wait handle is never used.")]
 internal sealed class OutgoingQueue(int maxBytes, int maxMessages)
 {
+    /// <summary>The maximum number of bytes that can be sent ahead of a small message.</summary>
+    public const int OvertakeThresholdBytes = 64 * 1024;
+
     private readonly Lock _gate = new();
-    private readonly Queue<object> _small = new();
-    private readonly Queue<(object Message, int Bytes)> _bulk = new();
+    private readonly Queue<(object Message, long Place, long BulkBefore)> _small = new();
+    private readonly Queue<(object Message, long Place, int Bytes)> _bulk = new();
     private readonly SemaphoreSlim _signal = new(0);
-    private long _bulkBytes;
+    private long _nextPlace;
+    private long _bulkAdded;
+    private long _bulkTaken;
     private bool _isSignalled;
     private bool _isCompleted;
 
@@ -31,12 +37,12 @@ internal sealed class OutgoingQueue(int maxBytes, int maxMessages)
 
             if (bulk is { } bytes)
             {
-                _bulk.Enqueue((message, bytes));
-                _bulkBytes += bytes;
+                _bulk.Enqueue((message, _nextPlace++, bytes));
+                _bulkAdded += bytes;
             }
             else
             {
-                _small.Enqueue(message);
+                _small.Enqueue((message, _nextPlace++, _bulkAdded));
             }
 
             Signal();
@@ -48,10 +54,15 @@ internal sealed class OutgoingQueue(int maxBytes, int maxMessages)
     {
         lock (_gate)
         {
-            if (!_small.TryDequeue(out message) && _bulk.Count > 0)
+            message = null;
+            if (_bulk.Count > 0 && (_small.Count == 0 || !Overtakes(_small.Peek())))
             {
-                (message, int bytes) = _bulk.Dequeue();
-                _bulkBytes -= bytes;
+                (message, _, int bytes) = _bulk.Dequeue();
+                _bulkTaken += bytes;
+            }
+            else if (_small.Count > 0)
+            {
+                (message, _, _) = _small.Dequeue();
             }
 
             return message is not null;
@@ -106,9 +117,13 @@ internal sealed class OutgoingQueue(int maxBytes, int maxMessages)
         return bytes;
     }
 
+    private bool Overtakes((object Message, long Place, long BulkBefore) small) =>
+        small.Place < _bulk.Peek().Place || small.BulkBefore - _bulkTaken > OvertakeThresholdBytes;
+
     // A message that is larger than the limit is accepted if no other data is waiting.
     private bool IsFullFor(int bytes) =>
-        _bulk.Count >= maxMessages || (bytes > 0 && _bulkBytes > 0 && _bulkBytes + bytes > maxBytes);
+        _bulk.Count >= maxMessages
+        || (bytes > 0 && _bulkAdded > _bulkTaken && _bulkAdded - _bulkTaken + bytes > maxBytes);
 
     private void Signal()
     {

@@ -1,3 +1,4 @@
+using Catga.Raft.Identity;
 using Catga.Raft.Log;
 using Catga.Raft.Messages;
 using Catga.Raft.State;
@@ -30,6 +31,7 @@ internal static class SnapshotReceiver
         node.StartAfter(point);
         node.Perform(new RaftEffect.InstallSnapshot(point));
         node.FinishReads();
+        node.IncomingSnapshot = node.IncomingSnapshot with { Index = LogIndex.Zero };
         return Reply(node, chunk, installed: true);
     }
 

@@ -19,15 +19,19 @@ public sealed class OutgoingQueueTests
     }
 
     [Fact]
-    public void Other_small_messages_overtake_entries_but_not_each_other()
+    public void Other_small_messages_overtake_more_than_64_KiB_of_entries_but_not_each_other()
     {
         object[] small = [new Ping(new Term(1), 1), new TimeoutNow(new Term(1))];
-        object[] bulk = [Append(1000), Append(60_000)];
+        object[] bulk = [Append(60_000), Append(60_000)];
 
-        foreach (object message in (object[])[bulk[0], small[0], bulk[1], small[1]])
+        foreach (object message in (object[])[.. bulk, .. small])
             _queue.TryAdd(message);
 
         Assert.Equal([.. small, .. bulk], TakeAll());
+
+        _queue.TryAdd(bulk[0]);
+        _queue.TryAdd(small[0]);
+        Assert.Equal([bulk[0], small[0]], TakeAll());
     }
 
     [Fact]
