@@ -54,11 +54,11 @@ internal static class NodeAddressDetector
         }
     }
 
-    /// <summary>Prefers IPv4 to IPv6, and both to IPv4 link-local addresses, which AWS Fargate adds.</summary>
+    /// <summary>Prefers IPv4 to IPv6, and other IPv4 addresses to link-local ones, which AWS Fargate adds.</summary>
     public static IReadOnlyList<IPAddress> Choose(IEnumerable<IPAddress> addresses) =>
         addresses.Where(address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)
-            .GroupBy(address => address.AddressFamily != AddressFamily.InterNetwork ? 1
-                : address.GetAddressBytes() is [169, 254, ..] ? 2
+            .GroupBy(address => address.AddressFamily != AddressFamily.InterNetwork ? 2
+                : address.GetAddressBytes() is [169, 254, ..] ? 1
                 : 0)
             .MinBy(kind => kind.Key)?.ToArray() ?? [];
 

@@ -4,13 +4,15 @@ using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Runtime;
+using Catga.Startup;
 
 namespace Catga.Cluster.Database.Leases;
 
 /// <summary>Makes a node leave the leadership to the others if they reject its secret.</summary>
 /// <remarks>
 /// Any process that reaches the leases can take them, but no node with another secret could send it commands. Rejection
-/// is mutual, so the smaller side yields. In a tie, the side without a configured secret does.
+/// is mutual, so only the smaller side reacts. A node with a configured secret may be right although it is outnumbered,
+/// so it yields only on request.
 /// </remarks>
 internal sealed class RejectedNodeCheck(
     IClusterEngine engine,
@@ -26,8 +28,12 @@ internal sealed class RejectedNodeCheck(
     private static readonly TimeSpan ReturnTime = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<(string? NodeId, string Endpoint)> _accepting = [];
+    private readonly WarningFilter _warnings = new(services);
     private (string Rejecting, long At)? _lastHandOver;
     private (long Term, string Rejecting)? _keptLeadership;
+
+    private bool HasCredentials =>
+        (cluster.Value.Secret ?? host.Value.Secret) is not null || host.Value.Tls.ValidateClient is not null;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -60,9 +66,16 @@ internal sealed class RejectedNodeCheck(
         string? rejecting = leadership is null && probe.FindProblem(leader) is null && !leases.IsRejected
             ? null
             : await FindRejectingSideAsync(status, cancellationToken).ConfigureAwait(false);
-        leases.IsRejected = rejecting is not null;
+        leases.IsRejected = rejecting is not null && (!HasCredentials || _warnings.IsError(WarningCode.RejectedLeader));
         if (rejecting is null || leadership is not { Term: var term } || _keptLeadership == (term, rejecting))
             return;
+
+        if (!leases.IsRejected)
+        {
+            _keptLeadership = (term, rejecting);
+            LeaseLog.LeaderIsRejected(_warnings.For(WarningCode.RejectedLeader, logger), rejecting);
+            return;
+        }
 
         if (_lastHandOver is { } last && last.Rejecting == rejecting
             && BootClock.Best.GetElapsedTime(last.At) < ReturnTime)
@@ -101,9 +114,8 @@ internal sealed class RejectedNodeCheck(
             unknown.Where((_, index) => failures[index] is null).Select(member => (member.NodeId, member.Endpoint)));
 
         ClusterMember[] rejecting = [.. unknown.Where((_, index) => failures[index] is { IsUnauthorized: true })];
-        bool hasOwnSecret = (cluster.Value.Secret ?? host.Value.Secret) is not null;
-        bool yields = rejecting.Length > _accepting.Count + (hasOwnSecret ? 1 : 0)
+        bool isOutnumbered = rejecting.Length > _accepting.Count + (HasCredentials ? 1 : 0)
             && Array.Exists(rejecting, member => member.Role == MemberRole.Voter);
-        return yields ? string.Join(", ", rejecting.Select(member => member.NodeId)) : null;
+        return isOutnumbered ? string.Join(", ", rejecting.Select(member => member.NodeId)) : null;
     }
 }

@@ -107,6 +107,7 @@ public static class ClusterRegistrationExtensions
         services.AddEngineChecks();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, SecretLengthCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ConcurrentHostCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ForwardedJsonCheck>());
         ProcessPart.AddTo(services, ProcessPartKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();

@@ -69,12 +69,10 @@ internal sealed class LeadershipHandOver(
 
 /// <summary>Hands leadership over before the node stops, so that the cluster has a new leader immediately.</summary>
 internal sealed class HandOverOnStop(
-    IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IEnumerable<IShutdownHandOverParticipant> keys)
+    IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IEnumerable<IShutdownHandOverParticipant> keys,
+    IOptions<HostOptions>? host = null)
     : IHostedLifecycleService
 {
-    // This node cannot tell a worker without a server that it stops. A worker reads the leases more often than this.
-    private static readonly TimeSpan TimeForWorkers = TimeSpan.FromSeconds(2);
-
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -119,8 +117,8 @@ internal sealed class HandOverOnStop(
     private static bool IsRunningWorker(ClusterMember member) =>
         member is { IsHealthy: true, Endpoint: RaftClusterConfiguration.NoEndpoint };
 
-    // The application's clock may be a test clock that never advances.
-    private static async Task WaitForWorkersAsync(CancellationToken cancellationToken) =>
-        await Task.Delay(TimeForWorkers, BootClock.Best, cancellationToken)
+    // This node cannot tell a worker without a server that it stops. The application's clock may never advance.
+    private async Task WaitForWorkersAsync(CancellationToken cancellationToken) =>
+        await Task.Delay(ShutdownBudget.ForOtherProcesses(host?.Value), BootClock.Best, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Leadership;
 using Catga.Raft.Hosting.Runtime;
 using Catga.Startup;
@@ -8,14 +9,15 @@ namespace Catga.Cluster.SingletonTasks;
 /// <summary>Asks each new leader whether it has this process's singleton tasks, and reports those it lacks.</summary>
 /// <remarks>This process asks, because the leader cannot reach a worker that has no server.</remarks>
 internal sealed class UnrunTaskCheck(
-    SingletonTaskNames tasks, IServiceProvider services, ILogger<UnrunTaskCheck> logger) : BackgroundService
+    SingletonTaskNames tasks, LeaderProbeState probe, IServiceProvider services, ILogger<UnrunTaskCheck> logger)
+    : BackgroundService
 {
     // The forwarding endpoint may be unused and closed, so the check does not try forever.
     private const int MaxFailures = 3;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!new WarningFilter(services).Allows(WarningCode.SingletonTaskNotOnLeader))
+        if (!probe.IsNeeded || !new WarningFilter(services).Allows(WarningCode.SingletonTaskNotOnLeader))
             return;
 
         LeaderChanges changes = services.GetRequiredService<LeaderChanges>();

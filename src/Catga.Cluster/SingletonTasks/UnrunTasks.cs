@@ -7,7 +7,7 @@ using Catga.Raft.Hosting.Runtime;
 namespace Catga.Cluster.SingletonTasks;
 
 /// <summary>Tells the leader a node's singleton tasks. The response lists those that the leader lacks.</summary>
-[MessageName("catga.singleton_tasks.v1")]
+[MessageName("catga.background.singleton_tasks.v1")]
 internal sealed record CompareSingletonTasks(string[] Names) : IQuery<string[]>;
 
 /// <summary>Remembers which singleton tasks of other processes this leader lacks, for the dashboard.</summary>

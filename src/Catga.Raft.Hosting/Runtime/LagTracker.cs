@@ -21,7 +21,7 @@ internal sealed class LagTracker(NodeServices services)
 
     public void Update(RaftStatus status)
     {
-        if (status.Role == RaftRole.Leader)
+        if (status.Role == RaftRole.Leader || (status.Leader is null && EntriesBehind == 0))
             _behindSince = null;
 
         long before = EntriesBehind;

@@ -76,7 +76,8 @@ internal sealed class FollowerProgress(MemberId member, LogIndex next, RaftSetti
         (AnsweredRound, AnsweredRoundAt, Promise) = (round, openedAt, promise);
     }
 
-    public void LogGrew(long bytes) => _gainedBytes = Math.Max(_gainedBytes - bytes, -WindowBytes(settings));
+    /// <summary>Records that the follower has more to receive, for example because the log has grown.</summary>
+    public void FallBehind(long bytes) => _gainedBytes = Math.Max(_gainedBytes - bytes, -WindowBytes(settings));
 
     public void SentEntries(LogIndex last, int bytes, long round, TimeSpan now)
     {
@@ -113,6 +114,8 @@ internal sealed class FollowerProgress(MemberId member, LogIndex next, RaftSetti
     /// <summary>Records the offset in the snapshot that the follower needs next.</summary>
     public void AcceptedChunks(long nextOffset)
     {
+        // A follower that restarts loses its chunks. If they still counted, it could keep the log growing forever.
+        FallBehind(Math.Max(0, _confirmedOffset - nextOffset));
         _gainedBytes += InFlight.Acknowledge(nextOffset);
         _isOffsetConfirmed |= InFlight.Count == 0;
         (_confirmedOffset, SnapshotOffset) = (nextOffset, Math.Max(SnapshotOffset, nextOffset));

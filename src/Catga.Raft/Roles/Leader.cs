@@ -241,7 +241,7 @@ internal sealed class Leader : Role
 
         foreach (FollowerProgress follower in _followers.All)
         {
-            follower.LogGrew(bytes);
+            follower.FallBehind(bytes);
             _replicator.Send(follower);
         }
 

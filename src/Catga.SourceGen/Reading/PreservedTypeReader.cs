@@ -28,20 +28,28 @@ internal static class PreservedTypeReader
         Compilation compilation, CancellationToken cancellationToken)
     {
         INamedTypeSymbol[] declared = [.. FindAssemblies(compilation).SelectMany(TypeSymbolExtensions.AllTypes)];
-        INamedTypeSymbol[] requests = [.. declared.Where(type => type.ImplementationsOf(KnownTypeNames.Request).Any())];
+
+        // Only a handler shows the type arguments of a generic request.
+        INamedTypeSymbol[] requests =
+        [
+            .. declared.Where(type => type.ImplementationsOf(KnownTypeNames.Request).Any()),
+            .. declared.SelectMany(type => type.ImplementationsOf(KnownTypeNames.RequestHandler))
+                .Select(handler => handler.TypeArguments[0]).OfType<INamedTypeSymbol>(),
+        ];
         TypeGraph graph = new(declared);
         IEnumerable<ITypeSymbol> results = requests
             .SelectMany(request => request.ImplementationsOf(KnownTypeNames.Request))
             .Select(request => request.TypeArguments[0])
             .Where(IsResultType);
-        IEnumerable<ITypeSymbol> serialized = declared.SelectMany(type => type.GetAttributes())
+        IEnumerable<ITypeSymbol> serialized = declared.Concat(FindPublicJsonContexts(compilation))
+            .SelectMany(type => type.GetAttributes())
             .Where(attribute => attribute.AttributeClass.Is("System.Text.Json.Serialization.JsonSerializableAttribute"))
             .Select(attribute => attribute.ConstructorArguments.FirstOrDefault().Value)
             .OfType<ITypeSymbol>();
 
         return graph.Walk(results.Concat(serialized), objects: [], cancellationToken).Keys
             .Where(type => !TypeGraph.IsOfFramework(type) && !IsOfLibrary(type.ContainingAssembly, compilation))
-            .Concat(FindValidated(graph, requests, [.. declared.Where(HasRules)], cancellationToken))
+            .Concat(FindValidated(graph, requests, declared, cancellationToken))
             .OfType<INamedTypeSymbol>()
             .Where(type => type is { SpecialType: SpecialType.None, TypeKind: not (TypeKind.Error or TypeKind.Enum) })
             .Where(HasMembersToKeep)
@@ -53,9 +61,29 @@ internal static class PreservedTypeReader
 
     // Returns the types that have rules, and those through which a request contains them.
     private static HashSet<ITypeSymbol> FindValidated(
-        TypeGraph graph, INamedTypeSymbol[] requests, INamedTypeSymbol[] withRules, CancellationToken cancellationToken)
+        TypeGraph graph, INamedTypeSymbol[] requests, INamedTypeSymbol[] declared, CancellationToken cancellationToken)
     {
-        Dictionary<ITypeSymbol, List<ITypeSymbol>> owners = graph.Walk(requests, withRules, cancellationToken);
+        // A member of type object can hold any type that has or contains rules.
+        HashSet<ITypeSymbol> leadingToRules = FindLeadingToRules(graph.Walk(declared, objects: [], cancellationToken));
+        Dictionary<ITypeSymbol, List<ITypeSymbol>> owners =
+            graph.Walk(requests, [.. declared.Where(leadingToRules.Contains)], cancellationToken);
+        HashSet<ITypeSymbol> found = FindLeadingToRules(owners);
+        if (found.Any(type => type.SpecialType == SpecialType.System_Object || type.TypeKind == TypeKind.Dynamic))
+            found.UnionWith(declared.Where(IsGenericContainer));
+
+        // [Length] and its relatives read the Count property of a collection.
+        found.UnionWith(found.OfType<INamedTypeSymbol>().Where(HasRules)
+            .SelectMany(type => type.GetMembers().OfType<IPropertySymbol>()).Select(property => property.Type)
+            .Where(type => type.GetMembers("Count").Length > 0).ToArray());
+        return found;
+    }
+
+    private static bool IsGenericContainer(INamedTypeSymbol type) => type.IsGenericType
+        && !ResultLibraries.Contains(type.ContainingAssembly.Name)
+        && type.GetMembers().OfType<IPropertySymbol>().Any(property => property.Type is ITypeParameterSymbol);
+
+    private static HashSet<ITypeSymbol> FindLeadingToRules(Dictionary<ITypeSymbol, List<ITypeSymbol>> owners)
+    {
         HashSet<ITypeSymbol> found = new(SymbolEqualityComparer.Default);
         Stack<ITypeSymbol> ahead = new(owners.Keys.OfType<INamedTypeSymbol>().Where(HasRules));
         while (ahead.Count > 0)
@@ -65,19 +93,29 @@ internal static class PreservedTypeReader
                 owners[type].ForEach(ahead.Push);
         }
 
-        // [Length] and its relatives read the Count property of a collection.
-        found.UnionWith(found.OfType<INamedTypeSymbol>().Where(HasRules)
-            .SelectMany(type => type.GetMembers().OfType<IPropertySymbol>()).Select(property => property.Type)
-            .Where(type => type.GetMembers("Count").Length > 0).ToArray());
         return found;
     }
+
+    // A project of contracts can have the application's JSON context without using Catga.
+    private static IEnumerable<INamedTypeSymbol> FindPublicJsonContexts(Compilation compilation) =>
+        compilation.SourceModule.ReferencedAssemblySymbols
+            .Where(assembly => !IsOfFramework(assembly)
+                && assembly.Modules.SelectMany(module => module.ReferencedAssemblies)
+                    .Any(reference => reference.Name is "System.Text.Json"))
+            .SelectMany(TypeSymbolExtensions.AllTypes)
+            .Where(type => type.DeclaredAccessibility == Accessibility.Public
+                && type.BaseType.Is("System.Text.Json.Serialization.JsonSerializerContext"));
 
     private static IEnumerable<IAssemblySymbol> FindAssemblies(Compilation compilation) =>
         compilation.SourceModule.ReferencedAssemblySymbols
             .Where(assembly => !IsOfLibrary(assembly, compilation) && (ResultLibraries.Contains(assembly.Name)
                 || assembly.Modules.SelectMany(module => module.ReferencedAssemblies)
-                    .Any(reference => reference.Name is KnownTypeNames.Library or "Catga.Abstractions")))
+                    .Any(reference => reference.Name is KnownTypeNames.Library or "Catga.Abstractions"
+                        || (reference.Name is "System.ComponentModel.Annotations" && !IsOfFramework(assembly)))))
             .Prepend(compilation.Assembly);
+
+    private static bool IsOfFramework(IAssemblySymbol assembly) =>
+        assembly.Name.Split('.')[0] is "System" or "Microsoft" or "netstandard" or "mscorlib";
 
     // Catga's own types need no reflection. An application's project can have a similar name, but has a module.
     private static bool IsOfLibrary(IAssemblySymbol? assembly, Compilation compilation) =>
@@ -107,7 +145,9 @@ internal static class PreservedTypeReader
         type.IsGenericType && !type.IsUnboundGenericType && type.CanBeNamedIn(compilation)
         && Compiles(type, compilation)
             ? new(type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat), AssemblyName: null)
-            : new(type.OriginalDefinition.MetadataFullName().Replace('+', '.'), type.ContainingAssembly.Name);
+            : new(
+                type.OriginalDefinition.MetadataFullName().Replace('+', '.').Replace("@", ""),
+                type.ContainingAssembly.Name);
 
     // No pragma suppresses the error for an obsolete type, or for one that needs an extern alias.
     private static bool Compiles(ITypeSymbol type, Compilation compilation) => type switch

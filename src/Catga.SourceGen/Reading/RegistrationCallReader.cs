@@ -18,5 +18,5 @@ internal static class RegistrationCallReader
     internal static bool IsIn(IAssemblySymbol project) => project.GetAttributes()
         .Where(attribute => attribute.AttributeClass.Is(KnownTypeNames.ModuleAttribute))
         .SelectMany(attribute => attribute.NamedArguments)
-        .Any(argument => argument is { Key: "CallsAddCatga", Value.Value: true });
+        .Any(argument => argument.Key is "RegisteredReferences");
 }

@@ -57,26 +57,31 @@ internal sealed class TypeGraph
     private static int NestingOf(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => 1 + NestingOf(array.ElementType),
-        INamedTypeSymbol { TypeArguments.Length: > 0 } generic => 1 + generic.TypeArguments.Max(NestingOf),
+        INamedTypeSymbol { IsGenericType: true } generic => 1 + generic.TypeArguments
+            .Concat(generic.ContainingType is { } outer ? [outer] : []).Max(NestingOf),
         _ => 0,
     };
 
     private static ITypeSymbol? ValueTypeOf(ISymbol member) => member switch
     {
-        { IsStatic: true } or { DeclaredAccessibility: not Accessibility.Public } => null,
+        { IsStatic: true } => null,
+        { DeclaredAccessibility: not Accessibility.Public } when !member.GetAttributes().Any(IsJsonInclude) => null,
         IPropertySymbol { IsIndexer: false } property => property.Type,
         IFieldSymbol field => field.Type,
         _ => null,
     };
 
+    private static bool IsJsonInclude(AttributeData attribute) =>
+        attribute.AttributeClass.Is("System.Text.Json.Serialization.JsonIncludeAttribute");
+
     private IEnumerable<ITypeSymbol> PartsOf(ITypeSymbol type, IReadOnlyList<INamedTypeSymbol> objects)
     {
         if (type is IArrayTypeSymbol array)
             return [array.ElementType];
+        if (type.SpecialType == SpecialType.System_Object || type.TypeKind == TypeKind.Dynamic)
+            return objects;
         if (type is not INamedTypeSymbol named || type.SpecialType == SpecialType.System_String)
             return [];
-        if (type.SpecialType == SpecialType.System_Object)
-            return objects;
 
         // The items of a dictionary are pairs, which are not among its type arguments.
         IEnumerable<ITypeSymbol> parts = named.TypeArguments.Concat(named.AllInterfaces.Where(each =>

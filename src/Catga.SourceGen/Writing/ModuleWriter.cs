@@ -64,8 +64,9 @@ internal static class ModuleWriter
     private static void WriteAttribute(CodeWriter code, ProjectModel project, ModuleModel module, bool callsAddCatga)
     {
         string type = $"global::Catga.Generated.{project.ModuleName}";
+        string references = string.Join(", ", project.ReferencedModules.Select(name => $"typeof({name})"));
         string attribute = $"[assembly: global::Catga.Dispatch.CatgaModule(typeof({type})"
-            + (callsAddCatga ? ", CallsAddCatga = true" : "");
+            + (callsAddCatga ? $", RegisteredReferences = new global::System.Type[] {{ {references} }}" : "");
         if (module.Handles.Count == 0)
         {
             code.Line(attribute + ")]");

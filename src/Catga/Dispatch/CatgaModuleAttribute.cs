@@ -14,6 +14,7 @@ public sealed class CatgaModuleAttribute(Type moduleType) : Attribute
     /// <summary>The requests and stream requests that the module's handlers handle, including internal ones.</summary>
     public Type[] Handles { get; init; } = [];
 
-    /// <summary>Whether the assembly calls its <c>AddCatga</c> method. Only the analyzers read this value.</summary>
-    public bool CallsAddCatga { get; init; }
+    /// <summary>The other modules that this assembly's <c>AddCatga</c> call registers; null without a call.</summary>
+    /// <remarks>Only the analyzers read this value. A reference assembly has no other trace of these modules.</remarks>
+    public Type[]? RegisteredReferences { get; init; }
 }

@@ -25,7 +25,7 @@ internal sealed class OpenBehavior(
                 || each.GetGenericTypeDefinition() == typeof(IStreamPipelineBehavior<,>)));
 
     internal override BehaviorPart? PartFor(HandlerRoute route) =>
-        Applies?.Invoke(route) != false && Close(route.BehaviorInterface) is { } closed
+        !route.IsBackground && Applies?.Invoke(route) != false && Close(route.BehaviorInterface) is { } closed
             ? new BehaviorPart(closed, lifetime, order, BehaviorSource.RunTime)
             : null;
 

@@ -24,6 +24,9 @@ public abstract class Route
     /// <summary>Whether the message is internal to Catga, such as a lock request.</summary>
     internal bool IsInternal => MessageName.StartsWith("catga.", StringComparison.Ordinal);
 
+    /// <summary>Whether Catga sends the message although the application has asked for nothing.</summary>
+    internal bool IsBackground => MessageName.StartsWith("catga.background.", StringComparison.Ordinal);
+
     /// <summary>The number of the chain. See <see cref="Slot{TChain}"/>.</summary>
     internal abstract int Slot { get; }
 

@@ -51,6 +51,14 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
     {
         JsonTypeInfo? contract = _inner.GetTypeInfo(type, options);
+
+        // A member of type object is read as a JsonElement, which a JSON context does not list.
+        if (contract is null && type == typeof(JsonElement))
+        {
+            return JsonMetadataServices.CreateValueInfo<JsonElement>(
+                options, JsonMetadataServices.JsonElementConverter);
+        }
+
         if (contract is null or { IsReadOnly: true } or { Kind: JsonTypeInfoKind.None })
             return contract;
 

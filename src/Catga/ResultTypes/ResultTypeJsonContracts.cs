@@ -42,6 +42,7 @@ internal static class ResultTypeJsonContracts
 
         // Result types hide their constructors. Reading then sets each member, as it does for an entity.
         if (contract is { CreateObject: null, ConstructorAttributeProvider: null, Type.IsAbstract: false }
+            && contract.Properties.All(member => member.AssociatedParameter is null)
             && contract.Type.GetConstructor(BindingFlags.NonPublic | BindingFlags.Instance, []) is null)
         {
             contract.CreateObject = () => RuntimeHelpers.GetUninitializedObject(contract.Type);

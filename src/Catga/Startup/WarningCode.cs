@@ -488,6 +488,9 @@ internal enum WarningCode
     /// <summary>A canceled handler is rolled back in a Debug build, but may commit in a Release build.</summary>
     CancellationDependsOnBuild = 7926,
 
+    /// <summary>A trimmed or native program cannot forward a command or its response.</summary>
+    ForwardingNeedsReflection = 7927,
+
     /// <summary>The replicated store deletes its oldest dead letters.</summary>
     DeadLettersFull = 7924,
 
@@ -529,6 +532,9 @@ internal enum WarningCode
 
     /// <summary>The leader lacks a singleton task of this process.</summary>
     SingletonTaskNotOnLeader = 3280,
+
+    /// <summary>Most other nodes reject the leader's secret.</summary>
+    RejectedLeader = 4308,
 
     /// <summary>The host starts or stops its services concurrently.</summary>
     HostIgnoresOrder = 7946,

@@ -22,9 +22,9 @@ public sealed class FindingTheAddress
 
     [Theory]
     [InlineData("127.0.0.1 169.254.172.2 10.0.0.7 fd00::7 fe80::1", "10.0.0.7")]
-    [InlineData("169.254.172.2 fd00::7", "fd00::7")]
-    [InlineData("169.254.172.2 fe80::1", "169.254.172.2")]
-    public void A_link_local_address_is_used_only_if_there_is_no_other(string addresses, string expected) =>
+    [InlineData("fe80::1 fd00::7", "fd00::7")]
+    [InlineData("169.254.172.2 fd00::7", "169.254.172.2")]
+    public void A_link_local_address_is_used_only_if_there_is_no_other_of_its_family(string addresses, string expected) =>
         Assert.Equal([IPAddress.Parse(expected)], NodeAddressDetector.Choose(addresses.Split(' ').Select(IPAddress.Parse)));
 
     [Theory]

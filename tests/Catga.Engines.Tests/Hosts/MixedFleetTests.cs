@@ -21,7 +21,7 @@ public sealed class MixedFleetTests(Servers servers)
     {
         Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Database);
         await using NodeSet nodes = new();
-        await nodes.StartAsync(0, members: 0, builder => register(builder.Services.AddCatga()));
+        await nodes.StartAsync(0, members: 0, builder => register(builder.Services.AddCatga().AddPipelineBehavior(typeof(RefuseEverything<,>))));
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Logging.AddProvider(nodes.Log);
         builder.Configuration["Cluster:Secret"] = "a secret of many letters";
@@ -90,7 +90,21 @@ public sealed class MixedFleetTests(Servers servers)
         Assert.False(outsiderLeads.IsCompleted);
     }
 
-    [Fact(Explicit = true)] // The test above is the faster one.
+    [Fact]
+    public async Task A_rejected_leader_with_a_secret_only_warns_by_default()
+    {
+        Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Etcd);
+        await using NodeSet nodes = new();
+        await StartAsync(nodes, 0, "the secret of another cluster", register, yields: false);
+        LeadershipTerm term = NodeSet.CoordinatorOf(await nodes.WaitForLeaderAsync()).Status.LeadershipTerm!;
+
+        await Task.WhenAll(Enumerable.Range(1, 2).Select(number => StartAsync(nodes, number, "the secret of the fleet", register)));
+
+        await nodes.WaitForLogAsync("CATGA4308");
+        Assert.False(term.Ending.IsCancellationRequested);
+    }
+
+    [Fact(Explicit = true)] // The test in which a process gives up the leadership is the faster one.
     public async Task If_all_secrets_differ_one_node_keeps_the_leadership()
     {
         Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Etcd);
@@ -116,12 +130,22 @@ public sealed class MixedFleetTests(Servers servers)
         Assert.Contains(setting, Assert.Single(shop.Nodes[0].Warnings, line => line.Contains("CATGA7946")));
     }
 
-    private static Task<WebApplication> StartAsync(NodeSet nodes, int number, string? secret, Action<IServiceCollection> register) =>
+    private static Task<WebApplication> StartAsync(
+        NodeSet nodes, int number, string? secret, Action<IServiceCollection> register, bool yields = true) =>
         nodes.StartAsync(number, members: 0, builder =>
         {
             builder.Configuration["Cluster:Secret"] = secret;
+            builder.Configuration["Catga:WarningsAsErrors"] = secret is not null && yields ? "CATGA4308" : null;
             register(builder.Services.AddCatga().UseDefaults(2));
         });
+
+    /// <summary>Stands for an application's behavior that must not see a request which the application did not cause.</summary>
+    private sealed class RefuseEverything<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+        where TRequest : IRequest<TResponse>
+    {
+        public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(TRequest request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<TRequest, TResponse> => new(CatgaError.Invalid("There is no user."));
+    }
 
     private sealed class NightlyExport : BackgroundService
     {

@@ -110,6 +110,40 @@ public sealed class SnapshotTests
         Assert.Equal(new LogIndex(7), _cluster["a"].Log.Start);
     }
 
+    [Theory]
+    [InlineData(false, 6)]
+    [InlineData(true, 7)]
+    public void A_leader_keeps_its_log_for_a_transfer_unless_the_follower_loses_its_chunks(bool restarts, long logStart)
+    {
+        ScriptedCluster cluster = new("abc", settings: new RaftSettings
+        {
+            SnapshotChunkBytes = 100,
+            MaxBytesPerAppend = 100,
+            MaxInFlightAppends = 1,
+            EntriesKeptBehindSnapshot = 0,
+        });
+        cluster.Elect("a", "b");
+        for (int i = 0; i < 5; i++)
+            cluster.Propose("a");
+        cluster.Heartbeat("a");
+        cluster.Talk("ab");
+        cluster.Lose();
+        cluster.TakeSnapshot("a", new byte[1000]);
+        cluster.Heartbeat("a");
+        cluster.Talk("abc", message => message is not SnapshotChunk { Offset: 900 });
+        if (restarts)
+        {
+            cluster.Restart("c");
+            cluster.Talk("ac", message => message is SnapshotChunk { Offset: 900 } or SnapshotReply);
+        }
+
+        cluster.Propose("a");
+        cluster.Talk("ab");
+        cluster.TakeSnapshot("a", new byte[1000]);
+
+        Assert.Equal(new LogIndex(logStart), cluster["a"].Log.Start);
+    }
+
     [Fact]
     public void A_lost_snapshot_chunk_is_sent_again()
     {

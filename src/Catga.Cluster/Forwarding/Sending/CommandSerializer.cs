@@ -40,8 +40,6 @@ internal sealed class CommandSerializer(
         command = null;
         WrappedMessage? wrapped = WrappedMessage.In(request);
         Type type = wrapped?.MessageType ?? request.GetType();
-        if (FindUnserializable(type, wrapped?.ResponseType ?? responseType) is { } unknown)
-            return unknown;
 
         // A message of a bus has its own limit.
         int limit = request is ICarriesMessage || context.Envelope is not null
@@ -51,6 +49,8 @@ internal sealed class CommandSerializer(
         byte[]? body;
         try
         {
+            if (FindUnserializable(type, wrapped?.ResponseType ?? responseType) is { } unknown)
+                return unknown;
             body = SizeLimitedJsonWriter.Write(request, JsonFor(name).GetTypeInfo(request.GetType()), limit);
         }
         catch (Exception failure)

@@ -1,16 +1,18 @@
 using System.Diagnostics;
 using Catga.Background;
+using Catga.Cluster.Leadership;
 using Catga.Raft.Hosting.Runtime;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Tells the other nodes to send no further commands, just before this node closes its server.</summary>
 internal sealed class StopAnnouncer(
-    LeaderProbeState probe, IServiceProvider services, IOptions<RaftClusterConfiguration> cluster)
+    LeaderProbeState probe,
+    IServiceProvider services,
+    IOptions<RaftClusterConfiguration> cluster,
+    IOptions<HostOptions> host)
     : IHostedLifecycleService
 {
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
-
     private bool _hasStarted;
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -32,7 +34,7 @@ internal sealed class StopAnnouncer(
         }
 
         // The application's clock may be a test clock that never advances.
-        using TimeLimit limit = new(MaxWait, BootClock.Best, cancellationToken);
+        using TimeLimit limit = new(ShutdownBudget.ForOtherProcesses(host.Value), BootClock.Best, cancellationToken);
         await AnnounceAsync(limit.Token).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

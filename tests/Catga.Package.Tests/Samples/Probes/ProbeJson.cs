@@ -9,6 +9,8 @@ namespace Probes;
 [JsonSerializable(typeof(ErrorOr<int>))]
 [JsonSerializable(typeof(Book))]
 [JsonSerializable(typeof(Booking))]
+[JsonSerializable(typeof(Rent))]
+[JsonSerializable(typeof(Rental))]
 [JsonSerializable(typeof(Account))]
 [JsonSerializable(typeof(Ticket))]
 [JsonSerializable(typeof(NewerTicket))]

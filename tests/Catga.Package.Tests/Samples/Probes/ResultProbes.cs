@@ -24,6 +24,7 @@ internal static class ResultProbes
             return $"{success.Value}, {failure.FirstError.Code} {failure.FirstError.Type}";
         });
         await runner.WriteAsync("a forwarded custom failure", key => new Book(key));
+        await runner.WriteAsync("a forwarded failure in a struct", key => new Rent(key));
 
         // These types are not in the JSON context, which would keep their members for another reason.
         await FindErrorAsync(runner, "ErrorOr", new GetErrorOr());
@@ -49,15 +50,28 @@ internal sealed record Booking(string? Problem) : IResultType
     public CatgaError? ToError() => Problem is null ? null : CatgaError.Conflict(Problem);
 }
 
+internal sealed record Rent(string Key) : ICommand<Rental>;
+
+internal readonly record struct Rental(bool IsFree) : IResultType
+{
+    public CatgaError? ToError() => IsFree ? null : CatgaError.Conflict("The car is taken.");
+}
+
 [ForwardToLeader]
 [Transactional]
 internal sealed class ReserveHandler(IStoreTransaction store)
-    : IRequestHandler<Reserve, ErrorOr<int>>, IRequestHandler<Book, Booking>
+    : IRequestHandler<Reserve, ErrorOr<int>>, IRequestHandler<Book, Booking>, IRequestHandler<Rent, Rental>
 {
+    public ValueTask<CatgaResult<Rental>> HandleAsync(Rent request, CancellationToken cancellationToken)
+    {
+        store.Put(request.Key, 1);
+        return new(new Rental(IsFree: false));
+    }
+
     public ValueTask<CatgaResult<ErrorOr<int>>> HandleAsync(Reserve request, CancellationToken cancellationToken)
     {
         store.Put(request.Key, 1);
-        return new(request.Fails ? (ErrorOr<int>)Error.Conflict("seat.taken", "The seat is taken.") : (ErrorOr<int>)42);
+        return new(request.Fails ? (ErrorOr<int>)Error.Conflict("seat.taken", "The seat is taken.", new() { ["seat"] = "A1" }) : (ErrorOr<int>)42);
     }
 
     public ValueTask<CatgaResult<Booking>> HandleAsync(Book request, CancellationToken cancellationToken)

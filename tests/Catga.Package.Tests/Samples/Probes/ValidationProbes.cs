@@ -34,6 +34,9 @@ internal static class ValidationProbes
             ("a generic class", new Order { Box = new Box<Line>(invalid) }),
             ("a derived type", new Order { Payment = new Card("12") }),
             ("a private type in an object", new Order { Anything = new Secret(0) }),
+            ("a wrapper without rules in an object", new Order { Anything = new Parcel(invalid) }),
+            ("a generic wrapper in an object", new Order { Anything = new Carrier<Line>(invalid) }),
+            ("a generic request", new Create<Customer>(new Customer(""))),
         ];
         foreach ((string name, IRequest<string> request) in probes)
             await runner.SendAsync($"validation of {name}", _ => request);
@@ -80,6 +83,14 @@ internal readonly record struct Size([Range(1, 10)] int Width);
 
 internal sealed record Box<T>(T Content);
 
+internal sealed record Parcel(Line Content);
+
+internal sealed record Carrier<T>(T Load);
+
+internal sealed record Create<T>(T Item) : ICommand<string>;
+
+internal sealed record Customer([Required] string Name);
+
 internal interface IPayment;
 
 internal sealed record Card([StringLength(16, MinimumLength = 16)] string Number) : IPayment;
@@ -115,8 +126,11 @@ internal sealed class Order : ICommand<string>
 
 [Validated]
 internal sealed class ValidatedHandler
-    : IRequestHandler<Withdraw, string>, IRequestHandler<Register, string>, IRequestHandler<Order, string>
+    : IRequestHandler<Withdraw, string>, IRequestHandler<Register, string>, IRequestHandler<Order, string>,
+      IRequestHandler<Create<Customer>, string>
 {
+    public ValueTask<CatgaResult<string>> HandleAsync(Create<Customer> request, CancellationToken cancellationToken) => new("ran");
+
     public ValueTask<CatgaResult<string>> HandleAsync(Withdraw request, CancellationToken cancellationToken) => new("ran");
 
     public ValueTask<CatgaResult<string>> HandleAsync(Register request, CancellationToken cancellationToken) => new("ran");
