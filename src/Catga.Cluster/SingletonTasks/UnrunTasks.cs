@@ -6,10 +6,6 @@ using Catga.Raft.Hosting.Runtime;
 
 namespace Catga.Cluster.SingletonTasks;
 
-/// <summary>Tells the leader a node's singleton tasks. The response lists those that the leader lacks.</summary>
-[MessageName("catga.background.singleton_tasks.v1")]
-internal sealed record CompareSingletonTasks(string[] Names) : IQuery<string[]>;
-
 /// <summary>Remembers which singleton tasks of other processes this leader lacks, for the dashboard.</summary>
 /// <remarks>A process repeats its report while a task is missing, so the report of an ended one expires.</remarks>
 [Lifetime(ServiceLifetime.Singleton)]
@@ -44,3 +40,7 @@ internal sealed class UnrunTasks : IRequestHandler<CompareSingletonTasks, string
             .Select(each => each.Key).Except(_own.All, StringComparer.Ordinal).Order(StringComparer.Ordinal),
     ];
 }
+
+/// <summary>Tells the leader a node's singleton tasks. The response lists those that the leader lacks.</summary>
+[MessageName("catga.background.singleton_tasks.v1")]
+internal sealed record CompareSingletonTasks(string[] Names) : IQuery<string[]>;

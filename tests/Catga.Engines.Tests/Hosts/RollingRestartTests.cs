@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Engines.Tests.Harness;
 using Catga.TestKit.Waiting;

@@ -50,14 +50,14 @@ public sealed class UnregisteredProjectTests
     }
 
     [Fact]
-    public Task Nothing_is_reported_if_the_calling_layer_is_a_reference_assembly()
+    public async Task Nothing_is_reported_if_the_calling_layer_is_a_reference_assembly()
     {
         MetadataReference application = Compile("Application", Event + Handler);
         using MemoryStream image = new();
         Assert.True(GeneratorTest.Run(GeneratorTest.Project([Registration], "Composition", [application])).Output.Emit(
             image, options: new(metadataOnly: true, includePrivateMembers: false), cancellationToken: TestContext.Current.CancellationToken).Success);
 
-        return CheckAsync(Unmarked(Host), [application, MetadataReference.CreateFromImage(image.ToArray())]);
+        await CheckAsync(Unmarked(Host), [application, MetadataReference.CreateFromImage(image.ToArray())]);
     }
 
     [Fact]
