@@ -23,6 +23,7 @@ internal sealed class DeclaredJobs
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
     private readonly WarningFilter _warnings;
+    private Task _lastSave = Task.CompletedTask;
 
     public DeclaredJobs(
         CommandTargets commands,
@@ -64,10 +65,20 @@ internal sealed class DeclaredJobs
     /// </summary>
     internal async Task SaveAsync(IJobStore store, IEnumerable<string> names, CancellationToken cancellationToken)
     {
-        foreach (JobRecord[] some in names.Select(name => _jobs[name]).Chunk(500))
+        // Several services call this at startup. If two of them inserted a job, EF Core would log an error.
+        TaskCompletionSource save = new();
+        try
         {
-            for (bool isSaved = false; !isSaved;)
-                isSaved = await TrySaveAsync(store, some, cancellationToken).ConfigureAwait(false);
+            await Interlocked.Exchange(ref _lastSave, save.Task).WaitAsync(cancellationToken).ConfigureAwait(false);
+            foreach (JobRecord[] some in names.Select(name => _jobs[name]).Chunk(500))
+            {
+                for (bool isSaved = false; !isSaved;)
+                    isSaved = await TrySaveAsync(store, some, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            save.SetResult();
         }
     }
 

@@ -1,5 +1,6 @@
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
+using Catga.Jobs.Queues;
 
 namespace Catga.Jobs.Operating;
 
@@ -13,6 +14,7 @@ internal sealed class RunChangeHandler(
     DuplicateRunIdPolicy duplicates,
     CurrentRun current,
     JobSignals signals,
+    QueueHolds holds,
     TimeProvider clock)
     : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
         IRequestHandler<ChangeRuns, int>
@@ -106,6 +108,9 @@ internal sealed class RunChangeHandler(
 
     public async ValueTask<CatgaResult<int>> HandleAsync(ChangeRuns request, CancellationToken cancellationToken)
     {
+        if (request.Action == RunAction.Stop)
+            return await StopAsync(request, cancellationToken).ConfigureAwait(false);
+
         (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
         foreach (RunSearch part in PartsOf(request))
         {
@@ -117,26 +122,53 @@ internal sealed class RunChangeHandler(
                     JobPlanner.Round(clock.GetUtcNow()));
                 seen.UnionWith(order.Runs.Select(run => run.Identity));
                 changed += await RetryAsync(order, cancellationToken).ConfigureAwait(false);
-                continue;
             }
-
-            // A changed run can match the search again, so each one is changed only once.
-            for (int max = MaxChangedAtOnce; ;)
+            else
             {
-                IReadOnlyList<JobRun> found =
-                    await RunReader.FindAsync(store, part with { Skip = 0, Max = max }, cancellationToken)
-                        .ConfigureAwait(false);
-                JobRun[] fresh = [.. found.Where(run => seen.Add(run.Identity) && !IsSpared(run, request))];
-                foreach (JobRun[] some in fresh.Chunk(MaxChangedAtOnce))
-                    changed += await ChangeAsync(some, request.Action, cancellationToken).ConfigureAwait(false);
-                if (found.Count < max)
-                    break;
-                if (fresh.Length < MaxChangedAtOnce)
-                    max *= 2;
+                changed += await ChangeMatchesAsync(request with { Search = part }, seen, held: null, cancellationToken)
+                    .ConfigureAwait(false);
             }
         }
 
         return changed;
+    }
+
+    private async Task<int> StopAsync(ChangeRuns request, CancellationToken cancellationToken)
+    {
+        (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
+        BulkStopHolds held = new(store, holds, clock);
+        await using (held.ConfigureAwait(false))
+        {
+            foreach (RunSearch part in PartsOf(request))
+            {
+                changed += await ChangeMatchesAsync(request with { Search = part }, seen, held, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+
+        return changed;
+    }
+
+    // A changed run can match the search again, so each one is changed only once.
+    private async Task<int> ChangeMatchesAsync(
+        ChangeRuns request, HashSet<(Guid, bool)> seen, BulkStopHolds? held, CancellationToken cancellationToken)
+    {
+        for ((int max, int changed) = (MaxChangedAtOnce, 0); ;)
+        {
+            IReadOnlyList<JobRun> found = await RunReader
+                .FindAsync(store, request.Search with { Skip = 0, Max = max }, cancellationToken).ConfigureAwait(false);
+            JobRun[] fresh = [.. found.Where(run => !seen.Contains(run.Identity) && !IsSpared(run, request))];
+            if (held is not null && await held.CoverAsync(fresh, cancellationToken).ConfigureAwait(false))
+                continue;
+
+            seen.UnionWith(fresh.Select(run => run.Identity));
+            foreach (JobRun[] some in fresh.Chunk(MaxChangedAtOnce))
+                changed += await ChangeAsync(some, request.Action, cancellationToken).ConfigureAwait(false);
+            if (found.Count < max)
+                return changed;
+            if (fresh.Length < MaxChangedAtOnce)
+                max *= 2;
+        }
     }
 
     // The stop events of a bulk stop can match its search, and would be stopped before their handlers run.
@@ -149,12 +181,15 @@ internal sealed class RunChangeHandler(
     {
         RunSearch search = request.Search;
         RunSearch failed = search with { State = JobRunState.Failed };
+        RunSearch waiting = search with { State = JobRunState.Waiting };
+        RunSearch running = search with { State = JobRunState.Running };
+        RunSearch retried = waiting with { IsRetried = true };
         RunSearch[] parts = request.Action switch
         {
-            RunAction.Stop =>
-                [search with { State = JobRunState.Waiting }, search with { State = JobRunState.Running }],
-            RunAction.RetryNow when search.IsRetried != false =>
-                [failed, search with { State = JobRunState.Waiting, IsRetried = true }],
+            // A run whose attempt fails after the first part waits again, and the second part does not find it.
+            RunAction.Stop when search is { State: null, IsRetried: not false } => [waiting, running, retried],
+            RunAction.Stop => [waiting, running],
+            RunAction.RetryNow when search.IsRetried != false => [failed, retried],
             _ => [failed],
         };
         return parts.Where(part => search.State is null || part.State == search.State);
@@ -224,7 +259,8 @@ internal sealed class RunChangeHandler(
             IReadOnlyList<JobRun> stored =
                 await store.FindRunsAsync([.. others.Select(run => run.Id)], cancellationToken).ConfigureAwait(false);
             runs = [.. stored.IntersectBy(others, run => run.Identity)];
-            changed += changes.Length - runs.Length;
+            changed += saved.Count + changes.SelectMany(change => change.RemovedRuns)
+                .ExceptBy(stored.Select(run => run.Identity), run => run.Identity).Count();
         }
 
         return changed;

@@ -39,10 +39,10 @@ internal sealed class QueueHolds(
         DateTimeOffset now = clock.GetUtcNow();
         for (int attempt = 0; attempt < MaxConflictAttempts; attempt++)
         {
-            // A hold never shortens a pause.
+            // A hold never shortens a pause, but it replaces the hold of a bulk stop, which can end at any moment.
             CoordinationRecord record = await FindAsync(request.Queue, cancellationToken).ConfigureAwait(false);
             QueuePause? stored = QueuePause.Read(record);
-            if (stored is not null && !(stored.Until < now + request.Time))
+            if (stored is { StopId: null } && !(stored.Until < now + request.Time))
                 return Unit.Value;
 
             QueuePause hold = new(stored?.Since ?? now, now + request.Time);

@@ -6,9 +6,15 @@ namespace Catga.Jobs.Queues;
 /// <remarks>Earlier releases read every record as run progress, so the times use IDs that no run has.</remarks>
 internal sealed record QueuePause(DateTimeOffset Since, DateTimeOffset? Until)
 {
+    /// <summary>Identifies the bulk stop that has set this hold; null for any other pause.</summary>
+    internal Guid? StopId { get; init; }
+
     /// <summary>Reads a pause record; null if it is not stored.</summary>
     internal static QueuePause? Read(CoordinationRecord record) => record.ReadProgress() is { Count: > 0 } times
         ? new(Parse(times[Guid.Empty]), times.TryGetValue(Guid.AllBitsSet, out var until) ? Parse(until) : null)
+        {
+            StopId = times.Keys.Except([Guid.Empty, Guid.AllBitsSet]).Cast<Guid?>().FirstOrDefault(),
+        }
         : null;
 
     /// <summary>Reads the pauses, by queue name.</summary>
@@ -23,6 +29,8 @@ internal sealed record QueuePause(DateTimeOffset Since, DateTimeOffset? Until)
         Dictionary<Guid, RunProgress> times = new() { [Guid.Empty] = Format(Since) };
         if (Until is { } until)
             times[Guid.AllBitsSet] = Format(until);
+        if (StopId is { } stop)
+            times[stop] = Format(Since);
         return record with { Progress = CoordinationRecordExtensions.Write(times) };
     }
 

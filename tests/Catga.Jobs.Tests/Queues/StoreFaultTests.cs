@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Catga.Jobs.Execution;
 using Catga.Jobs.Tests.Harness;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Waiting;
@@ -28,6 +29,25 @@ public sealed class StoreFaultTests(TestServers servers)
         await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("sound")), JobRunState.Succeeded);
 
         Assert.Equal(stored, (await site.FindAsync(failing)).Error);
+    }
+
+    [Fact]
+    public async Task Services_that_store_the_declared_jobs_at_the_same_time_log_no_error()
+    {
+        await using Site site = new(servers, StoreKind.Postgres)
+        {
+            More = static services => services.AddSchedule(new Mail("nightly"), new JobSchedule("0 3 * * *")),
+        };
+        await site.StartAsync(replicas: 1);
+        await site.UntilAsync("the job", async () => (await site.Jobs.ReadJobsAsync(null, 1, Cancelled)).GetValueOrThrow().Count == 1);
+        await ExecuteAsync(site, """DELETE FROM "CatgaJobs" """);
+        DeclaredJobs declared = site.Replicas[0].GetRequiredService<DeclaredJobs>();
+        IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
+
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => declared.SaveAsync(store, declared.Names, Cancelled)));
+
+        Assert.Single((await site.Jobs.ReadJobsAsync(null, 10, Cancelled)).GetValueOrThrow());
+        Assert.DoesNotContain("INSERT", site.Log, StringComparison.Ordinal);
     }
 
     [Fact]

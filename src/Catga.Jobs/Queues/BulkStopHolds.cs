@@ -1,0 +1,74 @@
+namespace Catga.Jobs.Queues;
+
+/// <summary>Holds the queues whose runs one call is stopping, so that their workers do not outrun it.</summary>
+/// <remarks>A hold ends by itself if this process crashes. In a transaction, no worker would see it in time.</remarks>
+internal sealed class BulkStopHolds(IRunStore store, QueueHolds holds, TimeProvider clock) : IAsyncDisposable
+{
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(20);
+
+    private readonly Dictionary<string, QueuePause?> _held = new(StringComparer.Ordinal);
+
+    /// <summary>Holds the queues of the runs that could start now, and renews the holds that are due.</summary>
+    /// <returns>Whether a queue is newly held, so that the runs may be outdated.</returns>
+    public async Task<bool> CoverAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
+    {
+        if (store.IsInTransaction || store.WhyNoQueues is not null)
+            return false;
+
+        DateTimeOffset now = clock.GetUtcNow();
+        string[] added =
+        [
+            .. runs.Where(run => run.State == JobRunState.Waiting && run.StartAt <= now)
+                .Select(run => run.Queue).OfType<string>().Except(_held.Keys, StringComparer.Ordinal),
+        ];
+        string[] expiring = [.. _held.Where(each => each.Value?.Until < now + (Duration / 2)).Select(each => each.Key)];
+        foreach (string queue in added.Concat(expiring))
+            await HoldAsync(queue, now, cancellationToken).ConfigureAwait(false);
+        return Array.Exists(added, queue => _held[queue] is not null);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach ((string queue, QueuePause? hold) in _held.Where(each => each.Value is not null))
+        {
+            // If this fails, the stop has still taken effect, and the hold expires.
+            await ReleaseAsync(queue, hold!).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // A pause or hold of the application stays as it is.
+    private async Task HoldAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        CoordinationRecord record = await FindAsync(queue, cancellationToken).ConfigureAwait(false);
+        QueuePause? stored = QueuePause.Read(record);
+        if (stored is not null && stored != _held.GetValueOrDefault(queue))
+        {
+            _held[queue] = null;
+            return;
+        }
+
+        // The hold is recorded first, so that it is also released if the response to the write is lost.
+        QueuePause hold = new(stored?.Since ?? now, now + Duration) { StopId = stored?.StopId ?? Guid.NewGuid() };
+        _held[queue] = hold;
+        holds.RecordHold(queue, hold.Until);
+        if (!await store.SaveAsync(new() { Coordination = hold.WriteTo(record) }, cancellationToken)
+            .ConfigureAwait(false))
+        {
+            _held[queue] = null;
+        }
+    }
+
+    private async Task ReleaseAsync(string queue, QueuePause hold)
+    {
+        CoordinationRecord record = await FindAsync(queue, CancellationToken.None).ConfigureAwait(false);
+        if (QueuePause.Read(record)?.StopId == hold.StopId
+            && await store.SaveAsync(new() { RemovedCoordination = record }, CancellationToken.None)
+                .ConfigureAwait(false))
+        {
+            store.Announce(queue);
+        }
+    }
+
+    private Task<CoordinationRecord> FindAsync(string queue, CancellationToken cancellationToken) =>
+        store.Queues.FindRecordAsync(CoordinationRecord.PauseOf(queue), cancellationToken);
+}

@@ -1,0 +1,78 @@
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+public sealed class BulkStopTests(TestServers servers)
+{
+    private const int Runs = 3_000;
+    private const int WorkersPerReplica = 4;
+
+    private static readonly RunSearch Mails = new() { Name = typeof(Mail).FullName };
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Replicated, Traits = ["Suite", "Full"])]
+    public async Task Busy_workers_do_not_outrun_a_bulk_stop(StoreKind store)
+    {
+        await using Site site = new(servers, store)
+        {
+            Configure = static (_, jobs) => jobs.AddQueue("mails", WorkersPerReplica),
+            Act = WorkAsync,
+        };
+        await site.StartAsync();
+        Guid[] ids = [.. Enumerable.Range(0, Runs).Select(_ => Guid.NewGuid())];
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        foreach (Guid[] some in ids.Chunk(500))
+            (await site.Jobs.EnqueueManyAsync(some.Select(id => new Mail($"{id}")), some, Token)).GetValueOrThrow();
+        (await site.Jobs.ResumeQueueAsync("mails", Token)).GetValueOrThrow();
+        await site.WakeUntilAsync("busy workers", () => Task.FromResult(site.Calls.DistinctBy(call => call.Replica).Count() == 2));
+
+        int before = site.Calls.Count;
+        int reported = (await site.Jobs.StopRunsAsync(Mails, Token)).GetValueOrThrow();
+
+        await site.UntilAsync("the end of all runs", async () => await site.ReadQueueAsync("mails") is { Waiting: 0, Running: 0 });
+        int started = site.Calls.Count - before;
+        int stopped = await CountAsync(site, JobRunState.Cancelled);
+        TestContext.Current.TestOutputHelper!.WriteLine($"{started} started after the call; {reported} reported, {stopped} stopped");
+        Assert.InRange(started, 0, 200);
+
+        // A handler without a transaction can still succeed after it was asked to stop.
+        Assert.InRange(reported - stopped, 0, started + (2 * WorkersPerReplica));
+        Assert.Equal(Runs, stopped + await CountAsync(site, JobRunState.Succeeded));
+        Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite)]
+    [InlineData(StoreKind.Replicated)]
+    public async Task A_bulk_stop_does_not_resume_a_paused_queue(StoreKind store)
+    {
+        await using Site site = await new Site(servers, store).StartAsync();
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        await site.EnqueueAsync(new Mail("wrong"));
+
+        Assert.Equal(1, (await site.Jobs.StopRunsAsync(Mails, Token)).GetValueOrThrow());
+
+        Assert.True((await site.ReadQueueAsync("mails")).IsPaused);
+    }
+
+    private static async Task WorkAsync(Call call)
+    {
+        using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));
+        await work.WaitForNextTickAsync(call.Cancelled);
+    }
+
+    private static async Task<int> CountAsync(Site site, JobRunState state)
+    {
+        int count = 0;
+        while (await site.FindAsync(Mails with { State = state, Skip = count, Max = 1_000 }) is { Count: > 0 } page)
+            count += page.Count;
+        return count;
+    }
+}
