@@ -1,6 +1,7 @@
 using Catga;
 using Catga.Jobs;
 using Catga.Outbox;
+using Microsoft.EntityFrameworkCore;
 
 namespace CheckoutNode;
 
@@ -23,6 +24,8 @@ internal sealed record ShipOrder(Guid OrderId) : ICommand;
 
 internal sealed record EndWaiting(Guid OrderId) : ICommand;
 
+internal sealed record EndShipping(Guid OrderId) : ICommand;
+
 internal sealed class Checkout
 {
     public required Guid Id { get; init; }
@@ -41,11 +44,11 @@ internal sealed class Checkout
 internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJobScheduler jobs, TimeProvider clock)
     : INotificationHandler<OrderAccepted>, INotificationHandler<PaymentReceived>, INotificationHandler<StockReserved>,
         INotificationHandler<OrderShipped>, INotificationHandler<RunFailed<ShipOrder>>,
-        INotificationHandler<RunStopped<ShipOrder>>, IRequestHandler<EndWaiting>
+        INotificationHandler<RunStopped<ShipOrder>>, IRequestHandler<EndWaiting>, IRequestHandler<EndShipping>
 {
     public ValueTask HandleAsync(OrderAccepted order, CancellationToken cancellationToken) => ChangeAsync(
         order.OrderId,
-        checkout => (checkout.PayBefore, checkout.Customer) = (order.PayBefore, order.Customer),
+        checkout => (checkout.PayBefore, checkout.Customer) = (order.PayBefore.ToUniversalTime(), order.Customer),
         cancellationToken);
 
     public ValueTask HandleAsync(PaymentReceived payment, CancellationToken cancellationToken) =>
@@ -74,6 +77,17 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
         return Unit.Value;
     }
 
+    // A step that has not ended is stopped, and checked again later. An ended step without a confirmation has failed.
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(EndShipping request, CancellationToken cancellationToken)
+    {
+        Checkout step = await shop.Checkouts.SingleAsync(each => each.Id == request.OrderId, cancellationToken);
+        Action<Checkout> record = (await jobs.StopRunAsync(step.ShipmentRunId, cancellationToken)).IsSuccess
+            ? checkout => checkout.Deadline = clock.GetUtcNow().AddMinutes(10)
+            : checkout => checkout.IsShipped ??= false;
+        await ChangeAsync(request.OrderId, record, cancellationToken);
+        return Unit.Value;
+    }
+
     // Any message can come first. It records a fact, and the decision follows from all facts so far.
     private async ValueTask ChangeAsync(Guid id, Action<Checkout> record, CancellationToken cancellationToken)
     {
@@ -97,7 +111,7 @@ internal sealed class CheckoutProcess(CheckoutContext shop, IOutbox outbox, IJob
         {
             { Decision: null, PayBefore: null } => new ReportUnmatched(id),
             { Decision: null } => new EndWaiting(id),
-            { Decision: "ship", IsShipped: null } => new StopStep(checkout.ShipmentRunId),
+            { Decision: "ship", IsShipped: null } => new EndShipping(id),
             _ => null,
         };
         checkout.Deadline = timeout switch { null => null, EndWaiting => checkout.PayBefore, _ => checkout.Deadline };

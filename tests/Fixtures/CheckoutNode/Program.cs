@@ -43,7 +43,7 @@ if (builder.Configuration.GetValue<bool>("CreatesTables"))
 }
 
 app.MapPost("/orders/{id}/accept/{seconds}", (Guid id, int seconds, string? customer, ISender sender, TimeProvider clock) =>
-    ReportAsync(sender, new OrderAccepted(id, clock.GetUtcNow().AddSeconds(seconds), customer)));
+    ReportAsync(sender, new OrderAccepted(id, clock.GetUtcNow().AddSeconds(seconds).ToOffset(TimeSpan.FromHours(2)), customer)));
 app.MapPost("/orders/{id}/pay", (Guid id, ISender sender) => ReportAsync(sender, new PaymentReceived(id)));
 app.MapPost("/orders/{id}/reserve", (Guid id, ISender sender) => ReportAsync(sender, new StockReserved(id)));
 app.MapGet("/outcomes", (CheckoutContext shop, CancellationToken cancellationToken) => shop.ReadOutcomesAsync(cancellationToken));

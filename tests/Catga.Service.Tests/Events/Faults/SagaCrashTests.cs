@@ -48,6 +48,7 @@ public sealed class SagaCrashTests(Databases databases)
         TestContext.Current.SendDiagnosticMessage("{0} orders ended correctly", _orders.Count);
 
         await StopStepsAsync(replicas);
+        await LoseConfirmationAsync(replicas);
         await BlockCustomerAsync(replicas);
         await SendUnmatchedMessageAsync(replicas);
     }
@@ -66,11 +67,23 @@ public sealed class SagaCrashTests(Databases databases)
 
             string stop = $"/catga/dashboard/lists/runs/stop?state={end}&text={checkout.ShipmentRunId}";
             await (end == "deadline"
-                ? PostAsync(replicas, $"/expire/StopStep/{checkout.ShipmentRunId}")
+                ? PostAsync(replicas, $"/expire/EndShipping/{id}")
                 : Poll.UntilAsync($"a {end} step", async () => await PostAsync(replicas, stop) == "1"));
 
             await ExpectAsync(replicas[1], id, "cancel refund");
         }
+    }
+
+    private static async Task LoseConfirmationAsync(Replica[] replicas)
+    {
+        Guid id = Guid.Parse($"eeeeeeee{Guid.NewGuid().ToString()[8..]}");
+        foreach (string fact in (string[])["accept/3600", "reserve", "pay"])
+            await PostAsync(replicas, $"/orders/{id}/{fact}");
+        await ExpectAsync(replicas[1], id, "ship");
+
+        await PostAsync(replicas, $"/expire/EndShipping/{id}");
+
+        await ExpectAsync(replicas[1], id, "cancel refund ship");
     }
 
     private static async Task BlockCustomerAsync(Replica[] replicas)
