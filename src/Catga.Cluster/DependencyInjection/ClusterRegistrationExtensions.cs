@@ -108,6 +108,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, SecretLengthCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ConcurrentHostCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ForwardedJsonCheck>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, JsonOptionsCheck>());
         ProcessPart.AddTo(services, ProcessPartKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);
         services.AddHostedService<HandOverOnStop>();
         services.AddHostedService<EndedTasks>();

@@ -71,7 +71,9 @@ internal sealed class ConsensusRunner : IDriverEnvironment
             _matches[from] = LogIndex.Max(accepted.MatchIndex, _matches.GetValueOrDefault(from));
         Take(new RaftInput.MessageReceived(ReadClock(), from, message));
         if (message is AppendEntries append && _driver.Node.Status is var status && append.Term == status.Term)
-            _lag.OnLeaderHeard(append.CommitIndex, status.LastIndex);
+            _lag.OnLeaderHeard(append, status.LastIndex);
+        else if (message is Ping ping)
+            _lag.OnPing(ping);
     }
 
     public void OnPeerConnected(MemberId peer) => Take(new RaftInput.PeerConnected(ReadClock(), peer));

@@ -76,9 +76,9 @@ internal static partial class HostLog
     internal static partial void DiskHangs(ILogger logger, TimeSpan duration);
 
     [LoggerMessage(EventId = 2023, Level = LogLevel.Warning,
-        Message = "CATGA2023: This node is {Entries} log entries behind the leader, and has been behind for "
-            + "{Duration}. Its local reads are stale until it catches up. If that does not happen, its link or its "
-            + "disk is slower than the writes")]
+        Message = "CATGA2023: This node is at least {Entries} log entries behind the leader, and has been behind "
+            + "for {Duration}. Its local reads are stale until it catches up. If that does not happen, its link or "
+            + "its disk is slower than the writes")]
     internal static partial void IsLagging(ILogger logger, long entries, TimeSpan duration);
 
     [LoggerMessage(EventId = 2024, Level = LogLevel.Information, Message = "This node has caught up with the leader")]

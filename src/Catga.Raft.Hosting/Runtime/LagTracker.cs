@@ -7,16 +7,21 @@ internal sealed class LagTracker(NodeServices services)
     private static readonly TimeSpan Threshold = TimeSpan.FromSeconds(5);
 
     private LogIndex _leaderCommit;
+    private Ping? _lastPing;
     private TimeSpan? _behindSince;
 
     /// <summary>The number of missing entries if the node has been behind for a long time; otherwise zero.</summary>
     public long EntriesBehind { get; private set; }
 
+    public void OnPing(Ping ping) => _lastPing = ping;
+
     /// <summary>Records the commit index in a message from the leader, after the node has handled it.</summary>
-    public void OnLeaderHeard(LogIndex leaderCommit, LogIndex last)
+    public void OnLeaderHeard(AppendEntries append, LogIndex last)
     {
-        _leaderCommit = leaderCommit;
-        _behindSince = leaderCommit > last ? _behindSince ?? services.Now : null;
+        // If a later ping has passed the message, it waited behind data, and its commit index is out of date.
+        bool isLate = _lastPing is not null && append.Term == _lastPing.Term && append.Round < _lastPing.Round;
+        _leaderCommit = append.CommitIndex;
+        _behindSince = isLate || _leaderCommit > last ? _behindSince ?? services.Now : null;
     }
 
     public void Update(RaftStatus status)

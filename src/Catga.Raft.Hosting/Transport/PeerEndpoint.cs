@@ -120,7 +120,7 @@ internal static class PeerUpgradeRequestValidator
         HttpContext context, RaftTransportOptions options, SharedSecret secret, TimeProvider clock)
     {
         if (!StreamUpgrade.IsRequested(context, RaftTransportOptions.Protocol))
-            return "the request does not ask for a connection between nodes";
+            return "the request does not ask for a connection between nodes, or a proxy removed its Upgrade header";
 
         if (context.Request.IsHttps && options.Tls.ValidateClient is { } isMember)
         {

@@ -491,6 +491,9 @@ internal enum WarningCode
     /// <summary>A trimmed or native program cannot forward a command or its response.</summary>
     ForwardingNeedsReflection = 7927,
 
+    /// <summary>A JSON option changes or rejects values that travel between nodes.</summary>
+    UnsafeJsonOption = 7928,
+
     /// <summary>The replicated store deletes its oldest dead letters.</summary>
     DeadLettersFull = 7924,
 

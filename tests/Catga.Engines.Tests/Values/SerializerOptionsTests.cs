@@ -75,6 +75,22 @@ public sealed class SerializerOptionsTests
         await UseMessagesOfCatgaAsync(follower, NodeSet.CoordinatorOf(leader).NodeId);
     }
 
+    [Theory]
+    [InlineData("DictionaryKeyPolicy")]
+    [InlineData("ReferenceHandler.Preserve")]
+    public async Task An_option_that_changes_or_rejects_values_is_reported(string option)
+    {
+        await using NodeSet nodes = new();
+
+        await nodes.StartAllAsync(1, builder => builder.Services.AddCatgaCluster().Configure<MessageSerializerOptions>(options =>
+        {
+            options.Json.DictionaryKeyPolicy = option == "DictionaryKeyPolicy" ? JsonNamingPolicy.CamelCase : null;
+            options.Json.ReferenceHandler = option == "DictionaryKeyPolicy" ? null : ReferenceHandler.Preserve;
+        }));
+
+        Assert.Contains(option, Assert.Single(nodes.Log.Lines, line => line.Contains("CATGA7928", StringComparison.Ordinal)), StringComparison.Ordinal);
+    }
+
     private static async Task UseMessagesOfCatgaAsync(WebApplication follower, string leader)
     {
         CancellationToken cancellationToken = TestContext.Current.CancellationToken;

@@ -42,6 +42,16 @@ public sealed class ChangedValueTests
     }
 
     [Fact]
+    public void A_required_member_round_trips_although_the_options_omit_default_values()
+    {
+        _options.Json.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault;
+        _options.Json.RespectRequiredConstructorParameters = true;
+        Counters counters = new(Sent: 0) { Received = 0 };
+
+        Assert.Equal(counters, Copy(counters));
+    }
+
+    [Fact]
     public void A_default_value_is_still_omitted_if_it_round_trips_without_being_written() =>
         Assert.Equal("""{"sends":true,"isActive":true,"color":"red"}""", JsonOf(new Settings()));
 
@@ -78,6 +88,11 @@ public sealed class ChangedValueTests
     {
         MessageSerializer serializer = new(Options.Create(_options));
         return (T)serializer.Deserialize(serializer.Serialize(value), value.GetType());
+    }
+
+    private sealed record Counters(int Sent)
+    {
+        public required int Received { get; init; }
     }
 
     private sealed record Settings(

@@ -41,6 +41,19 @@ public sealed class SlowLinkTests
         Assert.Equal(needsSnapshot ? 1 : 0, log.AsSpan().Count("A snapshot from the leader"));
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_running_follower_reports_that_a_burst_of_writes_has_left_it_behind()
+    {
+        await using ProxiedCluster nodes = await StartAsync(needsSnapshot: false);
+        await nodes.Cluster.SettleAsync();
+        (ClusterNode leader, ClusterNode follower) = (await nodes.Cluster.LeaderAsync(), nodes.Cluster.Nodes[2]);
+        nodes.Proxies[2].BytesPerSecond = 20_000;
+
+        await Parallel.ForAsync(0, 1_000, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (_, _) => await WriteAsync(leader));
+
+        await Poll.UntilAsync("the warning", () => ChildProcess.ReadLog(follower.Log).Contains("CATGA2023", StringComparison.Ordinal));
+    }
+
     [Theory(Explicit = true)]
     [InlineData(false, false)]
     [InlineData(false, true)]

@@ -1,0 +1,33 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Catga.Messaging;
+using Catga.Startup;
+
+namespace Catga.Cluster.DependencyInjection;
+
+/// <summary>Reports the JSON options with which a value cannot be read back as it was written.</summary>
+internal sealed class JsonOptionsCheck(IOptions<MessageSerializerOptions> options) : IStartupCheck
+{
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
+    {
+        JsonSerializerOptions json = options.Value.Json;
+        if (json.DictionaryKeyPolicy is not null)
+        {
+            report.Warn(
+                WarningCode.UnsafeJsonOption,
+                "MessageSerializerOptions.Json has a DictionaryKeyPolicy, which changes the keys of forwarded, "
+                + "enqueued and stored dictionaries. Reading does not restore them. Remove the policy.");
+        }
+
+        if (json.ReferenceHandler == ReferenceHandler.Preserve)
+        {
+            report.Warn(
+                WarningCode.UnsafeJsonOption,
+                "MessageSerializerOptions.Json has ReferenceHandler.Preserve, which cannot read a shared object into "
+                + "a constructor parameter. Such commands and responses fail on a follower, and so do jobs with the "
+                + "replicated store. Remove the option, and refer to shared objects by their IDs.");
+        }
+
+        return default;
+    }
+}
