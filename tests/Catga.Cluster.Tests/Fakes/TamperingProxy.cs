@@ -48,8 +48,8 @@ internal sealed class TamperingProxy : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _listener.Dispose();
-        Break();
         await _accepting.InTimeAsync();
+        Break();
     }
 
     private async Task AcceptAsync()
@@ -67,9 +67,9 @@ internal sealed class TamperingProxy : IAsyncDisposable
                 _ = CopyAsync(leader, follower, isFromLeader: true);
             }
         }
-        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        catch (Exception closed) when (closed is SocketException or InvalidOperationException)
         {
-            // The test is over.
+            // The test is over. The listener can have closed while the proxy was connecting to the leader.
         }
     }
 
