@@ -42,16 +42,20 @@ public sealed class SlowLinkTests
     }
 
     [Fact(Explicit = true)]
-    public async Task A_running_follower_reports_that_a_burst_of_writes_has_left_it_behind()
+    public async Task A_running_follower_reports_that_the_writes_are_faster_than_its_link()
     {
         await using ProxiedCluster nodes = await StartAsync(needsSnapshot: false);
         await nodes.Cluster.SettleAsync();
         (ClusterNode leader, ClusterNode follower) = (await nodes.Cluster.LeaderAsync(), nodes.Cluster.Nodes[2]);
-        nodes.Proxies[2].BytesPerSecond = 20_000;
 
-        await Parallel.ForAsync(0, 1_000, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (_, _) => await WriteAsync(leader));
+        // Either node can have opened a connection, so it can pass through any proxy.
+        Array.ForEach(nodes.Proxies, proxy => proxy.BytesPerSecond = LinkBytesPerSecond / 4.0);
 
-        await Poll.UntilAsync("the warning", () => ChildProcess.ReadLog(follower.Log).Contains("CATGA2023", StringComparison.Ordinal));
+        Task warning = Poll.UntilAsync(
+            "the warning", () => ChildProcess.ReadLog(follower.Log).Contains("CATGA2023", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
+
+        // The quorum is slower than the writes too, so some of them time out.
+        await Task.WhenAll(warning, WriteUntilAsync(() => TryWriteAsync(leader), warning));
     }
 
     [Theory(Explicit = true)]
@@ -106,7 +110,7 @@ public sealed class SlowLinkTests
         await follower.StartAsync();
         long start = Stopwatch.GetTimestamp();
         Task caughtUp = Poll.UntilAsync("the follower has caught up", HasCaughtUpAsync, TimeSpan.FromSeconds(100), () => $"{nodes.Bytes - before} bytes");
-        await Task.WhenAll(caughtUp, keepsWriting ? WriteUntilAsync(leader, caughtUp) : Task.CompletedTask);
+        await Task.WhenAll(caughtUp, keepsWriting ? WriteUntilAsync(() => WriteAsync(leader), caughtUp) : Task.CompletedTask);
         (long bytes, TimeSpan time) = (nodes.Bytes - before, Stopwatch.GetElapsedTime(start));
 
         // Each new write travels to both followers.
@@ -122,22 +126,25 @@ public sealed class SlowLinkTests
             (await leader.Client.StatusAsync())?.Commit - (await follower.Client.StatusAsync())?.Applied <= (keepsWriting ? 100 : 0);
     }
 
-    private async Task WriteUntilAsync(ClusterNode leader, Task end)
+    private static async Task WriteUntilAsync(Func<Task> write, Task end)
     {
         List<Task> writes = [];
         for (long start = Stopwatch.GetTimestamp(); !end.IsCompleted; await Poll.LastAsync(TimeSpan.FromMilliseconds(20)))
         {
             while (writes.Count * WriteBytes < Stopwatch.GetElapsedTime(start).TotalSeconds * LinkBytesPerSecond / 3)
-                writes.Add(WriteAsync(leader));
+                writes.Add(write());
         }
 
         await Task.WhenAll(writes);
     }
 
     // The state keeps each ID, so the snapshot is as large as the log.
+    private Task<Write> TryWriteAsync(ClusterNode leader) =>
+        leader.Client.CountAsync(Writers.Key, $"{Interlocked.Increment(ref _writes)}".PadLeft(WriteBytes, '0'));
+
     private async Task WriteAsync(ClusterNode leader)
     {
-        Write write = await leader.Client.CountAsync(Writers.Key, $"{Interlocked.Increment(ref _writes)}".PadLeft(WriteBytes, '0'));
+        Write write = await TryWriteAsync(leader);
         Assert.True(write.Outcome == WriteOutcome.Acknowledged, write.Reason);
     }
 
