@@ -13,7 +13,7 @@ namespace Catga.Cluster.Database.Leases;
 /// </remarks>
 internal sealed class LeaseEngine
     : IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership, IHostedLifecycleService,
-      IHasLimits, IDisposable
+      IPollsMembers, IHasLimits, IDisposable
 {
     private readonly ILeaseStore _store;
     private readonly LeaseLeaderElector _elector;
@@ -67,6 +67,10 @@ internal sealed class LeaseEngine
     public void OnCommitRejected(long term) => Volatile.Write(ref _refusedTerm, term);
 
     public void AvoidLeadership(bool avoids) => _elector.IsDrained = avoids;
+
+    // If startup has failed early, the engine has never used the store.
+    public Task RefreshMembersAsync(CancellationToken cancellationToken) =>
+        _elector.IsListening ? OnPoolAsync(_elector.ReadAsync(cancellationToken)) : Task.CompletedTask;
 
     public void OnLocksInUse(TimeSpan timeToLive) => _elector.RenewalGaps.OnLocksInUse(timeToLive);
 

@@ -134,6 +134,16 @@ internal sealed class LeaseLeaderElector
         },
         cancellationToken);
 
+    /// <summary>Reads the leases, and updates the status.</summary>
+    public Task<bool> ReadAsync(CancellationToken cancellationToken) => RunAsync(
+        async limited =>
+        {
+            _tracker.Update(await _store.ReadAsync(limited).ConfigureAwait(false));
+            await _copy.VerifyAsync(limited).ConfigureAwait(false);
+            return true;
+        },
+        cancellationToken);
+
     /// <summary>Ends the leadership, and lets other nodes take over.</summary>
     /// <param name="successor">The name of the next leader; null for any node.</param>
     /// <param name="cancellationToken">Ends the wait.</param>

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Raft.Hosting.Runtime;
 
@@ -70,7 +71,7 @@ internal sealed class LeadershipHandOver(
 /// <summary>Hands leadership over before the node stops, so that the cluster has a new leader immediately.</summary>
 internal sealed class HandOverOnStop(
     IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IEnumerable<IShutdownHandOverParticipant> keys,
-    IOptions<HostOptions>? host = null)
+    IOptions<HostOptions>? host = null, IClusterEngine? engine = null)
     : IHostedLifecycleService
 {
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -82,6 +83,7 @@ internal sealed class HandOverOnStop(
     // At this stage, the node is still connected to the others and still serves requests.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
+        await RefreshMembersAsync(cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(keys.Select(each => each.HandOverAsync(cancellationToken))).ConfigureAwait(false);
 
         ClusterStatus status = coordinator.Status;
@@ -116,6 +118,16 @@ internal sealed class HandOverOnStop(
 
     private static bool IsRunningWorker(ClusterMember member) =>
         member is { IsHealthy: true, Endpoint: RaftClusterConfiguration.NoEndpoint };
+
+    // A node that has just started can be the only successor, and may already send commands to this one.
+    private async Task RefreshMembersAsync(CancellationToken cancellationToken)
+    {
+        if (engine is not IPollsMembers members)
+            return;
+
+        using TimeLimit limit = new(ShutdownBudget.ForOtherProcesses(host?.Value), BootClock.Best, cancellationToken);
+        await members.RefreshMembersAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     // This node cannot tell a worker without a server that it stops. The application's clock may never advance.
     private async Task WaitForWorkersAsync(CancellationToken cancellationToken) =>

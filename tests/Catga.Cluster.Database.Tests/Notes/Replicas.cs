@@ -73,6 +73,9 @@ internal sealed class Replicas : IAsyncDisposable
         return false;
     });
 
+    /// <summary>Waits until no replica is in the middle of a pass.</summary>
+    public Task WaitForPassesAsync() => Poll.UntilAsync("the end of all passes", () => _clock!.TryAdvance(TimeSpan.Zero));
+
     /// <summary>Waits until a node leads, and all nodes know it and each other.</summary>
     public async Task<IClusterCoordinator> LeaderAsync()
     {

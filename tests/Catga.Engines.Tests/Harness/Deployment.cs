@@ -89,7 +89,8 @@ internal sealed class Deployment : IAsyncDisposable
         }
         catch (TimeoutException late)
         {
-            throw new TimeoutException(string.Join('\n', _nodes.SelectMany(node => node.Warnings).Distinct()), late);
+            IEnumerable<string> views = _nodes.Select(node => $"{node.Endpoint}: {node.Coordinator.Status}");
+            throw new TimeoutException(string.Join('\n', views.Concat(_nodes.SelectMany(node => node.Warnings).Distinct())), late);
         }
     }
 
