@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
 
 namespace Catga.Jobs;
@@ -44,6 +45,47 @@ public interface IJobScheduler
         IEnumerable<IRequest<TResponse>> commands,
         IEnumerable<Guid>? ids = null,
         CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    /// <summary>Enqueues the items of a batch atomically, and a final command when all of them have ended.</summary>
+    /// <remarks>
+    /// The rules of <see cref="EnqueueAsync"/> apply to each command. The final command also runs if items have failed
+    /// or were stopped, and can read their counts with <see cref="GetBatchAsync"/>.
+    /// </remarks>
+    /// <typeparam name="TResponse">The response type of the final command.</typeparam>
+    /// <param name="items">At most 100,000 commands. They can have different types and queues.</param>
+    /// <param name="then">The final command.</param>
+    /// <param name="id">
+    /// The batch ID. If you call this method again with the same ID and commands, the batch runs only once. Default: a
+    /// new ID.
+    /// </param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>
+    /// The batch ID; <c>catga.too_large</c>; or <see cref="CatgaErrorCodes.Conflict"/> if the ID belongs to a run, or
+    /// to a batch with other commands or headers.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">A command has no handler, or the store has no queues.</exception>
+    [SuppressMessage("Naming", "CA1716", Justification = "Visual Basic can escape the name.")]
+    ValueTask<CatgaResult<Guid>> EnqueueBatchAsync<TResponse>(
+        IEnumerable<object> items, IRequest<TResponse> then, Guid? id = null,
+        CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    /// <summary>Reads the progress of a batch. The counts are updated about once a second.</summary>
+    /// <param name="id">The batch ID.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>The progress, or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
+    ValueTask<CatgaResult<BatchStatus>> GetBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>Asks a batch to stop its waiting and running items. Its final command still runs.</summary>
+    /// <remarks>The call joins the caller's transaction. The items are stopped in the background.</remarks>
+    /// <param name="id">The batch ID.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>
+    /// Success, also for a repeated call; <see cref="CatgaErrorCodes.NotFound"/>; or
+    /// <see cref="CatgaErrorCodes.Conflict"/> if all items have ended.
+    /// </returns>
+    ValueTask<CatgaResult<Unit>> StopBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
 
     /// <summary>Sends a command at the specified time.</summary>
     /// <remarks>

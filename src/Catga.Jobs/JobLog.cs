@@ -148,6 +148,14 @@ internal static partial class JobLog
     internal static partial void ClockWasAhead(
         ILogger logger, string job, DateTimeOffset former, DateTimeOffset nextRun);
 
+    [LoggerMessage(EventId = 4549, Level = LogLevel.Warning,
+        Message = "Failed to check the progress of a batch. Retrying in {Pause}")]
+    internal static partial void BatchCheckFailed(ILogger logger, Exception exception, TimeSpan pause);
+
+    [LoggerMessage(EventId = 4550, Level = LogLevel.Warning,
+        Message = "Failed to release the queue {Queue} after stopping its runs. It continues within {Time}")]
+    internal static partial void HoldNotReleased(ILogger logger, Exception exception, string queue, TimeSpan time);
+
     [LoggerMessage(EventId = 4530, Level = LogLevel.Warning,
         Message = "This process failed to record its event handlers, so other processes may not keep events for them. "
             + "Retrying in {Pause}")]

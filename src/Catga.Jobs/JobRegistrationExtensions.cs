@@ -57,6 +57,7 @@ public static class JobRegistrationExtensions
         JobDefaultsByVersion.AddTo(services);
         services.AddSingleton(CreateHost);
         services.AddHostedService<QueueHost>();
+        services.AddHostedService<BatchWatcher>();
         services.AddHostedService<HandlerRegistrationService>();
         services.AddHostedService(static provider => provider.GetRequiredService<PreStartupJobBuffer>());
         services.AddSingleton<IStartupCheck, QueueConfigurationCheck>()
@@ -68,6 +69,8 @@ public static class JobRegistrationExtensions
             .AddRequest<AddRun, Unit, RunChangeHandler>()
             .AddRequest<EnqueueRun, Unit, RunChangeHandler>()
             .AddRequest<EnqueueRuns, Unit, BulkEnqueueHandler>()
+            .AddRequest<EnqueueBatch, Unit, BatchHandler>()
+            .AddRequest<StopBatch, Unit, BatchHandler>()
             .AddRequest<PauseQueue, Unit, QueuePauseHandler>()
             .AddRequest<HoldQueue, Unit, QueueHolds>()
             .AddRequest<ChangeTimer, Unit, TimerHandler>()
@@ -151,6 +154,9 @@ public static class JobRegistrationExtensions
         .AddSingleton<JobChangeHandler>()
         .AddSingleton<RunChangeHandler>()
         .AddSingleton<BulkEnqueueHandler>()
+        .AddSingleton<BatchFactory>()
+        .AddSingleton<BatchHandler>()
+        .AddSingleton<BatchUnpacker>()
         .AddSingleton<QueuePauseHandler>()
         .AddSingleton<QueueHolds>()
         .AddSingleton<IQueueHolds>(static provider => provider.GetRequiredService<QueueHolds>())

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Catga.Jobs;
+using Catga.Jobs.Batches;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Startup;
@@ -79,11 +80,35 @@ public static class BackgroundWork
             : await CustomRelayMonitor.InspectAsync(monitor, outbox, 1, CancellationToken.None).ConfigureAwait(false);
         IReadOnlyList<QueueStatus> queues =
             jobs is null ? [] : (await jobs.ReadQueuesAsync().ConfigureAwait(false)).GetValueOrThrow();
-        return
+        List<string> busy =
         [
             .. due.Select(each => $"Event {each.Name} is due."),
             .. queues.Where(each => IsBusy(each, now)).Select(each => $"{each}"),
         ];
+        RunSearch open = new() { State = JobRunState.Waiting, Queue = BatchRuns.Queue };
+        bool hasBatches = busy.Count == 0 && queues.Any(each => each.Name == BatchRuns.Queue);
+        foreach (JobRun run in hasBatches ? await FindAsync(jobs, open).ConfigureAwait(false) : [])
+        {
+            if (await IsBatchDueAsync(jobs!, run).ConfigureAwait(false))
+                busy.Add($"A batch has not continued yet: {run.Id}.");
+        }
+
+        return busy;
+    }
+
+    // A batch is about to continue, unless one of its items waits, such as for a retry.
+    private static async Task<bool> IsBatchDueAsync(IJobScheduler jobs, JobRun run)
+    {
+        if (!BatchRuns.IsBatch(run) || StoredBatch.Read(run) is not { Final: not null } batch)
+            return BatchRuns.IsPage(run);
+
+        foreach (Guid id in batch.FindItems(ItemOutcome.Pending).Concat(batch.FindItems(ItemOutcome.Failed)))
+        {
+            if (await jobs.FindRunAsync(id).ConfigureAwait(false) is { IsSuccess: true, Value.EndedAt: null })
+                return BatchRuns.IsStopRequested(run);
+        }
+
+        return true;
     }
 
     private static async Task<IReadOnlyList<JobRun>> FindAsync(IJobScheduler? jobs, RunSearch search) => jobs is null

@@ -34,6 +34,9 @@ internal sealed class QueueRun(string connection, LoadSettings settings)
             await DrainAsync(kind == "key", int.Parse(count, provider: null)),
         ["search", var count] => await SearchAsync(int.Parse(count, provider: null)),
         ["many", var count] => await CompareManyAsync(int.Parse(count, provider: null)),
+#if BATCHES
+        ["batch", var count] => await new BatchComparison(connection, int.Parse(count, provider: null)).RunAsync(),
+#endif
         ["keyed" or "releasekeyed" or OnMariaDb] => await CompareKeyAsync(name == OnMariaDb),
         ["other", "replica"] => await MeasureOtherReplicaAsync(),
         ["long", "transaction"] => await CompareBesideTransactionAsync(),

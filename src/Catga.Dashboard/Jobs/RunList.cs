@@ -2,6 +2,7 @@ using System.Text;
 using Catga.Dashboard.Lists;
 using Catga.Delivery;
 using Catga.Jobs;
+using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 
 namespace Catga.Dashboard.Jobs;
@@ -43,6 +44,8 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         CatgaResult<JobRun> found = await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false);
         if (!found.TryGetValue(out JobRun? run, out CatgaError? error))
             return error;
+        if (BatchRuns.IsBatch(run))
+            return BatchView.Open(run, Describe(run));
         return new ListItemDetails(
             Describe(run),
             [
@@ -121,7 +124,12 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         };
     }
 
-    private ListItem Describe(JobRun run)
+    private ListItem Describe(JobRun run) =>
+        BatchRuns.IsBatch(run) ? BatchView.Describe(run, DescribeRun(run))
+        : BatchRuns.IsPage(run) ? BatchView.DescribePage(DescribeRun(run))
+        : DescribeRun(run);
+
+    private ListItem DescribeRun(JobRun run)
     {
         ItemState state = StateOf(run);
         RunProgress? progress = state == ItemState.Running ? run.Progress : null;

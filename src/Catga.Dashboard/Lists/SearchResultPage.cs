@@ -62,7 +62,14 @@ internal sealed record ListItemDetails(
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ViewerLink>? Links { get; init; }
+
+    /// <summary>Other items of the same list, such as the failed items of a batch.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RelatedItem>? Related { get; init; }
 }
+
+/// <summary>A link to another run or message.</summary>
+internal sealed record RelatedItem(string Label, Guid Id);
 
 /// <summary>A text or a time with its label. The page leaves out a fact that has neither.</summary>
 internal sealed record LabeledValue(string Label, string? Text = null, DateTimeOffset? At = null);

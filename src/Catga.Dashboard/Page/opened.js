@@ -37,7 +37,7 @@ export function showOpened(view, id) {
   });
 }
 
-function show(view, { item, facts, content, error, stackTrace, headers, links = [] }) {
+function show(view, { item, facts, content, error, stackTrace, headers, links = [], related = [] }) {
   const state = item.state.toLowerCase();
   byId("opened").hidden = false;
   byId("opened-list").href = findLastSearch(view)
@@ -49,6 +49,9 @@ function show(view, { item, facts, content, error, stackTrace, headers, links = 
   byId("opened-links").hidden = links.length === 0;
   list(byId("opened-links"), links, link => `${link.label} ${link.url}`,
     ({ label, url }) => element("a", { href: url, target: "_blank", rel: "noopener noreferrer" }, label));
+  byId("opened-related").hidden = related.length === 0;
+  list(byId("opened-related"), related, other => `${other.label} ${other.id}`,
+    ({ label, id }) => element("a", { href: `#${view}/${id}` }, label));
   showFacts(byId("opened-facts"),
     [{ label: "Attempts", text: number(item.attempts) }, ...facts.filter(fact => fact.text || fact.at)]);
   showFacts(byId("opened-headers"), Object.entries(headers ?? {}).map(([label, text]) => ({ label, text })));

@@ -39,24 +39,29 @@ internal sealed class BulkInsertion(
 
     private async Task<bool> AddAsync(DbContext context, JobChanges changes, CancellationToken cancellationToken)
     {
-        // Generated IDs conflict with no other rows, unless a retry repeats the statement.
-        if (changes.Runs.All(run => !run.HasOwnId)
-            && changes.Runs.Sum(run => (long)run.Content.Length) <= MaxCharactersInStatement
-            && BatchTable.Find(context, typeof(WorkRow))?.InsertAll([]) is not null)
+        // Generated and derived IDs conflict with no other rows, unless a retry repeats the statement.
+        bool canInsertAll = changes.Runs.Sum(run => (long)run.Content.Length) <= MaxCharactersInStatement
+            && BatchTable.Find(context, typeof(WorkRow))?.InsertAll([]) is not null;
+        bool ownsTransaction = current.Transaction is null && Transaction.Current is null;
+        if (canInsertAll && changes.Runs.All(run => !run.HasOwnId))
         {
-            return await (changes.Runs.Count > MaxRunsPerStatement && current.Transaction is null
-                && Transaction.Current is null
-                    ? database.RunInTransactionAsync(InsertAsync, cancellationToken)
-                    : InsertAsync(context, cancellationToken)).ConfigureAwait(false);
+            return await (changes.Runs.Count > MaxRunsPerStatement && ownsTransaction
+                ? database.RunInTransactionAsync(
+                    (own, token) => InsertAllAsync(own, changes.Runs, token), cancellationToken)
+                : InsertAllAsync(context, changes.Runs, cancellationToken)).ConfigureAwait(false);
         }
 
-        bool ownsTransaction = current.Transaction is null && Transaction.Current is null;
+        ILookup<bool, JobRun> isBulk = changes.Runs.ToLookup(run => canInsertAll && run.HasDerivedId);
+        changes = changes with { Runs = [.. isBulk[false]] };
         try
         {
-            return await (ownsTransaction
-                ? database.RunInTransactionAsync(
-                    (own, token) => SaveInPartsAsync(own, changes, token), cancellationToken)
-                : SaveAsync(context, changes, cancellationToken)).ConfigureAwait(false);
+            return ownsTransaction
+                ? await database.RunInTransactionAsync(
+                    async (own, token) => await SaveInPartsAsync(own, changes, token).ConfigureAwait(false)
+                        && await InsertAllAsync(own, isBulk[true], token).ConfigureAwait(false),
+                    cancellationToken).ConfigureAwait(false)
+                : await SaveAsync(context, changes, cancellationToken).ConfigureAwait(false)
+                    && await InsertAllAsync(context, isBulk[true], CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception failure)
             when (ownsTransaction && context.Dialect().Classify(failure) is DatabaseError.Deadlock)
@@ -74,30 +79,31 @@ internal sealed class BulkInsertion(
 
             throw;
         }
-
-        async Task<bool> InsertAsync(DbContext own, CancellationToken cancellationToken)
-        {
-            BatchTable table = BatchTable.Find(own, typeof(WorkRow))!;
-            foreach (JobRun[] some in changes.Runs.Chunk(MaxRunsPerStatement))
-            {
-                Statement insert = table.InsertAll([.. some.Select(JobChangeWriter.RowOf)])!;
-                await Statement.SendAsync(own, [insert], read: null, cancellationToken).ConfigureAwait(false);
-
-                // After a cancellation between two statements, the caller could commit a part of the runs.
-                if (current.Transaction is not null || Transaction.Current is not null)
-                    cancellationToken = CancellationToken.None;
-            }
-
-            return true;
-        }
     }
 
-    // Sorting prevents a deadlock between two calls with the same IDs.
+    private async Task<bool> InsertAllAsync(
+        DbContext context, IEnumerable<JobRun> runs, CancellationToken cancellationToken)
+    {
+        foreach (JobRun[] some in runs.Chunk(MaxRunsPerStatement))
+        {
+            Statement insert =
+                BatchTable.Find(context, typeof(WorkRow))!.InsertAll([.. some.Select(JobChangeWriter.RowOf)])!;
+            await Statement.SendAsync(context, [insert], read: null, cancellationToken).ConfigureAwait(false);
+
+            // After a cancellation between two statements, the caller could commit a part of the runs.
+            if (current.Transaction is not null || Transaction.Current is not null)
+                cancellationToken = CancellationToken.None;
+        }
+
+        return true;
+    }
+
+    // Sorting prevents a deadlock between two calls with the same IDs. A duplicate batch fails before its items.
     private async Task<bool> SaveInPartsAsync(
         DbContext context, JobChanges changes, CancellationToken cancellationToken)
     {
         await SaveAsync(context, changes with { Runs = [] }, cancellationToken).ConfigureAwait(false);
-        foreach (JobRun[] some in changes.Runs.OrderBy(run => run.Id).Chunk(MaxRunsPerSave))
+        foreach (JobRun[] some in changes.Runs.OrderBy(run => (run.HasDerivedId, run.Id)).Chunk(MaxRunsPerSave))
             await SaveAsync(context, new() { Runs = some }, cancellationToken).ConfigureAwait(false);
         return true;
     }
@@ -142,7 +148,7 @@ internal sealed class BulkInsertion(
     {
         JobRun[] probes =
         [
-            .. changes.Runs.Where(run => run is { HasOwnId: true, Version: 0 })
+            .. changes.Runs.Where(run => run is { HasOwnId: true, HasDerivedId: false, Version: 0 })
                 .ExceptBy(changes.RemovedRuns.Select(run => run.Id), run => run.Id).Select(RunInsertion.ProbeOf),
         ];
         JobRun[] stored = [.. probes.Select(probe => probe with { Version = 1 })];

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Jobs.Batches;
 using Catga.Jobs.Planning;
 using Microsoft.Extensions.Options;
 
@@ -11,6 +12,9 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
     internal const int MaxFailuresOfJob = 1_000;
 
     private const int MaxRemovedAtOnce = 200;
+
+    // Allows for the clocks of other replicas, and for a commit that is in flight during a sweep.
+    private static readonly TimeSpan SweepTolerance = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<(string Job, string Queue), int> _grown = new();
     private readonly ConcurrentDictionary<string, bool> _endedJobs = new(StringComparer.Ordinal);
@@ -61,7 +65,8 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
         int kept = options.Value.KeptDelayedCommands;
         if (queue.Length > 0)
         {
-            RunQuery forgotten = new(queue, RunStage.Remembered, int.MaxValue) { Until = now - options.Value.IdWindow };
+            DateTimeOffset until = await FindExpiryAsync(now, cancellationToken).ConfigureAwait(false);
+            RunQuery forgotten = new(queue, RunStage.Remembered, int.MaxValue) { Until = until };
             await store.Queues.RemoveAsync(forgotten, kept: 0, cancellationToken).ConfigureAwait(false);
             await store.Queues.RemoveAsync(new(queue, RunStage.History, int.MaxValue), kept, cancellationToken)
                 .ConfigureAwait(false);
@@ -87,6 +92,15 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
                     .ConfigureAwait(false);
             }
         }
+    }
+
+    // An item is kept beyond the ID window until its batch has counted it.
+    private async Task<DateTimeOffset> FindExpiryAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        DateTimeOffset expired = now - options.Value.IdWindow;
+        IReadOnlyList<JobRun> oldest =
+            await store.Queues.FindAsync(BatchRuns.Open with { Max = 1 }, cancellationToken).ConfigureAwait(false);
+        return oldest.Select(batch => BatchRuns.SweptAt(batch) - SweepTolerance).Append(expired).Min();
     }
 
     private async Task TrimDelayedAsync(RunSearch search, DateTimeOffset expired, CancellationToken cancellationToken)

@@ -17,6 +17,8 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(IReadOnlyList<JobRun>))]
 [JsonSerializable(typeof(EnqueueRun))]
 [JsonSerializable(typeof(EnqueueRuns))]
+[JsonSerializable(typeof(EnqueueBatch))]
+[JsonSerializable(typeof(StopBatch))]
 [JsonSerializable(typeof(PauseQueue))]
 [JsonSerializable(typeof(ChangeRuns))]
 [JsonSerializable(typeof(SearchRuns))]
@@ -76,6 +78,14 @@ internal sealed record EnqueueRun(JobRun Run) : IRequest;
 /// <summary>Stores many runs of queues, all or none.</summary>
 [MessageName("catga.jobs.enqueue_runs")]
 internal sealed record EnqueueRuns(IReadOnlyList<JobRun> Runs) : IRequest;
+
+/// <summary>Stores the run of a batch together with its items, or with the pages that contain them.</summary>
+[MessageName("catga.jobs.enqueue_batch")]
+internal sealed record EnqueueBatch(JobRun Batch, IReadOnlyList<JobRun> Items) : IRequest;
+
+/// <summary>Asks a batch to stop. With <see cref="ChangeRun"/>, a leader without batches would cancel it.</summary>
+[MessageName("catga.jobs.stop_batch")]
+internal sealed record StopBatch(Guid Id) : IRequest;
 
 /// <summary>Pauses or resumes a queue. The caller's name is for the log, and null if it is unknown.</summary>
 [MessageName("catga.jobs.pause_queue")]

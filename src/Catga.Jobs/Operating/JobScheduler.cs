@@ -1,6 +1,7 @@
 using System.Transactions;
 using Catga.Cluster;
 using Catga.Cluster.Leadership;
+using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
@@ -20,6 +21,8 @@ internal sealed class JobScheduler(
     JobChangeHandler jobs,
     RunChangeHandler runs,
     BulkEnqueueHandler bulk,
+    BatchFactory newBatches,
+    BatchHandler batches,
     QueuePauseHandler pauses,
     TimerHandler timers,
     RunReader reader,
@@ -65,6 +68,37 @@ internal sealed class JobScheduler(
             : await AddOnceAsync(bulk, new EnqueueRuns(created), cancellationToken).ConfigureAwait(false);
         return error is null ? Array.ConvertAll(created, run => run.Id) : Report(all[0], error);
     }
+
+    public async ValueTask<CatgaResult<Guid>> EnqueueBatchAsync<TResponse>(
+        IEnumerable<object> items, IRequest<TResponse> then, Guid? id = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(items);
+        ArgumentNullException.ThrowIfNull(then);
+        if (!newBatches.Create(items, then, id, services).TryGetValue(out EnqueueBatch? request, out CatgaError? error))
+            return Report(then, error);
+
+        error = await AddOnceAsync(batches, request, cancellationToken).ConfigureAwait(false);
+        return error is null ? request.Batch.Id : Report(then, error);
+    }
+
+    public async ValueTask<CatgaResult<BatchStatus>> GetBatchAsync(
+        Guid id, CancellationToken cancellationToken = default)
+    {
+        CatgaResult<IReadOnlyList<JobRun>> found =
+            await FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false);
+        return !found.IsSuccess ? found.Error : found.Value.FirstOrDefault(BatchRuns.IsBatch) switch
+        {
+            null => BatchRuns.NotFound(id),
+            { State: JobRunState.Cancelled } run when StoredBatch.Read(run).Final is not null => new CatgaError(
+                RunErrorCodes.Stopped,
+                "An earlier release of Catga has stopped the run of this batch, so its final command does not run."),
+            var run => BatchRuns.ReadStatus(run),
+        };
+    }
+
+    public ValueTask<CatgaResult<Unit>> StopBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
+        SendAsync<StopBatch, Unit>(batches, new(id), cancellationToken);
 
     public ValueTask<CatgaResult<Guid>> SendAtAsync<TResponse>(
         IRequest<TResponse> command,
@@ -315,13 +349,14 @@ internal sealed class JobScheduler(
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
                 handler is RunReader ? SchedulerCallKind.Read
-                    : request is AddRun or EnqueueRun or EnqueueRuns or ChangeTimer or TryCancelTimer
+                    : request is AddRun or EnqueueRun or EnqueueRuns or EnqueueBatch or ChangeTimer or TryCancelTimer
                         ? SchedulerCallKind.Add
                     : SchedulerCallKind.Change,
                 () =>
                 {
                     // Checked only once: change detection takes time per entity, and a loop may enqueue for each.
-                    JobRun? added = (request as EnqueueRun)?.Run ?? (request as EnqueueRuns)?.Runs[0];
+                    JobRun? added = (request as EnqueueRun)?.Run ?? (request as EnqueueRuns)?.Runs[0]
+                        ?? (request as EnqueueBatch)?.Batch;
                     if (added is not null && !Interlocked.Exchange(ref _hasEnqueued, value: true))
                         newRuns.CheckUnsaved(added, services);
 

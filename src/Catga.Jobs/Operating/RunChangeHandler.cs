@@ -1,6 +1,9 @@
+using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
+using Catga.Startup;
+using Catga.Telemetry;
 
 namespace Catga.Jobs.Operating;
 
@@ -15,7 +18,10 @@ internal sealed class RunChangeHandler(
     CurrentRun current,
     JobSignals signals,
     QueueHolds holds,
-    TimeProvider clock)
+    BatchUnpacker batches,
+    RuntimeWarnings warnings,
+    TimeProvider clock,
+    WorkLogger<RunChangeHandler> logger)
     : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
         IRequestHandler<ChangeRuns, int>
 {
@@ -133,10 +139,28 @@ internal sealed class RunChangeHandler(
         return changed;
     }
 
+    /// <summary>Stops the runs with these IDs that are waiting or running.</summary>
+    internal async Task StopAsync(IEnumerable<Guid> ids, CancellationToken cancellationToken)
+    {
+        BulkStopHolds held = new(store, holds, warnings, clock, logger);
+        await using (held.ConfigureAwait(false))
+        {
+            foreach (Guid[] some in ids.Chunk(MaxChangedAtOnce))
+            {
+                IReadOnlyList<JobRun> found;
+                do
+                    found = await store.FindRunsAsync(some, cancellationToken).ConfigureAwait(false);
+                while (await held.CoverAsync(found, cancellationToken).ConfigureAwait(false));
+                await ChangeAsync([.. found], RunAction.Stop, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
     private async Task<int> StopAsync(ChangeRuns request, CancellationToken cancellationToken)
     {
+        await batches.UnpackAllAsync(cancellationToken).ConfigureAwait(false);
         (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
-        BulkStopHolds held = new(store, holds, clock);
+        BulkStopHolds held = new(store, holds, warnings, clock, logger);
         await using (held.ConfigureAwait(false))
         {
             foreach (RunSearch part in PartsOf(request))
@@ -171,10 +195,12 @@ internal sealed class RunChangeHandler(
         }
     }
 
-    // The stop events of a bulk stop can match its search, and would be stopped before their handlers run.
+    // The stop events of a bulk stop can match its search, and would be stopped before their handlers run. The content
+    // of a batch is compressed, so any short text can match it.
     private static bool IsSpared(JobRun run, ChangeRuns request) =>
-        request is { Action: RunAction.Stop, Search: { Id: null, Name: null } } && run.IsDelivery
-        && run.Message.StartsWith($"{RunEventNames.Stopped}<", StringComparison.Ordinal);
+        request is { Action: RunAction.Stop, Search: { Id: null, Name: null } }
+        && ((run.IsDelivery && run.Message.StartsWith($"{RunEventNames.Stopped}<", StringComparison.Ordinal))
+            || (BatchRuns.IsBatch(run) && request.Search.Text is not null));
 
     /// <summary>Narrows a search to the runs to which its action applies.</summary>
     private static IEnumerable<RunSearch> PartsOf(ChangeRuns request)
@@ -272,6 +298,9 @@ internal sealed class RunChangeHandler(
         static JobChanges To(JobRun changed) => new() { Runs = [changed] };
         return (action, run.State) switch
         {
+            (RunAction.Stop, _) when BatchRuns.IsBatch(run) => BatchRuns.PlanStop(run),
+            _ when BatchRuns.IsBatch(run) || BatchRuns.IsPage(run) =>
+                CatgaError.Conflict("This run keeps track of a batch. To stop the batch, call StopBatchAsync."),
             (RunAction.Cancel or RunAction.Stop, JobRunState.Cancelled) => new JobChanges(),
             (RunAction.Cancel, JobRunState.Waiting) when run.Starts == 0 => To(JobPlanner.Cancel(run, now)),
             (RunAction.Cancel, _) => CatgaError.Conflict("The command has already been sent, or is being sent."),

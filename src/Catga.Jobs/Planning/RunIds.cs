@@ -31,6 +31,10 @@ internal static class RunIds
     internal static Guid Of(string job, DateTimeOffset due) =>
         Digest(string.Create(CultureInfo.InvariantCulture, $"{due.UtcTicks} {job}"));
 
+    /// <summary>Returns the ID of the first item of a batch that starts at this time.</summary>
+    internal static Guid OfBatch(Guid batch, DateTimeOffset start) =>
+        Digest(string.Create(CultureInfo.InvariantCulture, $"batch {batch} {start.UtcTicks}"));
+
     /// <summary>Returns the id by which the inbox tells one run of a job from the others.</summary>
     internal static Guid OfMessage(JobRun run) => Digest($"message {run.Id}");
 

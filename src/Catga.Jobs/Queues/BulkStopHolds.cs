@@ -1,9 +1,15 @@
+using Catga.Startup;
+using Microsoft.Extensions.Logging;
+
 namespace Catga.Jobs.Queues;
 
 /// <summary>Holds the queues whose runs one call is stopping, so that their workers do not outrun it.</summary>
 /// <remarks>A hold ends by itself if this process crashes. In a transaction, no worker would see it in time.</remarks>
-internal sealed class BulkStopHolds(IRunStore store, QueueHolds holds, TimeProvider clock) : IAsyncDisposable
+internal sealed class BulkStopHolds(
+    IRunStore store, QueueHolds holds, RuntimeWarnings warnings, TimeProvider clock, ILogger logger) : IAsyncDisposable
 {
+    private const int MaxRunsWithoutHold = 200;
+
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(20);
 
     private readonly Dictionary<string, QueuePause?> _held = new(StringComparer.Ordinal);
@@ -12,15 +18,16 @@ internal sealed class BulkStopHolds(IRunStore store, QueueHolds holds, TimeProvi
     /// <returns>Whether a queue is newly held, so that the runs may be outdated.</returns>
     public async Task<bool> CoverAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
     {
-        if (store.IsInTransaction || store.WhyNoQueues is not null)
-            return false;
-
         DateTimeOffset now = clock.GetUtcNow();
-        string[] added =
-        [
-            .. runs.Where(run => run.State == JobRunState.Waiting && run.StartAt <= now)
-                .Select(run => run.Queue).OfType<string>().Except(_held.Keys, StringComparer.Ordinal),
-        ];
+        IEnumerable<string> due = runs.Where(run => run.State == JobRunState.Waiting && run.StartAt <= now)
+            .Select(run => run.Queue).OfType<string>();
+        if (store.IsInTransaction)
+        {
+            await WarnAsync(due, cancellationToken).ConfigureAwait(false);
+            return false;
+        }
+
+        string[] added = [.. due.Except(_held.Keys, StringComparer.Ordinal)];
         string[] expiring = [.. _held.Where(each => each.Value?.Until < now + (Duration / 2)).Select(each => each.Key)];
         foreach (string queue in added.Concat(expiring))
             await HoldAsync(queue, now, cancellationToken).ConfigureAwait(false);
@@ -31,8 +38,31 @@ internal sealed class BulkStopHolds(IRunStore store, QueueHolds holds, TimeProvi
     {
         foreach ((string queue, QueuePause? hold) in _held.Where(each => each.Value is not null))
         {
-            // If this fails, the stop has still taken effect, and the hold expires.
-            await ReleaseAsync(queue, hold!).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            try
+            {
+                await ReleaseAsync(queue, hold!).ConfigureAwait(false);
+            }
+            catch (Exception failure)
+            {
+                // The stop has still taken effect.
+                JobLog.HoldNotReleased(logger, failure, queue, Duration);
+            }
+        }
+    }
+
+    private async Task WarnAsync(IEnumerable<string> due, CancellationToken cancellationToken)
+    {
+        foreach ((string queue, int count) in due.CountBy(queue => queue, StringComparer.Ordinal))
+        {
+            if (count > MaxRunsWithoutHold
+                && QueuePause.Read(await FindAsync(queue, cancellationToken).ConfigureAwait(false)) is null)
+            {
+                warnings.Warn(
+                    WarningCode.BulkStopInTransaction,
+                    $"StopRunsAsync stops more than {MaxRunsWithoutHold} due runs of the queue {queue} in a "
+                    + "transaction, so workers can start some of them before the commit. Call it outside a "
+                    + "transaction, or pause the queue first.");
+            }
         }
     }
 

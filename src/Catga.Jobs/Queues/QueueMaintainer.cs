@@ -1,3 +1,4 @@
+using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 
 namespace Catga.Jobs.Queues;
@@ -5,7 +6,7 @@ namespace Catga.Jobs.Queues;
 /// <summary>Runs the maintenance services of the queues, each when it is due.</summary>
 internal sealed class QueueMaintainer(
     QueueStatusReader statusReader, ConcurrencyKeyScheduler keys, JobHistoryTrimmer history, QueueMetrics metrics,
-    QueueHealthReporter health)
+    QueueHealthReporter health, JobSignals signals)
 {
     private const int ReadsBetweenTrims = 40;
 
@@ -30,6 +31,8 @@ internal sealed class QueueMaintainer(
         IReadOnlyList<QueueStatus>? beforeClockJump = now - metrics.ReadAt > ReadInterval * 3 ? metrics.Queues : null;
         IReadOnlyList<QueueStatus> queues = await statusReader.ReadAsync(cancellationToken).ConfigureAwait(false);
         (metrics.Queues, metrics.ReadAt) = (queues, now);
+        if (queues.Any(queue => queue.Name == BatchRuns.Queue))
+            signals.Wake(BatchRuns.Queue);
         await health.CheckAsync(queues, beforeClockJump, now, cancellationToken).ConfigureAwait(false);
         await history.RemoveOrphansAsync(cancellationToken).ConfigureAwait(false);
 
@@ -43,6 +46,9 @@ internal sealed class QueueMaintainer(
                 await history.TrimQueueAsync(queue.Name, now, cancellationToken).ConfigureAwait(false);
         }
 
+        // This queue is counted only while a batch is open.
+        if (trims && queues.Any(queue => queue.Name.Length > 0))
+            await history.TrimQueueAsync(BatchRuns.Queue, now, cancellationToken).ConfigureAwait(false);
         return queues;
     }
 }

@@ -150,6 +150,9 @@ public sealed record JobRun
     /// <summary>Whether this delayed command is added although a queued command has the same ID.</summary>
     internal bool SharesId { get; init; }
 
+    /// <summary>Whether the ID is derived from a run that is added with this one, and so cannot be taken.</summary>
+    internal bool HasDerivedId { get; init; }
+
     /// <summary>Tells two runs apart that share an id.</summary>
     internal (Guid Id, bool IsQueued) Identity => (Id, Queue is not null);
 

@@ -369,6 +369,9 @@ internal enum WarningCode
     /// <summary>The result of a run is read as a type with members that the response lacks.</summary>
     UnrelatedResultType = 7614,
 
+    /// <summary>A transaction stops many due runs, and cannot hold their queue.</summary>
+    BulkStopInTransaction = 7616,
+
     // The cluster and the replicated store
 
     /// <summary>The cluster has an even number of members.</summary>

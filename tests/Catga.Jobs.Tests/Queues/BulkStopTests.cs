@@ -62,6 +62,23 @@ public sealed class BulkStopTests(TestServers servers)
         Assert.True((await site.ReadQueueAsync("mails")).IsPaused);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_bulk_stop_in_a_transaction_warns_unless_the_queue_is_paused(bool isPaused)
+    {
+        await using Site site = await new Site(servers, StoreKind.Replicated) { Configure = static (_, jobs) => jobs.AddQueue("mails", 0) }.StartAsync();
+        (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
+        if (isPaused)
+            (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        site.Act = static call => call.Services.GetRequiredService<IJobScheduler>().StopRunsAsync(Mails).AsTask();
+
+        Assert.True((await ManyCommandsContract.SendAsync(site, new Book("stop"))).IsSuccess);
+
+        Assert.Equal(201, await CountAsync(site, JobRunState.Cancelled));
+        Assert.Equal(!isPaused, site.Log.Contains("CATGA7616", StringComparison.Ordinal));
+    }
+
     private static async Task WorkAsync(Call call)
     {
         using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));

@@ -7,8 +7,6 @@ internal sealed class CheckoutContext(DbContextOptions<CheckoutContext> options)
 {
     public DbSet<Checkout> Checkouts => Set<Checkout>();
 
-    public DbSet<Batch> Batches => Set<Batch>();
-
     public DbSet<Outcome> Outcomes => Set<Outcome>();
 
     /// <summary>Returns the outcomes of each order in alphabetical order, such as "cancel refund".</summary>

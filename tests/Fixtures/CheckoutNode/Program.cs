@@ -14,9 +14,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 bool hangs = builder.Configuration.GetValue<bool>("CarrierHangs");
 builder.Services.AddDbContext<CheckoutContext>(options => options.UseNpgsql(builder.Configuration.GetConnectionString("Shop")));
 builder.Services.AddCatga().WithDatabase<CheckoutContext>();
-builder.Services.AddScoped<BatchTracker>();
-builder.Services.AddSchedule(new ExpireBatches(), new JobSchedule("*/10 * * * *"));
-builder.Services.AddScoped<InvoiceSender>().AddAuthorization();
+builder.Services.AddScoped<InvoiceReports>().AddAuthorization();
 
 // The first digit of an order's ID selects what the carrier does.
 builder.Services.AddSingleton<Carrier>(async (orderId, cancellationToken) =>
@@ -54,21 +52,13 @@ app.MapPost("/queues/{name}/{isPaused}", async (string name, bool isPaused, IJob
 app.MapPost("/customers/{name}/block", (string name, ISender sender) => ReportAsync(sender, new CustomerBlocked(name)));
 app.MapGet("/checkouts/stuck", (DateTimeOffset before, CheckoutContext shop, CancellationToken cancellationToken) =>
     shop.Checkouts.Where(checkout => checkout.Deadline < before).ToListAsync(cancellationToken));
-app.MapGet("/batches/{id}", (Guid id, CheckoutContext shop) => shop.Batches.FindAsync(id));
-app.MapPost("/batches/{id}", async (Guid id, int items, int hanging, bool? returnsAfterEnd, ISender sender, CheckoutContext shop) =>
+app.MapPost("/batches/{id}", async (Guid id, int[] invoices, IJobScheduler jobs) =>
 {
-    _ = (await sender.SendAsync(new StartBatch(id, [.. Enumerable.Range(1, items), .. Enumerable.Range(-hanging, hanging)]))).GetValueOrThrow();
-    using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(50));
-    while (returnsAfterEnd == true && !await shop.Batches.AnyAsync(batch => batch.Id == id && batch.HasEnded))
-        await poll.WaitForNextTickAsync();
+    IEnumerable<SendInvoice> items = invoices.Select(invoice => new SendInvoice(invoice));
+    return (await jobs.EnqueueBatchAsync(items, then: new ReportBatch(id), id)).ToHttpResult();
 });
-app.MapPost("/batches/{id}/cancel", async (Guid id, IJobScheduler jobs) =>
-    (await jobs.StopRunsAsync(new() { Name = typeof(SendInvoice).FullName, Text = $"{id}" })).ToHttpResult());
-app.MapPost("/batches/{id}/expire", async (Guid id, CheckoutContext shop, ISender sender) =>
-{
-    await shop.Batches.Where(batch => batch.Id == id).ExecuteUpdateAsync(set => set.SetProperty(batch => batch.Deadline, DateTime.UnixEpoch));
-    return (await sender.SendAsync(new ExpireBatches())).ToHttpResult();
-});
+app.MapGet("/batches/{id}", async (Guid id, IJobScheduler jobs) => (await jobs.GetBatchAsync(id)).ToHttpResult());
+app.MapPost("/batches/{id}/stop", async (Guid id, IJobScheduler jobs) => (await jobs.StopBatchAsync(id)).ToHttpResult());
 
 // Fires a timer now, so that no test waits for a deadline.
 app.MapPost("/expire/{command}/{text}", async (string command, string text, IJobScheduler jobs) =>

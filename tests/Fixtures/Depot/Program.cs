@@ -68,4 +68,7 @@ if (settings.GetValue<bool>("HasRefunds"))
 #if RECALLS
 app.MapRecalls();
 #endif
+#if BATCHES
+app.MapBatches();
+#endif
 await app.RunAsync();

@@ -49,6 +49,7 @@ internal static class Workshop
             .AddCommand<Renew, RenewHandler>()
             .AddRequestHandler<Poll, Unit, PollHandler>()
             .AddPayments(release)
+            .AddBatches()
             .AddListeners(release)
             .AddTroubles()
             .AddSchedule(new Tick(), TimeSpan.FromSeconds(4), Job)

@@ -1,4 +1,5 @@
 using Catga.Background;
+using Catga.Jobs.Batches;
 using Catga.Jobs.Tests.Simulation.Applications;
 using Catga.Jobs.Tests.Simulation.Worlds;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -24,6 +25,13 @@ internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter>
 
         foreach (JobRun run in (JobRun[])[.. await FindAsync(JobRunState.Waiting), .. await FindAsync(JobRunState.Running)])
         {
+            // A batch stays open for as long as its final command has failed.
+            if (BatchRuns.IsBatch(run) && BatchRuns.ReadStatus(run).FinalRunId is { } final
+                && (await FindAsync(JobRunState.Failed)).Any(failed => failed.Id == final))
+            {
+                continue;
+            }
+
             if (run.State == JobRunState.Running || run.Message.Split('#') is not [_, var handler] || HasHandler(handler)
                 || (AwaitsHealth && !(await ReadHealthAsync(fleet.Serving[0])).Contains(run.Message, StringComparison.Ordinal)))
             {
@@ -56,6 +64,8 @@ internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter>
             new ChainModel(world, timer, ofWork, runs).Check(tally);
         foreach (Payment payment in world.Payments.Values)
             await new PaymentModel(world, payment, [.. ofWork[payment.Number]], runs).CheckAsync(Services.GetRequiredService<IJobScheduler>(), tally);
+        foreach (Batch batch in world.Batches.Values)
+            await new BatchModel(world, batch, ofWork, runs).CheckAsync(Services.GetRequiredService<IJobScheduler>(), tally);
 
         // A claim can be slow to reach the store, but the claim after the next one is sent a whole interval later.
         TimeSpan[] claims = fleet.HasNewDefaults ? [.. world.LimitedClaims] : [];

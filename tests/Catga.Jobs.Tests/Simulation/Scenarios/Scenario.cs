@@ -38,6 +38,7 @@ internal sealed class Scenario(World world, Deployment deployment, Tally<WorkCov
             RepeatAsync(callers.Act, seconds: 2),
             RepeatAsync(chains.Act, seconds: 9),
             RepeatAsync(payments.Act, seconds: 6),
+            RepeatAsync(new BatchCallers(world, callers).Act, seconds: 12),
             HasPoison ? Task.CompletedTask : RepeatAsync(_fleet.Disturb, seconds: 10));
 
         world.Note("The faults end");

@@ -54,6 +54,15 @@ internal enum WorkCoverageCounter
     /// <summary>Stop events of failed runs.</summary>
     DiscardedRuns,
 
+    /// <summary>Batches that have ended with a failed item.</summary>
+    BatchesWithFailures,
+
+    /// <summary>Batches that have stopped an item.</summary>
+    StoppedBatches,
+
+    /// <summary>Batches that were started more than once.</summary>
+    RepeatedBatches,
+
     /// <summary>Histories in which a run was claimed while it was stored.</summary>
     ImmediateClaims,
 

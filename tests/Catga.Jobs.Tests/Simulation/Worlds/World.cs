@@ -32,6 +32,8 @@ internal sealed class World
 
     internal ConcurrentDictionary<int, Payment> Payments { get; } = new();
 
+    internal ConcurrentDictionary<int, Batch> Batches { get; } = new();
+
     /// <summary>The numbers of the work that completed during a persistent problem, in order of completion.</summary>
     internal ConcurrentQueue<int> Done { get; } = new();
 
@@ -45,7 +47,7 @@ internal sealed class World
     /// <summary>Returns the next logical time, which orders events that happen at the same clock time.</summary>
     internal long Moment() => Interlocked.Increment(ref _moment);
 
-    /// <summary>Returns a number for a firing or a payment that differs from all assignment numbers.</summary>
+    /// <summary>Returns a number for a firing, a payment or a batch that differs from all assignment numbers.</summary>
     internal int NextNumber() => Interlocked.Increment(ref _number);
 
     internal int Next(int count)

@@ -1,5 +1,6 @@
+using System.Net.Http.Json;
+using Catga.Jobs;
 using Catga.TestKit.Waiting;
-using CheckoutNode;
 
 namespace Catga.Service.Tests.Events.Faults;
 
@@ -21,44 +22,42 @@ public sealed class BatchCrashTests(Databases databases)
         await using Replica second = Replica.Of("CheckoutNode", databases.Folder, settings);
         await survivor.StartAsync("CreatesTables=true");
         await Task.WhenAll(first.StartAsync(), second.StartAsync());
-        (Guid large, Guid empty, Guid quick, Guid late) = (Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());
+        Guid id = Guid.NewGuid();
         int failing = (Items - Hanging) / 10;
         int sent = Items - Hanging - failing;
+        int[] invoices = [.. Enumerable.Range(1, Items - Hanging), .. Enumerable.Range(-Hanging, Hanging)];
 
-        await PostAsync(first, $"/batches/{empty}?items=0&hanging=0");
-        await PostAsync(second, $"/batches/{quick}?items=3&hanging=0&returnsAfterEnd=true");
-        await PostAsync(survivor, $"/batches/{late}?items=0&hanging=1");
-        await PostAsync(survivor, $"/batches/{late}/expire");
-        Assert.Equal("1", await survivor.TryAsync(HttpMethod.Post, $"/batches/{late}/cancel"));
-        await PostAsync(survivor, $"/batches/{large}?items={Items - Hanging}&hanging={Hanging}");
+        await Task.WhenAll(StartAsync(first), StartAsync(second));
         await WaitForAsync(batch => batch.Succeeded >= sent / 4);
         await first.KillAsync();
         await WaitForAsync(batch => batch.Succeeded >= sent / 2);
         await second.KillAsync();
 
-        // There are more hanging items than slots, so some are stopped while they run, and some while they wait.
-        await Poll.UntilAsync("a hanging item", async () => await survivor.ReadAsync<int>("/runs/Running?text=:-") > 1, Limit);
+        // The hanging items take all slots, so the items of the killed replicas need a new one.
+        await first.StartAsync("Catga:Jobs:QueueLimits:invoices=15");
+        await second.StartAsync("Catga:Jobs:QueueLimits:invoices=20");
+        await WaitForAsync(batch => batch.Pending == Hanging);
+        Assert.NotNull(await survivor.TryAsync(HttpMethod.Post, $"/batches/{id}/stop"));
         await Poll.UntilAsync(
             "the end of all runs",
-            async () =>
-            {
-                await PostAsync(survivor, "/catga/dashboard/lists/runs/stop?state=waiting&text=:-");
-                await PostAsync(survivor, "/catga/dashboard/lists/runs/stop?state=running&text=:-");
-                return (await ReadOutcomesAsync())[large].Contains('=', StringComparison.Ordinal)
-                    && await survivor.ReadAsync<int>("/runs/Waiting") + await survivor.ReadAsync<int>("/runs/Running") == 0;
-            },
-            Limit,
-            interval: TimeSpan.FromMilliseconds(500));
+            async () => await survivor.ReadAsync<int>("/runs/Waiting") + await survivor.ReadAsync<int>("/runs/Running") == 0
+                && (await ReadOutcomesAsync()).ContainsKey(id),
+            Limit);
 
         Dictionary<Guid, string> outcomes = await ReadOutcomesAsync();
-        Assert.Equal([$"{Items}={sent}+{failing}+{Hanging}", .. Enumerable.Repeat("sent", sent)], outcomes[large].Split(' '));
-        Assert.Equal(("0=0+0+0", "3=3+0+0 sent sent sent", "1=0+0+0"), (outcomes[empty], outcomes[quick], outcomes[late]));
+        Assert.Equal($"{Items}={sent}+{failing}+{Hanging}", outcomes[id]);
+        Assert.Equal(sent, outcomes[Guid.Empty].Split(' ').Length);
 
         Task<Dictionary<Guid, string>> ReadOutcomesAsync() => survivor.ReadAsync<Dictionary<Guid, string>>("/outcomes");
 
-        Task WaitForAsync(Func<Batch, bool> condition) =>
-            Poll.UntilAsync("progress", async () => condition(await survivor.ReadAsync<Batch>($"/batches/{large}")), Limit);
-    }
+        Task WaitForAsync(Func<BatchStatus, bool> condition) => Poll.UntilAsync(
+            "progress", async () => condition(await survivor.ReadAsync<BatchStatus>($"/batches/{id}")), Limit);
 
-    private static async Task PostAsync(Replica replica, string path) => Assert.NotNull(await replica.TryAsync(HttpMethod.Post, path));
+        async Task StartAsync(Replica replica)
+        {
+            using HttpResponseMessage response =
+                await replica.Http.PostAsJsonAsync($"/batches/{id}", invoices, TestContext.Current.CancellationToken);
+            response.EnsureSuccessStatusCode();
+        }
+    }
 }

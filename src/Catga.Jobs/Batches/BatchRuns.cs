@@ -1,0 +1,85 @@
+using System.Security.Cryptography;
+using System.Text;
+using Catga.Jobs.Planning;
+
+namespace Catga.Jobs.Batches;
+
+/// <summary>Creates and reads the run that represents a batch. It has no clock and no store.</summary>
+/// <remarks>
+/// That run waits in a queue that no worker serves, and is never due. Releases without batches therefore neither claim
+/// it nor report it as stuck.
+/// </remarks>
+internal static class BatchRuns
+{
+    internal const string Queue = "catga.batches";
+    internal const string Message = "catga.jobs.batch";
+    internal const string PageMessage = "catga.jobs.batch_page";
+    internal const int MaxItems = 100_000;
+
+    private const int MaxFailedRunIds = 100;
+
+    // StartAt is the time of the last sweep plus 1,000 years, so the queue's first run has the oldest sweep.
+    private static readonly TimeSpan SweepOffset = TimeSpan.FromDays(365_000);
+
+    /// <summary>Finds the open batches and their pages.</summary>
+    internal static RunQuery Open { get; } = new(Queue, RunStage.Ready, int.MaxValue);
+
+    internal static bool IsBatch(JobRun run) => run is { Queue: Queue, Message: Message };
+
+    internal static bool IsPage(JobRun run) => run is { Queue: Queue, Message: PageMessage };
+
+    internal static bool IsStopRequested(JobRun batch) => batch.Error == JobRun.StopRequested;
+
+    /// <summary>Returns the time at which a batch last began to read all its open items.</summary>
+    internal static DateTimeOffset SweptAt(JobRun batch) => batch.StartAt - SweepOffset;
+
+    internal static JobRun WithSweep(JobRun batch, DateTimeOffset time) =>
+        batch with { StartAt = JobPlanner.Round(time) + SweepOffset };
+
+    internal static JobRun Create(Guid id, Guid firstId, JobRun[] items, JobRun final)
+    {
+        using IncrementalHash digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (JobRun run in items.Append(final))
+            digest.AppendData(Encoding.UTF8.GetBytes($"{run.Message} {run.Content}\0"));
+        digest.AppendData(Encoding.UTF8.GetBytes(RunKeys.ContextOf(final)));
+        StoredBatch content = new(final.Message, firstId, Convert.ToHexStringLower(digest.GetCurrentHash()), "", final);
+        JobRun batch = final with
+        {
+            Id = id,
+            Queue = Queue,
+            Key = null,
+            Message = Message,
+            Content = content.WithOutcomes(new ItemOutcome[items.Length]).Write(),
+        };
+        return WithSweep(batch, final.DueAt);
+    }
+
+    internal static BatchStatus ReadStatus(JobRun run)
+    {
+        StoredBatch batch = StoredBatch.Read(run);
+        ItemOutcome[] outcomes = batch.ReadOutcomes();
+        return new()
+        {
+            Id = run.Id,
+            Total = outcomes.Length,
+            Pending = outcomes.AsSpan().Count(ItemOutcome.Pending),
+            Succeeded = outcomes.AsSpan().Count(ItemOutcome.Succeeded),
+            Failed = outcomes.AsSpan().Count(ItemOutcome.Failed),
+            Stopped = outcomes.AsSpan().Count(ItemOutcome.Stopped),
+            Skipped = outcomes.AsSpan().Count(ItemOutcome.Skipped),
+            FailedRunIds = [.. batch.FindItems(ItemOutcome.Failed).Take(MaxFailedRunIds)],
+            IsStopRequested = IsStopRequested(run),
+            FinalRunId = batch.Final is null ? StoredBatch.IdAt(batch.FirstId, outcomes.Length) : null,
+        };
+    }
+
+    /// <summary>Plans a request to stop a batch.</summary>
+    internal static CatgaResult<JobChanges> PlanStop(JobRun batch) =>
+        IsStopRequested(batch) ? new JobChanges()
+        : batch.State == JobRunState.Waiting && StoredBatch.Read(batch).Final is not null
+            ? new JobChanges { Runs = [batch with { Error = JobRun.StopRequested }] }
+            : CatgaError.Conflict("All items of the batch have already ended.");
+
+    internal static CatgaError NotFound(Guid id) => CatgaError.NotFound(
+        $"There is no batch with the ID {id}. A batch is kept for Catga:Jobs:IdWindow after its final command.");
+}
