@@ -47,10 +47,11 @@ internal sealed class StopAnnouncer(
         // An unrecorded parent activity keeps the requests from starting a trace on any node.
         using Activity unrecorded = new Activity(nameof(StopAnnouncer)).Start();
         IClusterCoordinator coordinator = services.GetRequiredService<IClusterCoordinator>();
+
+        // A member that seems disconnected can still send commands. DotNext reports that just after it has resigned.
         await Task.WhenAll(
             from member in coordinator.Members
-            where member is { IsHealthy: true, Endpoint: not RaftClusterConfiguration.NoEndpoint }
-                && member.NodeId != coordinator.NodeId
+            where member.Endpoint != RaftClusterConfiguration.NoEndpoint && member.NodeId != coordinator.NodeId
             select services.GetRequiredService<HttpCommandTransport>()
                 .AnnounceStopAsync(member.Endpoint, cancellationToken)).ConfigureAwait(false);
     }
