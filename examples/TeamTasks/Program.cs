@@ -28,13 +28,13 @@ builder.Services.AddSingleton<ICurrentUser>(provider => provider.GetRequiredServ
 builder.Services.AddSingleton<IInboxCaller>(provider => provider.GetRequiredService<CurrentUser>());
 
 // The nodes find each other in the database, which also elects their leader. One node is enough, and so are two.
-builder.Services.AddCatga().WithDatabase<TeamContext>();
+builder.Services.AddCatga().WithDatabase<TeamContext>().WithSafetyLevel(1);
 builder.Services.Configure<DatabaseEngineOptions>(
     options => options.Lease = builder.Configuration.GetValue("Lease", options.Lease));
 
 // Without a broker, there is no shipping service, and the events of the tasks stay in this application.
 if (builder.Configuration.GetValue<Uri>("RabbitMq") is { } broker)
-    builder.Services.UseRabbitMq(bus => bus.Broker = broker);
+    builder.Services.UseRabbitMq(bus => (bus.Broker, bus.Queue) = (broker, "TeamTasks"));
 
 builder.Services.AddCors();
 if (args.Contains("--otlp"))

@@ -109,6 +109,13 @@ public sealed class EntityFrameworkOptions
     public bool SavesFollowUpChanges { get; set; } = true;
 
     /// <summary>
+    /// Whether CATGA7908, as an error, reads all contexts of a sender, including one that a parallel query is using. If
+    /// false, it reads the same contexts as the warning, which are those that the forwarded request can save.
+    /// </summary>
+    /// <value>Default: true; false from safety level 1.</value>
+    public bool InspectsAllContexts { get; set; } = true;
+
+    /// <summary>
     /// Whether changes to runs and jobs, such as <c>CancelAsync</c>, join a transaction that the application began on
     /// its context. If false, a rollback does not undo these changes. New runs are not affected.
     /// </summary>

@@ -1,5 +1,4 @@
 using FluentValidation;
-using FluentValidation.Results;
 
 namespace Catga.FluentValidation;
 
@@ -36,26 +35,8 @@ public sealed class FluentValidationBehavior<TRequest, TResponse>(IEnumerable<IV
 
     private async ValueTask<CatgaResult<TResponse>> ValidateAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
-        where TNext : struct, INext<TRequest, TResponse>
-    {
-        List<ValidationFailure> failures = [];
-        foreach (IValidator<TRequest> validator in
-            _validators.TakeWhile(_ => failures.Count <= FailureLimit.MaxFailures))
-            failures.AddRange(await FailureLimit.RunAsync(validator, request, cancellationToken).ConfigureAwait(false));
-        if (failures.Count == 0)
-            return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-
-        CatgaError refusal = CatgaError.Invalid(DetailsOf(failures));
-        return failures.Count > FailureLimit.MaxFailures
-            ? refusal with
-                { Message = $"{refusal.Message} Only the first {FailureLimit.MaxFailures} errors are listed." }
-            : refusal;
-    }
-
-    // A rule for the whole request has no property, so the name of the request is used instead.
-    private static Dictionary<string, IReadOnlyList<string>> DetailsOf(List<ValidationFailure> failures) => failures
-        .Take(FailureLimit.MaxFailures)
-        .GroupBy(failure => failure.PropertyName is { Length: > 0 } name ? name : typeof(TRequest).Name)
-        .ToDictionary(
-            field => field.Key, IReadOnlyList<string> (field) => [.. field.Select(failure => failure.ErrorMessage)]);
+        where TNext : struct, INext<TRequest, TResponse> =>
+        await ValidatorRunner.RunAsync(_validators, request, cancellationToken).ConfigureAwait(false) is { } error
+            ? error
+            : await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 }

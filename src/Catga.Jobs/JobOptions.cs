@@ -70,6 +70,13 @@ public sealed class JobOptions
     /// <value>Default: true. The value applies to the runs that this replica starts.</value>
     public bool DetachesTimerRuns { get; set; } = true;
 
+    /// <summary>
+    /// Whether <c>EnqueueAsync</c> and <c>SendAtAsync</c> return <see cref="RunErrorCodes.Failed"/> for the ID of a
+    /// failed run. If false, they succeed as for any duplicate. In both cases, the command does not run again.
+    /// </summary>
+    /// <value>Default: false; true from safety level 1. With the replicated store, the leader's value applies.</value>
+    public bool RefusesIdsOfFailedRuns { get; set; }
+
     internal TimeSpan? ChosenStop { get; private set; }
 
     /// <summary>The host's shutdown timeout. Only the one-call setup can read the actual value.</summary>

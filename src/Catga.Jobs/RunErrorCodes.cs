@@ -12,6 +12,12 @@ public static class RunErrorCodes
     /// <summary>The run was canceled, stopped or skipped.</summary>
     public const string Stopped = "catga.run_stopped";
 
+    /// <summary>
+    /// Nothing was enqueued, because the ID belongs to a failed run. See
+    /// <see cref="JobOptions.RefusesIdsOfFailedRuns"/>.
+    /// </summary>
+    public const string Failed = "catga.run_failed";
+
     /// <summary>The run succeeded, but its response was not stored. The message gives the reason.</summary>
     public const string ResultNotKept = "catga.result_not_kept";
 }

@@ -65,6 +65,7 @@ public static class RabbitMqRegistrationExtensions
         services.AddSingleton<SiblingApplicationBindings>().AddSingleton<IBusQueueIdentity, BusQueueComparer>();
         services.AddSingleton<SharedServiceNameResolver>();
         services.AddSingleton<IStartupCheck, UnusedQueueOptionsCheck>();
+        services.AddSingleton<IStartupCheck, DefaultQueueNameCheck>();
         services.AddSingleton<IStartupCheck, MassTransitExchangeNameCheck>();
         services.AddSingleton<HandlerInvoker>();
         services.AddSingleton<PendingRetryTracker>();

@@ -130,6 +130,9 @@ public sealed class RaftHostOptions
     /// <summary>False if the application has suppressed the warning about a node that is behind the leader.</summary>
     internal bool WarnsOfLag { get; set; } = true;
 
+    /// <summary>False if the application has suppressed the warning about calls from another cluster.</summary>
+    internal bool WarnsOfOtherCluster { get; set; } = true;
+
     /// <summary>
     /// Whether the node expects to be slow for 30 seconds after startup. Tests turn this off to measure nodes as if
     /// they had run for a long time.

@@ -23,7 +23,10 @@ public sealed class CatgaOptions
     /// case-insensitive, and are combined with those in the <c>Catga:WarningsAsErrors</c> setting.
     /// <see cref="NoWarn"/> takes precedence.
     /// </summary>
-    /// <value>Default: empty. An unknown code, or one that can't be an error, causes a warning.</value>
+    /// <value>
+    /// Default: empty, or the codes of the safety level. An unknown code, or one that can't be an error, causes a
+    /// warning.
+    /// </value>
     public IList<string> WarningsAsErrors { get; } = [];
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Reflection;
 using Catga.Messaging;
 using Catga.Startup;
@@ -8,14 +7,14 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Warns if a <c>[JsonIgnore]</c> member has a value at the endpoint, but would arrive empty.</summary>
 internal sealed class IgnoredValueCheck
 {
-    private readonly ConcurrentDictionary<MemberInfo, bool> _checkedMembers = new();
     private readonly SerializationObservers _observers;
-    private readonly IgnoredValueFinder _finder;
+    private readonly LostMemberFinder _finder;
     private readonly RuntimeWarnings _warnings;
+    private readonly Func<MemberInfo, bool> _isExempt;
 
     private IgnoredValueCheck(
         MessageSerializerOptions options, RuntimeWarnings warnings, Func<MemberInfo, bool> isExempt) =>
-        (_observers, _finder, _warnings) = (options.Observers, new(options.Json, isExempt), warnings);
+        (_observers, _finder, _warnings, _isExempt) = (options.Observers, new(options.Json), warnings, isExempt);
 
     /// <summary>Creates the check for an endpoint. Returns null if its warning is suppressed.</summary>
     internal static IgnoredValueCheck? Create(
@@ -27,9 +26,9 @@ internal sealed class IgnoredValueCheck
                 : null;
 
         // Catga sets these members itself, or reports them as IgnoredMember.
-        bool IsExempt(MemberInfo member) => member is PropertyInfo property && member.ReflectedType == command
-            && (isCompletedLater || RequestMember.IsOfIdentity(command, member.Name)
-                || UnserializedMemberDetector.IsSetByServer(property) || IsBound(member.Name));
+        bool IsExempt(MemberInfo member) => LostMemberCheck.IsExempt(member, command)
+            || (member is PropertyInfo && member.ReflectedType == command
+                && (isCompletedLater || IsBound(member.Name)));
 
         bool IsBound(string name) => binder is MemberBinder members && members.Sources.Any(source =>
             source is not (BodySource or DelegateSource { IsAlwaysMissing: true })
@@ -39,39 +38,20 @@ internal sealed class IgnoredValueCheck
     /// <summary>Records which members have a value, and checks them when the command is serialized.</summary>
     internal void Watch(object command)
     {
-        if (Try(() => _finder.FindIn(command)) is { Count: > 0 } members && !members.All(_checkedMembers.ContainsKey))
+        if (_finder.FindIn(command) is { Count: > 0 } members)
             _observers.Add(command, () => Report(members, command.GetType()));
     }
 
-    private void Report(HashSet<MemberInfo> members, Type command)
+    private void Report(HashSet<OmittedMember> members, Type command)
     {
-        foreach (MemberInfo member in members)
+        foreach (OmittedMember lost in members.Where(
+            each => each.IsIgnored && !_isExempt(each.Member) && _finder.ArrivesEmpty(each.Member, command)))
         {
-            if (Try(() => _finder.ArrivesEmpty(member, command)))
-            {
-                _warnings.Warn(
-                    WarningCode.IgnoredValue,
-                    $"{TypeNames.Of(member.DeclaringType!)}.{member.Name} has a value and [JsonIgnore], so it arrives "
-                    + $"empty when {TypeNames.Of(command)} is enqueued or forwarded. Remove [JsonIgnore], and "
-                    + "always set the member where you map the request. If the handler does not need the value, leave "
-                    + "the member empty.");
-            }
-
-            // If the warning is an error, the member stays unchecked, so each such command fails.
-            _checkedMembers[member] = true;
-        }
-    }
-
-    private static T? Try<T>(Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception failure) when (failure is not OutOfMemoryException)
-        {
-            // A type can be unreadable. A check that only warns must not fail a command.
-            return default;
+            _warnings.Warn(
+                WarningCode.IgnoredValue,
+                $"{lost.Name} has a value and [JsonIgnore], so it arrives empty when {TypeNames.Of(command)} is "
+                + "enqueued or forwarded. Remove [JsonIgnore], and always set the member where you map the request. If "
+                + "the handler does not need the value, leave the member empty.");
         }
     }
 }

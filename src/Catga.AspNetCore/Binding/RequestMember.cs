@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Catga.Messaging;
 using Microsoft.AspNetCore.Mvc.ModelBinding;
 
 namespace Catga.AspNetCore.Binding;
@@ -98,10 +99,7 @@ internal sealed class RequestMember
         };
 
     /// <summary>Whether the member belongs to the identity of the message, which clients do not see.</summary>
-    internal static bool IsOfIdentity(Type request, string name) =>
-        typeof(IIdentified).IsAssignableFrom(request)
-        && (name.Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase)
-            || name.Equals(nameof(IIdentified.MayBeRepeated), StringComparison.OrdinalIgnoreCase));
+    internal static bool IsOfIdentity(Type request, string name) => LostMemberCheck.IsOfIdentity(request, name);
 
     internal bool CanBeRead => _member is PropertyInfo { GetMethod: not null } or FieldInfo;
 

@@ -107,8 +107,10 @@ public static class EngineRegistrationExtensions
             .Configure<IOptions<RaftClusterConfiguration>>((host, cluster) => Apply(cluster.Value, host))
             .Configure<IServiceProvider>(static (host, provider) =>
             {
-                host.WarnsOfEvenCount = new WarningFilter(provider).Allows(WarningCode.EvenMemberCount);
-                host.WarnsOfLag = new WarningFilter(provider).Allows(WarningCode.NodeIsLagging);
+                WarningFilter warnings = new(provider);
+                host.WarnsOfEvenCount = warnings.Allows(WarningCode.EvenMemberCount);
+                host.WarnsOfLag = warnings.Allows(WarningCode.NodeIsLagging);
+                host.WarnsOfOtherCluster = warnings.Allows(WarningCode.CalledByOtherCluster);
                 host.DecorateState = state => state is IBuiltInState
                     ? state
                     : new ApplicationState(state, provider.GetRequiredService<ILogger<ApplicationState>>());

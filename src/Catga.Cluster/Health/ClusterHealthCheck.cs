@@ -79,6 +79,8 @@ internal sealed class ClusterHealthCheck(
             ? $"This node is {entries} log entries behind the leader"
         : facts.TryGetValue(TasksNotRunning, out object? names) && IsError(WarningCode.SingletonTaskNotOnLeader)
             ? $"No node runs these singleton tasks, because the leader does not have them: {names}"
+        : engine.Status.IsCalledByOtherCluster && IsError(WarningCode.CalledByOtherCluster)
+            ? "This node runs alone, but another cluster calls it as a member. See event 2025 in its log"
         : null;
 
     private bool IsError(WarningCode code) => new WarningFilter(services).IsError(code);

@@ -105,7 +105,8 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
 
         // An application that refuses such requests relies on the check for every context.
         bool IsRead(DbContext context) => route.SharesContext(context)
-            || (!isAfterSend && routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges));
+            || (!isAfterSend && shared.Options.InspectsAllContexts
+                && routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges));
     }
 
     private bool HasEvents(DbContext context) => shared.Options.DomainEvents.Exists(each => each.HasEvents(context));

@@ -28,6 +28,7 @@ internal sealed class DeclaredJobs
     public DeclaredJobs(
         CommandTargets commands,
         BackgroundHandlerRegistry handlers,
+        LostMemberCheck lostMembers,
         JobDefaults defaults,
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
@@ -53,6 +54,7 @@ internal sealed class DeclaredJobs
             }
 
             string content = Encoding.UTF8.GetString(serializer.Serialize(schedule.Command));
+            lostMembers.CheckEnqueued(schedule.Command);
             Add(handlers.CreateJob(schedule.Name ?? command.RecordedName, command.Name, content, schedule.Schedule));
         }
     }

@@ -88,6 +88,17 @@ internal sealed class DuplicateRunIdPolicy(
         return Unit.Value;
     }
 
+    /// <summary>Rejects a repeat of a failed command, if the application has opted in; otherwise null.</summary>
+    /// <remarks>Bulk calls skip this check, because one failed run would keep all their other commands out.</remarks>
+    internal CatgaError? RefuseFailed(JobRun stored, JobRun run) =>
+        options.Value.RefusesIdsOfFailedRuns && stored.State == JobRunState.Failed && !run.IsDelivery
+        && IsRepeat(stored, run)
+            ? new(
+                RunErrorCodes.Failed,
+                $"The run with the ID {run.Id} has failed, so nothing was enqueued. To run the command again, call "
+                + "RetryRunAsync, or use a new ID.")
+            : null;
+
     private bool IsAboutToBeFree(JobRun stored) => stored.IsStopping && options.Value.ReplacesCancelled != false;
 
     private (WarningCode Code, string Owner)? FindWarning(JobRun stored, JobRun run) => stored switch

@@ -43,7 +43,7 @@ internal sealed class RunChangeHandler(
                 : [];
             JobRun? stored = duplicates.FindOwnerOfId(found, run);
             if (stored is not null && (stored.State != JobRunState.Cancelled || !duplicates.ReplacesCancelled(run)))
-                return duplicates.ResolveDuplicate(stored, run);
+                return duplicates.RefuseFailed(stored, run) ?? duplicates.ResolveDuplicate(stored, run);
 
             if (found.Count == 0 && await TryAddAndClaimAsync(run, cancellationToken).ConfigureAwait(false))
                 return Unit.Value;

@@ -21,6 +21,7 @@ internal sealed class RunFactory(
     MessageSerializer serializer,
     CommandScope commands,
     CommandCallerResolver caller,
+    LostMemberCheck lostMembers,
     PostponedCommandCheck postponed,
     IServiceProvider root,
     IOptions<JobOptions> options,
@@ -44,8 +45,12 @@ internal sealed class RunFactory(
     /// <summary>Returns the services of a caller if they are those of a scope; otherwise null.</summary>
     internal IServiceProvider? ScopeOf(IServiceProvider services) => ReferenceEquals(services, root) ? null : services;
 
-    internal (BackgroundHandlerDescriptor Handler, string Content) Write(object command) =>
-        (FindHandler(command), Encoding.UTF8.GetString(serializer.Serialize(command)));
+    internal (BackgroundHandlerDescriptor Handler, string Content) Write(object command)
+    {
+        (BackgroundHandlerDescriptor handler, byte[] content) = (FindHandler(command), serializer.Serialize(command));
+        lostMembers.CheckEnqueued(command);
+        return (handler, Encoding.UTF8.GetString(content));
+    }
 
     // If the warning is an error, the type stays unchecked, so each call fails.
     private bool CheckMembers(Type command)
@@ -88,6 +93,7 @@ internal sealed class RunFactory(
                 + "elsewhere, and put their ID in the command.");
         }
 
+        lostMembers.CheckEnqueued(command);
         DateTimeOffset now = clock.GetUtcNow();
         JobRun run = new()
         {

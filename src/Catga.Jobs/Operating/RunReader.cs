@@ -33,7 +33,7 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
                let run = runs[id].FirstOrDefault()
                let shown = request.WithResults ? run : null
                select new RunOutcome(id, run?.State, run?.Queue, shown?.Error, shown?.Result)
-                   { Message = run?.Message },
+                   { Message = shown?.Message },
         ]);
     }
 

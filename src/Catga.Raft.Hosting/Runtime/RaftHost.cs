@@ -164,7 +164,7 @@ internal sealed class RaftHost : IRaftHost, IAppendsNoOps, IHostedLifecycleServi
             return null;
 
         HostLog.PeerRefused(_logger, peer.Endpoint, reason);
-        Post(_ => Running.StatusPublisher.RecordRejection(peer.Endpoint, reason));
+        Post(_ => Running.StatusPublisher.RecordRejection(peer, reason));
         return reason;
     }
 

@@ -11,12 +11,16 @@ internal sealed class StatusPublisher(
     // Even a very slow disk responds within this time.
     private static readonly TimeSpan DiskHangThreshold = TimeSpan.FromSeconds(10);
 
+    // A member calls a rejected peer again well within this time.
+    private static readonly TimeSpan MaxTimeBetweenCalls = TimeSpan.FromMinutes(1);
+
     private readonly StateFolderMonitor _folderMonitor = new(services);
     private RaftHostStatus _current = InitialStatus(services.Options);
     private Founding? _digestedFounding;
     private (ClusterConfiguration? Latest, ClusterConfiguration Committed) _listSource;
     private int _listedAt = -1;
     private (Uri Peer, string Reason)? _lastRefusal;
+    private TimeSpan? _lastCallOfOtherCluster;
 
     /// <summary>The current status, including entries that were applied after the last iteration.</summary>
     public RaftHostStatus Current
@@ -33,8 +37,25 @@ internal sealed class StatusPublisher(
         }
     }
 
+    private bool IsCalledByOtherCluster =>
+        _lastCallOfOtherCluster is { } last && services.Now - last < MaxTimeBetweenCalls;
+
     /// <summary>Records that a connection was rejected. Must be called on the event loop.</summary>
-    public void RecordRejection(Uri peer, string reason) => _lastRefusal = (peer, reason);
+    public void RecordRejection(PeerHello peer, string reason)
+    {
+        _lastRefusal = (peer.Endpoint, reason);
+
+        // A node without other members calls nobody, so the peer has called it. A recovered node has left on purpose.
+        if (_current.Members.Count > 1 || membership.Self.Founding is not { Former: null } own
+            || peer.Founding is not { } other || own.Id == other.Id)
+        {
+            return;
+        }
+
+        if (!IsCalledByOtherCluster && services.Options.WarnsOfOtherCluster)
+            HostLog.CalledByOtherCluster(services.Logger, peer.Endpoint);
+        _lastCallOfOtherCluster = services.Now;
+    }
 
     public void Publish()
     {
@@ -53,6 +74,7 @@ internal sealed class StatusPublisher(
             IsDiskHanging = services.Disk.BusyFor >= DiskHangThreshold,
             AreFilesLost = _folderMonitor.AreFilesLost,
             EntriesBehind = membership.Consensus?.EntriesBehind ?? 0,
+            IsCalledByOtherCluster = IsCalledByOtherCluster,
             Problem = FindProblem(),
         };
         if (current.Cluster != former.Cluster && membership.Self.Founding is { } founding)
@@ -97,7 +119,8 @@ internal sealed class StatusPublisher(
         || current.Raft?.Role != former.Raft?.Role || current.Raft?.Term != former.Raft?.Term
         || current.Raft?.Leader != former.Raft?.Leader || current.LeaderEndpoint != former.LeaderEndpoint
         || !ReferenceEquals(current.Members, former.Members) || current.IsDiskHanging != former.IsDiskHanging
-        || current.Problem != former.Problem || current.AreFilesLost != former.AreFilesLost;
+        || current.Problem != former.Problem || current.AreFilesLost != former.AreFilesLost
+        || current.IsCalledByOtherCluster != former.IsCalledByOtherCluster;
 
     private string? FindProblem()
     {

@@ -48,13 +48,21 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
         CatgaResult<Guid> enqueued = key.IsGiven && scheme.HasCallers
             ? await EnqueueForCallerAsync(jobs, command, scheme, key, context.RequestAborted).ConfigureAwait(false)
-            : await jobs.EnqueueAsync(command, scheme.CreateId(key), context.RequestAborted).ConfigureAwait(false);
+            : await EnqueueAsync(jobs, command, scheme.CreateId(key), context.RequestAborted).ConfigureAwait(false);
         if (enqueued.Error?.Code == CatgaErrorCodes.Conflict)
             return ClusterErrors.IdReused(typeof(TCommand).Name).ToHttpResult();
 
         return enqueued.ToHttpResult(id => TypedResults.Accepted(
             $"{(context.Request.PathBase + context.Request.Path).ToUriComponent().TrimEnd('/')}/{id}"));
     }
+
+    // A repeated request gets the same response as the first one, and the status endpoint reports the failure.
+    private static async ValueTask<CatgaResult<Guid>> EnqueueAsync(
+        IJobScheduler jobs, TCommand command, Guid id, CancellationToken cancellationToken) =>
+        await jobs.EnqueueAsync(command, id, cancellationToken).ConfigureAwait(false) is var result
+        && result.Error?.Code == RunErrorCodes.Failed
+            ? id
+            : result;
 
     /// <summary>Enqueues a command with the usual ID of its key, unless another caller's run has that ID.</summary>
     private static async ValueTask<CatgaResult<Guid>> EnqueueForCallerAsync(
@@ -69,7 +77,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             needsAlternate = await IsTakenAsync().ConfigureAwait(false);
         if (needsAlternate is { IsSuccess: true, Value: false })
         {
-            CatgaResult<Guid> result = await jobs.EnqueueAsync(command, usual, cancellationToken).ConfigureAwait(false);
+            CatgaResult<Guid> result = await EnqueueAsync(jobs, command, usual, cancellationToken).ConfigureAwait(false);
 
             // Another caller may have taken the ID in between. In that case, nothing was enqueued.
             needsAlternate = await IsTakenAsync().ConfigureAwait(false);
@@ -78,7 +86,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         }
 
         return needsAlternate.IsSuccess
-            ? await jobs.EnqueueAsync(command, alternate, cancellationToken).ConfigureAwait(false)
+            ? await EnqueueAsync(jobs, command, alternate, cancellationToken).ConfigureAwait(false)
             : needsAlternate.Error;
 
         Task<CatgaResult<bool>> IsTakenAsync() => FindAsync(usual, run => !scheme.IsCallerOf(run));

@@ -23,6 +23,7 @@ public static class MessagingRegistrationExtensions
         services.TryAddSingleton<IMessageRegistry, MessageRegistry>();
         services.TryAddSingleton<IRequestRegistry, RequestRegistry>();
         services.TryAddSingleton<MessageSerializer>();
+        services.TryAddSingleton<LostMemberCheck>();
         services.TryAddSingleton<CommandScope>();
         services.TryAddSingleton<WorkLogScopes>();
         services.TryAddSingleton(typeof(WorkLogger<>));
@@ -75,6 +76,7 @@ public static class MessagingRegistrationExtensions
             provider.GetRequiredService<TimeProvider>())
         {
             FindHeaders = () => commands.Headers,
+            LostMembers = provider.GetRequiredService<LostMemberCheck>(),
         };
     }
 }

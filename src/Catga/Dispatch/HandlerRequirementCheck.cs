@@ -25,9 +25,9 @@ internal sealed class HandlerRequirementCheck(
             CheckManualHandlers(report);
             CheckMessagesFromBus(report);
             CheckIds(report);
-            CheckAnnotations(report);
             CheckUnusedIds(report);
-            CheckValidators(report);
+            new MissingValidationCheck(catalog).Run(report);
+            CheckTenants(report);
             CheckUsers(report);
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
@@ -138,7 +138,7 @@ internal sealed class HandlerRequirementCheck(
 
     private void CheckIds(StartupReport report)
     {
-        string[] commands = [.. FindWithout<NotHandledOnceAttribute>("Inbox", "Idempot")
+        string[] commands = [.. FindWithoutInbox()
             .Where(route => route.IsCommand && route.MessageType.IsAssignableTo(typeof(IIdentified)))
             .Select(route => TypeNames.Of(route.MessageType))];
         if (commands.Length > 0)
@@ -150,27 +150,12 @@ internal sealed class HandlerRequirementCheck(
         }
     }
 
-    private void CheckAnnotations(StartupReport report)
-    {
-        ValidationAttributeScanner annotations = new();
-        string[] requests = [.. FindWithout<NotValidatedAttribute>("Valid")
-            .Where(route => annotations.AreIn(route.MessageType))
-            .Select(route => TypeNames.Of(route.MessageType))];
-        if (requests.Length > 0)
-        {
-            report.Warn(
-                WarningCode.MissingValidated,
-                $"No behavior validates the data annotations of these requests: {StartupReport.List(requests)}. Add "
-                + "[Validated] to their handlers, or [NotValidated] if other code validates them.");
-        }
-    }
-
     private void CheckUnusedIds(StartupReport report)
     {
         if (!IsRegistered("Catga.Inbox.IInboxStore"))
             return;
 
-        string[] commands = [.. FindWithout<NotHandledOnceAttribute>("Inbox", "Idempot")
+        string[] commands = [.. FindWithoutInbox()
             .Where(route => route.IsCommand && !route.MessageType.IsAssignableTo(typeof(IIdentified)))
             .Where(route => Array.Exists(
                 UnserializedMemberDetector.PropertiesOf(route.MessageType),
@@ -186,46 +171,36 @@ internal sealed class HandlerRequirementCheck(
         }
     }
 
-    private void CheckValidators(StartupReport report)
+    // Catga cannot know whether a header is a tenant, so this stays a warning at every safety level.
+    private void CheckTenants(StartupReport report)
     {
-        HashSet<Type> validated = [.. catalog.Services.Select(service => service.ServiceType).Where(IsValidator)
-            .SelectMany(validator => validator.GenericTypeArguments)];
-        if (validated.Count == 0)
-            return;
-
-        string[] requests = [.. FindWithout<NotValidatedAttribute>()
-            .Where(route => validated.Contains(route.MessageType)
-                && !catalog.HandlersOf(route).Concat(catalog.BehaviorsOf(route)).Any(MayRunValidators))
-            .Select(route => TypeNames.Of(route.MessageType))];
-        if (requests.Length > 0)
+        if ((IsRegistered("Catga.Messaging.ContextHeaderName") || IsRegistered("Catga.Messaging.IContextHook"))
+            && !IsRegistered("Catga.Inbox.IInboxCaller")
+            && catalog.Routes.OfType<HandlerRoute>().Any(route => !route.IsInternal && IsHandledOnce(route)))
         {
             report.Warn(
-                WarningCode.MissingFluentValidated,
-                $"No behavior runs the FluentValidation validators of these requests: {StartupReport.List(requests)}. "
-                + "Add [assembly: FluentValidated] from the Catga.FluentValidation package, or add [NotValidated] to "
-                + "their handlers if other code validates them.");
+                WarningCode.IdsSharedByTenants,
+                "Context headers do not separate message IDs. If a header identifies a tenant, and two tenants send "
+                + "the same ID and content, the second gets the reply of the first. Register an IInboxCaller whose "
+                + "name contains the tenant and the user. If no header is a tenant, or clients cannot choose IDs, add "
+                + "CATGA7120 to Catga:NoWarn.");
         }
     }
 
-    private static bool IsValidator(Type type) => type is { Namespace: "FluentValidation", Name: "IValidator`1" };
-
-    private static bool MayRunValidators(ChainPart part) =>
-        part.Needs.SelectMany(need => need.GenericTypeArguments.Append(need)).Any(IsValidator)
-        || (part is BehaviorPart { Type.Namespace: not "Catga.Behaviors" }
-            && part.Type.Name.Contains("Valid", StringComparison.Ordinal));
+    private bool IsHandledOnce(HandlerRoute route) =>
+        Array.Exists(catalog.BehaviorsOf(route), part => part.Type.Name == "InboxBehavior`2");
 
     private void CheckUsers(StartupReport report)
     {
         bool comparesContents = IsRegistered("Catga.Inbox.IInboxKeys");
         foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>().Where(route => !route.IsInternal))
         {
-            string[] behaviors = [.. catalog.BehaviorsOf(route).Select(part => part.Type.Name)];
             bool travels = catalog.IsForwarded(route)
                 || catalog.HandlersOf(route).First().Type
                     .CustomAttributes.Any(each => each.AttributeType.FullName == "Catga.Jobs.BackgroundAttribute");
             if (travels && UnserializedMemberDetector.DescribeLost(route.MessageType) is { } lost)
                 report.Warn(WarningCode.IgnoredMember, lost);
-            if ((travels || (comparesContents && behaviors.Contains("InboxBehavior`2")))
+            if ((travels || (comparesContents && IsHandledOnce(route)))
                 && UnserializedMemberDetector.DescribeUnwritable(route.MessageType) is { } unwritable)
             {
                 report.Warn(WarningCode.PrincipalMember, unwritable);
@@ -236,15 +211,14 @@ internal sealed class HandlerRequirementCheck(
     // Compares names, because the inbox depends on this namespace and a type reference would create a cycle.
     private bool IsRegistered(string service) => catalog.Services.Any(each => each.ServiceType.FullName == service);
 
-    /// <summary>Lists the requests that have no behavior of a kind, although their handler does not opt out.</summary>
-    /// <param name="names">Parts of the behavior's name, which is the only way to detect a custom one.</param>
-    private IEnumerable<HandlerRoute> FindWithout<TOptOut>(params string[] names) =>
+    // A part of the name is the only way to detect a custom behavior.
+    private IEnumerable<HandlerRoute> FindWithoutInbox() =>
         from route in catalog.Routes.OfType<HandlerRoute>()
-        where !route.IsInternal && !route.IsStream
-        where !Array.Exists(
+        where !route.IsInternal && !Array.Exists(
             catalog.BehaviorsOf(route),
-            part => Array.Exists(names, name => part.Type.Name.Contains(name, StringComparison.Ordinal)))
-        where !catalog.HandlersOf(route).First().Type.IsDefined(typeof(TOptOut), inherit: false)
+            part => part.Type.Name.Contains("Inbox", StringComparison.Ordinal)
+                || part.Type.Name.Contains("Idempot", StringComparison.Ordinal))
+        where !catalog.HandlersOf(route).First().Type.IsDefined(typeof(NotHandledOnceAttribute), inherit: false)
         select route;
 }
 

@@ -13,6 +13,8 @@ public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer s
     /// <summary>Returns the headers that the current code propagates.</summary>
     internal Func<IReadOnlyDictionary<string, string>>? FindHeaders { get; init; }
 
+    internal LostMemberCheck? LostMembers { get; init; }
+
     /// <summary>Creates the envelope of a message. Later changes to the message do not change the envelope.</summary>
     /// <param name="message">The message.</param>
     /// <param name="key">Messages with the same key keep their order; null when the order does not matter.</param>
@@ -24,7 +26,7 @@ public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer s
     {
         ArgumentNullException.ThrowIfNull(message);
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
-        return new MessageEnvelope
+        MessageEnvelope envelope = new()
         {
             Id = Guid.CreateVersion7(clock.GetUtcNow()),
             Name = registry.GetName(message.GetType()),
@@ -34,5 +36,7 @@ public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer s
             TraceState = cause?.TraceStateString,
             Headers = FindHeaders?.Invoke() ?? MessageHeaders.None,
         };
+        LostMembers?.CheckValue(message);
+        return envelope;
     }
 }

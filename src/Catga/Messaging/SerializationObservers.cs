@@ -17,6 +17,9 @@ internal sealed class SerializationObservers
     /// <summary>Observes all messages of a type.</summary>
     internal void AddForType(Type message, Action observer) => _typeObservers[message] = observer;
 
+    /// <summary>Whether an instance has its own observer.</summary>
+    internal bool IsObserved(object message) => _instanceObservers?.TryGetValue(message, out _) == true;
+
     internal void Notify(object message)
     {
         if (_typeObservers.TryGetValue(message.GetType(), out Action? observer))

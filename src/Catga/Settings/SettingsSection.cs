@@ -51,9 +51,12 @@ internal sealed class SettingsSection(
             return;
         }
 
+        select ??= static options => options;
         services.AddSingleton(this);
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TOptions>>(provider =>
+            new ConfigureOptions<TOptions>(options => Preset(select(options), provider.GetServices<SettingPreset>()))));
         services.AddSingleton<IPostConfigureOptions<TOptions>>(provider =>
-            new SettingsOptionsSetup<TOptions>(this, provider, select ?? (static options => options)));
+            new SettingsOptionsSetup<TOptions>(this, provider, select));
     }
 
     /// <summary>Reads the settings of a section. A value that cannot be read changes nothing.</summary>
@@ -84,5 +87,11 @@ internal sealed class SettingsSection(
             reader.CheckNames();
 
         return reader;
+    }
+
+    private void Preset(object options, IEnumerable<SettingPreset> presets)
+    {
+        foreach (SettingPreset preset in presets)
+            Properties.FirstOrDefault(each => $"{path}:{each.Name}" == preset.Path)?.SetValue(options, preset.Value);
     }
 }

@@ -12,6 +12,9 @@ internal sealed class RuntimeWarnings(IServiceProvider services, ILogger<Startin
     /// <summary>Whether a check for this warning should run, which is false if the warning is suppressed.</summary>
     internal bool IsEnabled(WarningCode code) => _filter.Allows(code);
 
+    /// <inheritdoc cref="WarningFilter.IsError"/>
+    internal bool IsError(WarningCode code) => _filter.IsError(code);
+
     /// <summary>Logs a cause and its remedy. The text may contain type names, but no values.</summary>
     /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
     internal void Warn(WarningCode code, string text)

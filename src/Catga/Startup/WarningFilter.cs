@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -9,43 +10,6 @@ namespace Catga.Startup;
 /// <summary>Applies <c>Catga:NoWarn</c> and <c>Catga:WarningsAsErrors</c> to warnings.</summary>
 internal sealed class WarningFilter(IServiceProvider services)
 {
-    /// <summary>The warnings that Catga detects too late to stop the startup or to reject the operation.</summary>
-    private static readonly WarningCode[] LogOnly =
-    [
-        WarningCode.AttributeConflict,
-        WarningCode.EvenMemberCount,
-        WarningCode.CertificateExpires,
-        WarningCode.SharedNodeAddress,
-        WarningCode.HealthPathTaken,
-        WarningCode.OneConnection,
-        WarningCode.TwoQueues,
-        WarningCode.TwoServices,
-        WarningCode.DashboardOpenToUsers,
-        WarningCode.DashboardPolicyNotChecked,
-        WarningCode.ReturnedAfterCancellation,
-        WarningCode.LateEnqueue,
-        WarningCode.CustomRelayBesideBuiltIn,
-        WarningCode.IdleTransactionEnded,
-        WarningCode.SavedRowsUndone,
-        WarningCode.ResultStatusIgnored,
-        WarningCode.StatusCodeReplaced,
-        WarningCode.ResultWithoutRequest,
-        WarningCode.EnqueuedBeforeSave,
-        WarningCode.TimerAlreadyRunning,
-        WarningCode.DetachedTimerRuns,
-        WarningCode.FailureRepeated,
-        WarningCode.CommandWaitsForPausedKey,
-        WarningCode.LeaderCommandChangesSenderContext,
-        WarningCode.RolledBackAfterCancellation,
-        WarningCode.DeadLettersFull,
-        WarningCode.TooManyConflicts,
-        WarningCode.ClaimsReplaceEachOther,
-        WarningCode.ClaimLimitReached,
-        WarningCode.ClaimFenceLost,
-        WarningCode.DrainedNodeKeepsClaims,
-        WarningCode.RepliesFillStore,
-    ];
-
     private readonly HashSet<string> _suppressedCodes =
         Read(services, nameof(CatgaOptions.NoWarn), static options => options.NoWarn);
 
@@ -56,15 +20,15 @@ internal sealed class WarningFilter(IServiceProvider services)
     internal static string Format(WarningCode code, string text) => $"{NameOf(code)}: {text}";
 
     /// <summary>Adds the reason for an error to the message of a warning.</summary>
-    internal static string AsError(string message) => message.TrimEnd('.')
-        + ". Catga stopped before this took effect, because Catga:WarningsAsErrors lists the code.";
+    internal static string AsError(string message) => message.TrimEnd('.') + ". Catga stopped before this took effect, "
+        + "because Catga:WarningsAsErrors or the safety level lists the code.";
 
     /// <summary>Reports the listed codes that have no effect.</summary>
     internal void CheckLists(StartupReport report)
     {
         CheckUnknown(report, _suppressedCodes, nameof(CatgaOptions.NoWarn));
         CheckUnknown(report, _errors, nameof(CatgaOptions.WarningsAsErrors));
-        if (LogOnly.Select(NameOf).Where(_errors.Contains).ToArray() is [_, ..] late)
+        if (_errors.Count > 0 && LogOnly.Codes.Select(NameOf).Where(_errors.Contains).ToArray() is [_, ..] late)
         {
             report.Warn(
                 WarningCode.WarningCannotBeError,
@@ -74,11 +38,11 @@ internal sealed class WarningFilter(IServiceProvider services)
     }
 
     /// <summary>Whether to log a warning that has its own event ID and can't be an error.</summary>
-    internal bool Allows(WarningCode code) => !_suppressedCodes.Contains(NameOf(code));
+    internal bool Allows(WarningCode code) => _suppressedCodes.Count == 0 || !_suppressedCodes.Contains(NameOf(code));
 
     /// <summary>Whether a warning must stop the startup or reject its operation, each time that it occurs.</summary>
     internal bool IsError(WarningCode code) =>
-        _errors.Count > 0 && _errors.Contains(NameOf(code)) && Allows(code) && Array.IndexOf(LogOnly, code) < 0;
+        _errors.Count > 0 && _errors.Contains(NameOf(code)) && Allows(code) && Array.IndexOf(LogOnly.Codes, code) < 0;
 
     /// <summary>Returns a logger that discards a suppressed warning, and throws one that is an error.</summary>
     internal ILogger For(WarningCode code, ILogger logger) =>
@@ -89,7 +53,14 @@ internal sealed class WarningFilter(IServiceProvider services)
     internal void Warn(ILogger logger, WarningCode code, string text) =>
         StartupLog.Problem(For(code, logger), Format(code, text));
 
-    private static string NameOf(WarningCode code) => $"CATGA{code:D}";
+    internal static string NameOf(WarningCode code) => $"CATGA{code:D}";
+
+    /// <summary>Lists the warnings whose row in the table has an attribute that satisfies a condition.</summary>
+    internal static IEnumerable<WarningCode> FindMarked<TAttribute>(Func<TAttribute, bool> matches)
+        where TAttribute : Attribute =>
+        from row in typeof(WarningCode).GetFields(BindingFlags.Public | BindingFlags.Static)
+        where row.GetCustomAttribute<TAttribute>() is { } mark && matches(mark)
+        select (WarningCode)row.GetValue(null)!;
 
     private static void CheckUnknown(StartupReport report, HashSet<string> listed, string setting)
     {
@@ -119,6 +90,12 @@ internal sealed class WarningFilter(IServiceProvider services)
             string.Join(';', lists)
                 .Split([';', ','], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
             StringComparer.OrdinalIgnoreCase);
+    }
+
+    // A separate class, so that only an application with errors reads the table.
+    private static class LogOnly
+    {
+        internal static WarningCode[] Codes { get; } = [.. FindMarked<LogOnlyAttribute>(static _ => true)];
     }
 
     private sealed class ThrowingLogger : ILogger

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Catga.Architecture.Tests.Reading;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -9,40 +7,32 @@ namespace Catga.Architecture.Tests.Logs;
 /// <summary>Compares the members of <c>WarningCode</c> with the reference and with the code that logs them.</summary>
 public sealed partial class WarningCodeTests
 {
-    private static readonly (string Name, string Code)[] Codes =
+    private static readonly (string Name, string Code, string Mark)[] Codes =
     [
         .. from member in Repository.Source.Single(file => file.Name == "WarningCode").Root.DescendantNodes()
                .OfType<EnumMemberDeclarationSyntax>()
-           select (member.Identifier.ValueText, $"CATGA{member.EqualsValue?.Value}"),
+           select (member.Identifier.ValueText, $"CATGA{member.EqualsValue?.Value}", MarkOf(member)),
     ];
 
     [Fact]
-    public void The_reference_has_exactly_one_row_for_each_code() => Assert.Equal(
-        Codes.Select(each => each.Code).Order(StringComparer.Ordinal),
-        FindRows().Select(row => row.Code).Order(StringComparer.Ordinal),
-        StringComparer.Ordinal);
-
-    [Fact]
-    public void The_reference_marks_exactly_the_codes_that_cannot_be_errors() => Assert.Equal(
-        Use().Matches(Repository.Source.Single(file => file.Name == "WarningFilter").Root.DescendantNodes()
-                .OfType<VariableDeclaratorSyntax>().Single(each => each.Identifier.ValueText == "LogOnly").ToString())
-            .Select(use => Codes.Single(each => each.Name == use.Groups["code"].Value).Code).Order(StringComparer.Ordinal),
-        FindRows().Where(row => row.IsLogOnly).Select(row => row.Code).Order(StringComparer.Ordinal),
+    public void The_reference_has_one_row_for_each_code_with_the_mark_of_the_table() => Assert.Equal(
+        Codes.Select(each => $"{each.Code} {each.Mark}").Order(StringComparer.Ordinal),
+        Row().Matches(Repository.Read("docs/reference/warnings.md"))
+            .Select(row => $"{row.Groups["code"]} {row.Groups["mark"]}").Order(StringComparer.Ordinal),
         StringComparer.Ordinal);
 
     [Theory]
     [InlineData("catga")]
     [InlineData("catga-service")]
     [InlineData("catga-cluster")]
-    public void A_template_lists_only_codes_that_can_be_errors_and_that_its_readme_explains(string template)
+    public void A_template_has_a_safety_level_and_lists_no_code(string template)
     {
-        string settings = Repository.Read($"templates/Catga.Templates/content/{template}/My-Service/appsettings.json");
-        string[] listed = JsonNode.Parse(settings)!["Catga"]!["WarningsAsErrors"].Deserialize<string[]>()!;
+        string folder = $"templates/Catga.Templates/content/{template}";
 
-        Assert.NotEmpty(listed);
-        string readme = Repository.Read($"templates/Catga.Templates/content/{template}/README.md");
-        Assert.All(listed, code => Assert.Contains(code, readme, StringComparison.Ordinal));
-        Assert.Empty(listed.Except(FindRows().Where(row => !row.IsLogOnly).Select(row => row.Code), StringComparer.Ordinal));
+        Assert.Contains(".WithSafetyLevel(1)", Repository.Read($"{folder}/My-Service/Program.cs"), StringComparison.Ordinal);
+        Assert.All(
+            ["README.md", "My-Service/appsettings.json"],
+            file => Assert.DoesNotContain("CATGA", Repository.Read($"{folder}/{file}"), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -58,14 +48,14 @@ public sealed partial class WarningCodeTests
         FindInSource(EventWithCode()).Order(StringComparer.Ordinal),
         StringComparer.Ordinal);
 
-    private static IEnumerable<(string Code, bool IsLogOnly)> FindRows() =>
-        Row().Matches(Repository.Read("docs/reference/warnings.md"))
-            .Select(row => (row.Groups["code"].Value, row.Groups["logOnly"].Success));
+    private static string MarkOf(EnumMemberDeclarationSyntax member) => string.Concat(
+        from attribute in member.AttributeLists.SelectMany(list => list.Attributes)
+        select attribute.ArgumentList is { Arguments: [var level] } ? $"level {level}" : "log only");
 
     private static IEnumerable<string> FindInSource(Regex pattern) =>
         Repository.Source.SelectMany(file => pattern.Matches(file.Text)).Select(match => match.Groups["code"].Value);
 
-    [GeneratedRegex(@"^\| (?<code>CATGA\d+)(?<logOnly> \*log only\*)?", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\| (?<code>CATGA\d+)( \*(error|health)\*,?)?( \*(?<mark>log only|level \d)\*)? \|", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Row();
 
     [GeneratedRegex(@"WarningCode\.(?<code>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

@@ -67,6 +67,15 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
         Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
     }
 
+    [Fact]
+    public async Task At_safety_level_1_CATGA7908_reads_no_context_that_a_query_is_using()
+    {
+        await using Replicas replicas = await StartAsync<SharedContextHandler>(count: 1, hasLevel: true);
+
+        Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
+        Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
+    }
+
     // The tests above are its faster counterparts.
     [Theory(Explicit = true)]
     [InlineData("")]
@@ -122,13 +131,13 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
     private static async Task<int> CountAsync(AsyncServiceScope scope) =>
         (await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new CountNotes(), Canceled)).GetValueOrThrow();
 
-    private async Task<Replicas> StartAsync<THandler>(int count = 2, string noWarn = "", string errors = "")
+    private async Task<Replicas> StartAsync<THandler>(int count = 2, string noWarn = "", string errors = "", bool hasLevel = false)
         where THandler : class, IRequestHandler<CountNotes, int>
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
         await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") SELECT '', generate_series(1, {Rows})""", Canceled);
-        Replicas replicas = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count, services => services
+        Replicas replicas = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count, services => (hasLevel ? services.WithSafetyLevel(1) : services)
             .Configure<CatgaOptions>(options => options.NoWarn.Add(noWarn))
             .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(errors))
             .Configure<RaftClusterConfiguration>(options => options.Forwarding.Timeout = TimeSpan.FromSeconds(90))

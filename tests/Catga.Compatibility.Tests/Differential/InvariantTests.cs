@@ -6,11 +6,12 @@ namespace Catga.Compatibility.Tests.Differential;
 public sealed class InvariantTests(Servers servers) : IClassFixture<Servers>
 {
     [Theory]
-    [InlineData(Build.Sqlite)]
-    [InlineData(Build.Postgres)]
-    public async Task A_success_stores_all_of_its_changes(string provider)
+    [InlineData(Build.Sqlite, 0)]
+    [InlineData(Build.Postgres, 0)]
+    [InlineData(Build.Postgres, 1)]
+    public async Task A_success_stores_all_of_its_changes(string provider, int safetyLevel)
     {
-        await using Build today = new(Libraries.Today, servers, provider);
+        await using Build today = new(Libraries.Today, servers, provider, $"SafetyLevel={safetyLevel}");
 
         int[] failed = await Seeds.FindViolationsAsync(provider, scenario => CompleteCommitRule.CheckAsync(scenario, today));
 
@@ -18,11 +19,12 @@ public sealed class InvariantTests(Servers servers) : IClassFixture<Servers>
     }
 
     [Theory]
-    [InlineData(Build.Sqlite)]
-    [InlineData(Build.Postgres)]
-    public async Task Replicas_agree_unless_a_single_node_warns(string provider)
+    [InlineData(Build.Sqlite, 0)]
+    [InlineData(Build.Postgres, 0)]
+    [InlineData(Build.Postgres, 1)]
+    public async Task Replicas_agree_unless_a_single_node_warns(string provider, int safetyLevel)
     {
-        await using Build today = new(Libraries.Today, servers, provider);
+        await using Build today = new(Libraries.Today, servers, provider, $"SafetyLevel={safetyLevel}");
         await using Build strict = new(Libraries.Today, servers, provider, ReplicaAgreement.StrictSetting);
 
         int[] failed = await Seeds.FindViolationsAsync(provider, new ReplicaAgreement(today, strict).CheckAsync);

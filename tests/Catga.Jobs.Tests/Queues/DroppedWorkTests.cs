@@ -65,10 +65,31 @@ public sealed class DroppedWorkTests(TestServers servers)
     [Theory]
     [InlineData(StoreKind.Sqlite)]
     [InlineData(StoreKind.Replicated)]
-    public async Task A_result_warns_only_if_it_is_read_as_a_class_that_it_cannot_fill(StoreKind store)
+    public async Task The_id_of_a_failed_run_can_be_refused_without_keeping_other_commands_out(StoreKind store)
+    {
+        await using Site site = await StartAsync(store, static services => services.WithSafetyLevel(1));
+        site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
+        Guid id = await site.EnqueueAsync(new Book("charge"), Guid.NewGuid());
+        await site.RunUntilIdleAsync();
+        site.Act = static _ => Task.CompletedTask;
+
+        CatgaResult<Guid> again = await site.Jobs.EnqueueAsync(new Book("charge"), id, Cancelled);
+        (await site.Jobs.EnqueueManyAsync([new Book("charge"), new Book("other")], [id, Guid.NewGuid()], Cancelled)).GetValueOrThrow();
+
+        Assert.Equal(RunErrorCodes.Failed, again.Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.EnqueueAsync(new Book("refund"), id, Cancelled)).Error?.Code);
+        await site.RunUntilIdleAsync();
+        Assert.Equal(["other"], await site.ReadEffectsAsync());
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite, 0)]
+    [InlineData(StoreKind.Replicated, 0)]
+    [InlineData(StoreKind.Replicated, 1)]
+    public async Task A_result_warns_only_if_it_is_read_as_a_class_that_it_cannot_fill(StoreKind store, int replica)
     {
         await using Site site = await StartAsync(store);
-        IJobScheduler jobs = site.Replicas[0].GetRequiredService<IJobScheduler>();
+        IJobScheduler jobs = site.Replicas[replica].GetRequiredService<IJobScheduler>();
         Guid id = (await jobs.EnqueueAsync(new Quote("tea", 0), null, Cancelled)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
         (await site.Jobs.GetResultAsync<Offer>(id, Cancelled)).GetValueOrThrow();

@@ -16,7 +16,7 @@ public sealed class WarningsAsErrorsTests
         string error = await service.FailToStartAsync();
 
         Assert.StartsWith(expected, error, StringComparison.Ordinal);
-        Assert.EndsWith("because Catga:WarningsAsErrors lists the code.", error, StringComparison.Ordinal);
+        Assert.EndsWith("because Catga:WarningsAsErrors or the safety level lists the code.", error, StringComparison.Ordinal);
     }
 
     [Fact]

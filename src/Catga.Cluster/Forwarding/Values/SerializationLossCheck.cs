@@ -10,6 +10,7 @@ namespace Catga.Cluster.Forwarding.Values;
 internal sealed class SerializationLossCheck(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messageOptions,
+    LostMemberCheck lostMembers,
     WarningDeduplicator warnings,
     ILogger<ValueCheck> logger,
     IWrappedTargets? wrappedTargets = null)
@@ -37,6 +38,7 @@ internal sealed class SerializationLossCheck(
                 $"{type.Name} was rejected because a follower could not forward it. {string.Join(' ', problems)}");
         }
 
+        lostMembers.CheckForwarded(wrapped?.Message ?? request);
         Warn(type, inspector.Problems);
         if (bytes > _options.MaxRequestBytes)
             WarnOfLimit(type, $"It is about {bytes:F0} bytes", "MaxRequestBytes", _options.MaxRequestBytes);

@@ -3,21 +3,15 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding.Values;
 
 /// <summary>Caches for each type which fields hold its values, and which of them the JSON omits.</summary>
-[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed member only gets no warning.")]
 [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "A default value needs no constructor.")]
-[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed member only gets no warning.")]
 internal sealed class ValueShapes(JsonSerializerOptions json)
 {
-    private const BindingFlags DeclaredMembers =
-        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
-
     private readonly ConcurrentDictionary<(Type, Type), ValueShape> _shapes = new();
 
     public bool RefusesCycles => json.ReferenceHandler is null;
@@ -75,11 +69,9 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
     private static ValueShape DescribeObject(JsonTypeInfo contract)
     {
         List<SentMember> sent = [];
-        HashSet<string> named = [];
         foreach (JsonPropertyInfo member in contract.Properties)
         {
             string name = (member.AttributeProvider as MemberInfo)?.Name ?? member.Name;
-            named.Add(name);
             if (member is { Get: not null, CustomConverter: null, IsExtensionData: false }
                 && new BackingFieldAccessor(member.AttributeProvider).Field is { } field)
             {
@@ -87,30 +79,9 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
             }
         }
 
-        // A public property that is computed, or has a custom accessor, may carry what a hidden member holds.
-        bool mayCarryMore = contract.Properties.Any(member => member.Get is not null
-            && RoundTripAnalysis.CanBeRead(member)
-            && member.AttributeProvider is PropertyInfo { GetMethod: { } getter }
-            && !getter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
-        return new() { SentMembers = [.. sent], Hidden = mayCarryMore ? [] : [.. FindHidden(contract.Type, named)] };
-    }
-
-    // A member that only its own type can set is internal state, such as a cache. A sender can set the others.
-    private static IEnumerable<HiddenMember> FindHidden(Type type, HashSet<string> named)
-    {
-        for (Type? each = type; each is not null && !BackingFieldAccessor.IsOfTheFramework(each); each = each.BaseType)
-        {
-            foreach (MemberInfo member in each.GetMembers(DeclaredMembers))
-            {
-                bool isOpen = member is FieldInfo { IsInitOnly: false, IsPrivate: false, IsFamily: false }
-                    or PropertyInfo { SetMethod: { IsPrivate: false, IsFamily: false } };
-                if (isOpen && !named.Contains(member.Name) && !member.IsDefined(typeof(JsonIgnoreAttribute))
-                    && new BackingFieldAccessor(member).Field is { } field)
-                {
-                    yield return new($"{type.Name}.{member.Name}", field, DefaultOf(field.FieldType));
-                }
-            }
-        }
+        IEnumerable<HiddenMember> hidden = LostMemberFinder.FindHidden(contract).Select(each =>
+            new HiddenMember($"{contract.Type.Name}.{each.Member.Name}", each.Field, DefaultOf(each.Field.FieldType)));
+        return new() { SentMembers = [.. sent], Hidden = [.. hidden] };
     }
 
     private static object? DefaultOf(Type type) => type.IsValueType && Nullable.GetUnderlyingType(type) is null

@@ -29,6 +29,10 @@ class Node : IAsyncDisposable
         builder.Services.AddCatga().UseDatabase<Books>(options =>
             options.PublishDomainEvents<Account>(account => account.Events, account => account.Events.Clear()));
 
+        // This file also compiles with releases that lack the method.
+        if (builder.Configuration["SafetyLevel"] is "1")
+            typeof(DefaultsRegistrationExtensions).GetMethod("WithSafetyLevel")!.Invoke(null, [builder.Services, 1]);
+
         // Only registered exceptions keep their type on a follower. A derived type must precede its base type.
         builder.Services
             .AddForwardedException<HandlerException, string>(failure => failure.Message, _ => new())

@@ -1,11 +1,13 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
-using Catga.Messaging;
 
-namespace Catga.AspNetCore.Binding;
+namespace Catga.Messaging;
 
 /// <summary>Finds the code that fills a member, such as an initializer, without running that code.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimmed code cannot assign the member.")]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Trimmed code cannot assign the member.")]
 internal sealed class MemberAssignmentFinder(MemberInfo member)
 {
     // An operation code and a metadata token.

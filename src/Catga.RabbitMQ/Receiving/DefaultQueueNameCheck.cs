@@ -1,0 +1,27 @@
+using Catga.Messaging;
+using Catga.Startup;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+namespace Catga.RabbitMQ.Receiving;
+
+/// <summary>Reports a queue that is named after the application, because another service can have that name.</summary>
+/// <remarks>The broker cannot tell a second service from a replica, so Catga cannot detect the collision.</remarks>
+internal sealed class DefaultQueueNameCheck(
+    IMessageReceiver receiver, IOptions<RabbitMqOptions> options, IHostEnvironment environment) : IStartupCheck
+{
+    public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
+    {
+        if (options.Value.Queue is null && receiver.Messages.Count > 0)
+        {
+            report.Warn(
+                WarningCode.DefaultQueueName,
+                "The RabbitMQ queue has no name of its own. If another service is also named "
+                + $"{environment.ApplicationName}, the two share a queue, and each gets only some of the messages. Set "
+                + "Catga:RabbitMq:Queue to a name that only this service uses. If the service has run before, keep "
+                + "the name of its existing queue.");
+        }
+
+        return default;
+    }
+}

@@ -1,0 +1,80 @@
+using System.Reflection;
+using Catga.Startup;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Messaging;
+
+/// <summary>Reports the members that lose their values when an object is stored or sent as JSON.</summary>
+/// <remarks>
+/// Commands often have <c>[JsonIgnore]</c> to hide a member from clients. On an event or a stored value, the attribute
+/// can only mean that the member is not needed, so it is not reported there. If the application has made a warning an
+/// error, the methods throw an <see cref="InvalidOperationException"/>.
+/// </remarks>
+internal sealed class LostMemberCheck(
+    IOptions<MessageSerializerOptions> options, IServiceProvider services, ILogger<Starting.Pitfalls>? logger = null)
+{
+    private readonly LostMemberFinder _finder = new(options.Value.Json);
+    private readonly RuntimeWarnings _warnings = new(services, logger);
+
+    /// <summary>Checks a value of the replicated store, or a message for the outbox or a bus.</summary>
+    internal void CheckValue(object? value) => Run(value, reportsHidden: true, reportsIgnored: false);
+
+    internal void CheckEnqueued(object command) => Run(command, reportsHidden: true, reportsIgnored: true);
+
+    /// <summary>Checks a forwarded command. Unless its hidden members are errors, the cluster logs them.</summary>
+    internal void CheckForwarded(object command)
+    {
+        if (_finder.CanLoseMembers(command.GetType()))
+            Run(command, _warnings.IsError(WarningCode.HiddenMemberLost), reportsIgnored: true);
+    }
+
+    /// <summary>Whether Catga sets an ignored member of a command itself, or reports it as CATGA7107.</summary>
+    internal static bool IsExempt(MemberInfo member, Type command) =>
+        member is PropertyInfo property && member.ReflectedType == command
+        && (UnserializedMemberDetector.IsSetByServer(property) || IsOfIdentity(command, member.Name));
+
+    internal static bool IsOfIdentity(Type request, string name) =>
+        typeof(IIdentified).IsAssignableFrom(request)
+        && (name.Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase)
+            || name.Equals(nameof(IIdentified.MayBeRepeated), StringComparison.OrdinalIgnoreCase));
+
+    private void Run(object? value, bool reportsHidden, bool reportsIgnored)
+    {
+        if (value?.GetType() is not { } type || !_finder.CanLoseMembers(type))
+            return;
+
+        // A mapped endpoint checks its own commands, and NoWarn for that check also applies to this one.
+        reportsHidden &= _warnings.IsEnabled(WarningCode.HiddenMemberLost);
+        reportsIgnored &= _warnings.IsEnabled(WarningCode.IgnoredMemberLost)
+            && _warnings.IsEnabled(WarningCode.IgnoredValue) && !options.Value.Observers.IsObserved(value);
+        if (!reportsHidden && !reportsIgnored)
+            return;
+
+        foreach (OmittedMember lost in _finder.FindIn(value))
+        {
+            if (!lost.IsIgnored && reportsHidden)
+                WarnOfHidden(lost, type);
+            else if (lost.IsIgnored && reportsIgnored)
+                WarnOfIgnored(lost, type);
+        }
+    }
+
+    private void WarnOfHidden(OmittedMember lost, Type owner) => _warnings.Warn(
+        WarningCode.HiddenMemberLost,
+        $"{lost.Name} is not part of the JSON, so its value is lost when {TypeNames.Of(owner)} is stored or sent. Make "
+        + "it public, or add [JsonInclude]. If its type computes it, make its setter private. If it is not needed, add "
+        + "[JsonIgnore].");
+
+    private void WarnOfIgnored(OmittedMember lost, Type command)
+    {
+        if (!IsExempt(lost.Member, command) && _finder.ArrivesEmpty(lost.Member, command))
+        {
+            _warnings.Warn(
+                WarningCode.IgnoredMemberLost,
+                $"{lost.Name} has a value and [JsonIgnore], so it arrives empty when {TypeNames.Of(command)} is "
+                + "enqueued or forwarded. Remove [JsonIgnore], and always set the member in your endpoint. If the "
+                + "handler does not need the value, leave the member empty.");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.ComponentModel.DataAnnotations;
+using System.Net;
+using Catga.AspNetCore;
+using Catga.Behaviors;
+using Catga.FluentValidation;
+using Catga.Service.Tests.Shop;
+using FluentValidation;
+
+namespace Catga.Service.Tests.OneCall;
+
+public sealed class StreamValidationTests(Databases databases)
+{
+    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("?take=5000&skip=0", "take")]
+    [InlineData("?take=2&skip=-1", "skip")]
+    public async Task An_invalid_stream_gets_400_and_a_valid_one_its_items(string query, string field)
+    {
+        await using TestService web = await Create(services => AddFluent(AddAnnotations(services)).WithSafetyLevel(1)).StartAsync();
+
+        using HttpResponseMessage response = await web.Http.GetAsync($"/export{query}", Canceled);
+
+        Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
+        Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
+        Assert.Empty(response.Content.Headers.ContentEncoding);
+        Assert.Contains($"\"{field}\"", await response.Content.ReadAsStringAsync(Canceled), StringComparison.OrdinalIgnoreCase);
+        Assert.Equal("data: 1\n\ndata: 2\n\n", await web.Http.GetStringAsync("/export?take=2&skip=0", Canceled));
+        Assert.Empty(web.Warnings);
+    }
+
+    [Fact]
+    public async Task Without_the_behaviors_a_stream_runs_as_before_and_both_kinds_of_rules_are_reported()
+    {
+        await using TestService web = await Create(static _ => { }).StartAsync();
+
+        using HttpResponseMessage response = await web.Http.GetAsync("/export?take=101&skip=-1", Canceled);
+
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        Assert.Equal(2, web.CountWarnings("CATGA7117"));
+    }
+
+    [Theory]
+    [InlineData(true, "[assembly: FluentValidatedStream]")]
+    [InlineData(false, "[assembly: ValidatedStream]")]
+    public async Task At_level_1_the_startup_names_the_missing_attribute(bool checksAnnotations, string remedy)
+    {
+        await using TestService web =
+            Create(services => (checksAnnotations ? AddAnnotations(services) : AddFluent(services)).WithSafetyLevel(1));
+
+        Assert.Contains(remedy, Assert.Single((await web.FailToStartAsync()).Split('\n')), StringComparison.Ordinal);
+    }
+
+    private static IServiceCollection AddAnnotations(IServiceCollection services) =>
+        services.AddStreamPipelineBehavior<Export, int, StreamValidationBehavior<Export, int>>(BehaviorOrder.Validation);
+
+    private static IServiceCollection AddFluent(IServiceCollection services) =>
+        services.AddStreamPipelineBehavior<Export, int, FluentStreamValidationBehavior<Export, int>>(BehaviorOrder.Validation);
+
+    private TestService Create(Action<IServiceCollection> register) => new()
+    {
+        Register = services => register(services
+            .AddShop().AddStreamRequestHandler<Export, int, ExportHandler>().AddScoped<IValidator<Export>, ExportValidator>()
+            .AddDbContext<ShopContext>(databases.Create()).WithDatabase<ShopContext>()),
+        Map = static app => app.MapGet<Export>("/export"),
+    };
+
+    internal sealed record Export([Range(1, 100)] int Take, int Skip) : IStreamRequest<int>;
+
+    private sealed class ExportValidator : AbstractValidator<Export>
+    {
+        public ExportValidator() => RuleFor(export => export.Skip).GreaterThanOrEqualTo(0);
+    }
+
+    private sealed class ExportHandler : IStreamRequestHandler<Export, int>
+    {
+        public IAsyncEnumerable<int> HandleAsync(Export request, CancellationToken cancellationToken) =>
+            AsyncEnumerable.Range(1, request.Take);
+    }
+}
