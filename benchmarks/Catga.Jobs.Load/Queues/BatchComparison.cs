@@ -19,7 +19,10 @@ internal sealed class BatchComparison(string connection, int count)
         await MeasureAsync(queue, WarmUpCommands, isBatch: true);
         List<(Turn Plain, Turn Batch)> turns = [];
         while (turns.Count < Turns)
-            turns.Add((await MeasureAsync(queue, count, isBatch: false), await MeasureAsync(queue, count, isBatch: true)));
+        {
+            Turn plain = await MeasureAsync(queue, count, isBatch: false);
+            turns.Add((plain, await MeasureAsync(queue, count, isBatch: true)));
+        }
 
         string ratios = string.Join(", ", turns.Select(each => $"{each.Batch.Rate / each.Plain.Rate:0.00}"));
         double delay = turns.Max(each => each.Batch.FinalDelay.TotalSeconds);

@@ -77,7 +77,8 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             needsAlternate = await IsTakenAsync().ConfigureAwait(false);
         if (needsAlternate is { IsSuccess: true, Value: false })
         {
-            CatgaResult<Guid> result = await EnqueueAsync(jobs, command, usual, cancellationToken).ConfigureAwait(false);
+            CatgaResult<Guid> result =
+                await EnqueueAsync(jobs, command, usual, cancellationToken).ConfigureAwait(false);
 
             // Another caller may have taken the ID in between. In that case, nothing was enqueued.
             needsAlternate = await IsTakenAsync().ConfigureAwait(false);

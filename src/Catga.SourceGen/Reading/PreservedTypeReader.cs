@@ -33,7 +33,9 @@ internal static class PreservedTypeReader
         INamedTypeSymbol[] requests =
         [
             .. declared.Where(type => type.ImplementationsOf(KnownTypeNames.Request).Any()),
-            .. declared.SelectMany(type => type.ImplementationsOf(KnownTypeNames.RequestHandler))
+            .. declared
+                .SelectMany(type => type.ImplementationsOf(KnownTypeNames.RequestHandler)
+                    .Concat(type.ImplementationsOf(KnownTypeNames.StreamRequestHandler)))
                 .Select(handler => handler.TypeArguments[0]).OfType<INamedTypeSymbol>(),
         ];
         TypeGraph graph = new(declared);

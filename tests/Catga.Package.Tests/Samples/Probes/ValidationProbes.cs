@@ -40,6 +40,18 @@ internal static class ValidationProbes
         ];
         foreach ((string name, IRequest<string> request) in probes)
             await runner.SendAsync($"validation of {name}", _ => request);
+
+        await runner.RunAsync("validation of a stream", async (node, _) =>
+        {
+            try
+            {
+                return $"{await node.GetRequiredService<IMediator>().StreamAsync(new Export(5000)).CountAsync()} items";
+            }
+            catch (CatgaException refusal)
+            {
+                return ProbeRunner.Describe<int>(refusal.Error);
+            }
+        });
     }
 
     private sealed record Secret([Range(1, 9)] int Level);
@@ -122,6 +134,15 @@ internal sealed class Order : ICommand<string>
     public IPayment? Payment { get; init; }
 
     public object? Anything { get; init; }
+}
+
+internal sealed record Export([Range(1, 100)] int Take) : IStreamRequest<int>;
+
+[ValidatedStream]
+internal sealed class ExportHandler : IStreamRequestHandler<Export, int>
+{
+    public IAsyncEnumerable<int> HandleAsync(Export request, CancellationToken cancellationToken) =>
+        AsyncEnumerable.Range(1, request.Take);
 }
 
 [Validated]

@@ -14,6 +14,7 @@ internal static class ValueProbes
         await StoreAsync(runner, "a list without a setter", new Basket { Items = { "tea" } });
         await StoreAsync(runner, "a private constructor", Voucher.Create("spring"));
         await StoreAsync(runner, "only private state", new Counter(70));
+        await StoreAsync(runner, "an internal member", new Audit { Tenant = "north" });
         await StoreAsync<Animal>(runner, "an undeclared derived type", new Dog { Tricks = 3 });
         await runner.RunAsync("the defaults of added members", async (node, key) =>
         {

@@ -48,6 +48,20 @@ internal static class WorkProbes
         });
         await runner.RunAsync("the result of a run", (node, key) => EnqueueAsync(node, new Weigh { Grams = 70 }));
         await runner.RunAsync("an invalid run", (node, key) => EnqueueAsync(node, new Weigh { Limit = -1 }));
+        await runner.RunAsync("a batch", (node, key) => RunBatchAsync(node.GetRequiredService<IJobScheduler>()));
+    }
+
+    private static async Task<string> RunBatchAsync(IJobScheduler jobs)
+    {
+        Weigh[] items = [new() { Grams = 1 }, new() { Grams = 2 }, new() { Limit = -1 }];
+        Guid id = (await jobs.EnqueueBatchAsync(items, then: new Weigh { Grams = 70 })).GetValueOrThrow();
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
+        BatchStatus batch;
+        while ((batch = (await jobs.GetBatchAsync(id)).GetValueOrThrow()).FinalRunId is null)
+            await timer.WaitForNextTickAsync();
+
+        Account result = (await jobs.WaitForResultAsync<Account>(batch.FinalRunId.Value)).GetValueOrThrow();
+        return $"{batch.Succeeded} succeeded, {batch.Failed} failed, then {result.Balance}";
     }
 
     private static async Task<string> EnqueueAsync(IServiceProvider node, Weigh command)
