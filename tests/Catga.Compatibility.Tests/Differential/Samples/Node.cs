@@ -31,7 +31,12 @@ class Node : IAsyncDisposable
 
         // This file also compiles with releases that lack the method.
         if (builder.Configuration["SafetyLevel"] is "1")
+        {
             typeof(DefaultsRegistrationExtensions).GetMethod("WithSafetyLevel")!.Invoke(null, [builder.Services, 1]);
+
+            // Some commands contain entities on purpose, which would stop the startup of all scenarios.
+            builder.Services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Remove("CATGA7910"));
+        }
 
         // Only registered exceptions keep their type on a follower. A derived type must precede its base type.
         builder.Services
