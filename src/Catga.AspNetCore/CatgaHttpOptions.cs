@@ -100,7 +100,7 @@ public sealed class CatgaHttpOptions
         "catga.run_not_found" => 404,
 
         // With 202, a client would read the problem details as the result.
-        "catga.run_pending" or "catga.run_failed" => 409,
+        "catga.run_pending" or "catga.id_of_failed_run" => 409,
         "catga.run_stopped" or "catga.result_not_kept" => 410,
         _ => 500,
     };

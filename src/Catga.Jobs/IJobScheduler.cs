@@ -76,8 +76,8 @@ public interface IJobScheduler
     ValueTask<CatgaResult<BatchStatus>> GetBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
-    /// <summary>Asks a batch to stop its waiting and running items. Its final command still runs.</summary>
-    /// <remarks>The call joins the caller's transaction. The items are stopped in the background.</remarks>
+    /// <summary>Stops the waiting and running items of a batch. Its final command still runs.</summary>
+    /// <remarks>In a transaction, the call only records the request, and the items stop after the commit.</remarks>
     /// <param name="id">The batch ID.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>

@@ -71,8 +71,8 @@ public sealed class JobOptions
     public bool DetachesTimerRuns { get; set; } = true;
 
     /// <summary>
-    /// Whether <c>EnqueueAsync</c> and <c>SendAtAsync</c> return <see cref="RunErrorCodes.Failed"/> for the ID of a
-    /// failed run. If false, they succeed as for any duplicate. In both cases, the command does not run again.
+    /// Whether <c>EnqueueAsync</c> and <c>SendAtAsync</c> return <see cref="RunErrorCodes.IdOfFailedRun"/> for the ID
+    /// of a failed run. If false, they succeed as for any duplicate. In both cases, the command does not run again.
     /// </summary>
     /// <value>Default: false; true from safety level 1. With the replicated store, the leader's value applies.</value>
     public bool RefusesIdsOfFailedRuns { get; set; }

@@ -16,7 +16,7 @@ public static class RunErrorCodes
     /// Nothing was enqueued, because the ID belongs to a failed run. See
     /// <see cref="JobOptions.RefusesIdsOfFailedRuns"/>.
     /// </summary>
-    public const string Failed = "catga.run_failed";
+    public const string IdOfFailedRun = "catga.id_of_failed_run";
 
     /// <summary>The run succeeded, but its response was not stored. The message gives the reason.</summary>
     public const string ResultNotKept = "catga.result_not_kept";

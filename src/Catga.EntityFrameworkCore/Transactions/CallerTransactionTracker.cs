@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
+using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -42,6 +44,14 @@ internal sealed class CallerTransactionTracker(CurrentTransaction current, Appli
             return await call().ConfigureAwait(false);
 
         TransactionServices shared = scope.GetRequiredService<TransactionServices>();
+        if (IsOutsideAmbientTransaction(context))
+        {
+            shared.RuntimeWarnings?.Warn(
+                WarningCode.SchedulerNotEnlisted,
+                "IJobScheduler is called in a TransactionScope, but the connection string turns off enlistment, so a "
+                + "rollback does not undo the call. Remove Enlist=false, or begin the transaction on the context.");
+        }
+
         UnitOfWork joined = new(new EnlistedBoundary(context, outer: null), shared, scope, context.GetType())
         {
             UsesOtherDatabase =
@@ -93,6 +103,20 @@ internal sealed class CallerTransactionTracker(CurrentTransaction current, Appli
         _rollbackActions.TryRemove(transaction, out _);
         if (context is not null && _wakeUps.TryGetValue(context, out PendingWakeUps? pending))
             pending.Dispose();
+    }
+
+    private static bool IsOutsideAmbientTransaction(DbContext context)
+    {
+        if (context.Database.CurrentTransaction is not null || !context.IsRelational()
+            || context.Database.GetEnlistedTransaction() is not null)
+        {
+            return false;
+        }
+
+        DbConnectionStringBuilder settings = new() { ConnectionString = context.Database.GetConnectionString() };
+        return Array.Exists(
+            ["Enlist", "AutoEnlist", "Auto Enlist"],
+            name => settings.TryGetValue(name, out object? value) && bool.TryParse($"{value}", out bool isOn) && !isOn);
     }
 }
 

@@ -7,15 +7,16 @@ namespace Catga.Jobs.Batches;
 internal sealed record BatchPage(Guid BatchId, string Items)
 {
     private const int MaxBytes = 64 * 1024;
+    private const int MaxItemBytes = 16 * 1024;
 
-    /// <summary>Replaces items with pages. An item that is larger than a page stays as it is.</summary>
+    /// <summary>Replaces items with pages. A large item stays as it is, so that the store checks its size.</summary>
     internal static IEnumerable<JobRun> Pack(JobRun batch, JobRun[] items)
     {
         (List<JobRun> page, int bytes, int nextIndex) = ([], 0, items.Length + 1);
         foreach (JobRun item in items)
         {
             int size = JsonSerializer.SerializeToUtf8Bytes(item, BatchJson.Default.JobRun).Length;
-            if (size > MaxBytes)
+            if (size > MaxItemBytes)
             {
                 yield return item;
                 continue;
@@ -32,20 +33,26 @@ internal sealed record BatchPage(Guid BatchId, string Items)
 
         JobRun ClosePage()
         {
-            byte[] json = JsonSerializer.SerializeToUtf8Bytes(page, BatchJson.Default.ListJobRun);
+            string content = new BatchPage(batch.Id, "").WriteWith(page);
             (page, bytes) = ([], 0);
             return batch with
             {
                 Id = StoredBatch.IdAt(items[0].Id, nextIndex++),
                 Message = BatchRuns.PageMessage,
-                Content = JsonSerializer.Serialize(
-                    new BatchPage(batch.Id, CompressedText.Write(json)), BatchJson.Default.BatchPage),
+                Content = content,
                 StartAt = batch.StartAt + TimeSpan.FromTicks(nextIndex),
             };
         }
     }
 
     internal static BatchPage Read(JobRun run) => JsonSerializer.Deserialize(run.Content, BatchJson.Default.BatchPage)!;
+
+    /// <summary>Returns the content of a page that has these items.</summary>
+    internal string WriteWith(List<JobRun> items)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(items, BatchJson.Default.ListJobRun);
+        return JsonSerializer.Serialize(this with { Items = CompressedText.Write(json) }, BatchJson.Default.BatchPage);
+    }
 
     internal List<JobRun> Unpack() =>
         JsonSerializer.Deserialize(CompressedText.Read(Items), BatchJson.Default.ListJobRun)!;

@@ -30,6 +30,9 @@ internal sealed class BatchScan
         _pages = ChoosePages().GetEnumerator();
     }
 
+    /// <summary>Whether some items may still be in a <see cref="BatchPage"/>, so that they have no run yet.</summary>
+    internal bool HasPages { get; init; }
+
     /// <summary>The IDs of the runs in the current page.</summary>
     internal IEnumerable<Guid> Page => _pages.Current.Select(index => StoredBatch.IdAt(_batch.FirstId, index));
 
@@ -47,7 +50,7 @@ internal sealed class BatchScan
                 // A failed final command needs the counts when it is retried.
                 _isFinished = state is not (JobRunState.Waiting or JobRunState.Running or JobRunState.Failed);
             }
-            else if (_outcomes[index] != ToOutcome(state))
+            else if (_outcomes[index] != ToOutcome(state) && (state is not null || !HasPages))
             {
                 _outcomes[index] = ToOutcome(state);
                 _changeCount++;

@@ -13,6 +13,10 @@ namespace Catga.Jobs.Batches;
 /// <param name="Final">The run of the final command; null once it is in its queue.</param>
 internal sealed record StoredBatch(string FinalMessage, Guid FirstId, string Digest, string Outcomes, JobRun? Final)
 {
+    /// <summary>The members that a later release has added. Every replica rewrites a batch, and keeps them.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? UnknownMembers { get; set; }
+
     internal static StoredBatch Read(JobRun run) =>
         JsonSerializer.Deserialize(run.Content, BatchJson.Default.StoredBatch)!;
 

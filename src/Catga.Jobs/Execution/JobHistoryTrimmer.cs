@@ -98,9 +98,9 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
     private async Task<DateTimeOffset> FindExpiryAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         DateTimeOffset expired = now - options.Value.IdWindow;
-        IReadOnlyList<JobRun> oldest =
-            await store.Queues.FindAsync(BatchRuns.Open with { Max = 1 }, cancellationToken).ConfigureAwait(false);
-        return oldest.Select(batch => BatchRuns.SweptAt(batch) - SweepTolerance).Append(expired).Min();
+        RunQuery oldest = BatchRuns.Open with { Max = 1, Except = [BatchRuns.PageMessage] };
+        return (await store.Queues.FindAsync(oldest, cancellationToken).ConfigureAwait(false)).Where(BatchRuns.IsBatch)
+            .Select(batch => BatchRuns.SweptAt(batch) - SweepTolerance).Append(expired).Min();
     }
 
     private async Task TrimDelayedAsync(RunSearch search, DateTimeOffset expired, CancellationToken cancellationToken)

@@ -1,9 +1,11 @@
 using Catga.Jobs.Batches;
+using Catga.Jobs.Entries;
+using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Operating;
 
-/// <summary>Starts batches and asks them to stop, in a process that can use the store.</summary>
-internal sealed class BatchHandler(IRunStore store, RunChangeHandler runs)
+/// <summary>Starts and stops batches, in a process that can use the store.</summary>
+internal sealed class BatchHandler(IRunStore store, RunChangeHandler runs, BatchUnpacker unpacker, TimeProvider clock)
     : IRequestHandler<EnqueueBatch, Unit>, IRequestHandler<StopBatch, Unit>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueBatch request, CancellationToken cancellationToken)
@@ -25,10 +27,57 @@ internal sealed class BatchHandler(IRunStore store, RunChangeHandler runs)
         return JobChangeHandler.KeepsChanging;
     }
 
-    public async ValueTask<CatgaResult<Unit>> HandleAsync(StopBatch request, CancellationToken cancellationToken) =>
-        (await store.FindRunsAsync([request.Id], cancellationToken).ConfigureAwait(false)).Any(BatchRuns.IsBatch)
-            ? await runs.HandleAsync(new ChangeRun(request.Id, RunAction.Stop), cancellationToken).ConfigureAwait(false)
-            : BatchRuns.NotFound(request.Id);
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(StopBatch request, CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts; attempt++)
+        {
+            IReadOnlyList<JobRun> found =
+                await store.FindRunsAsync([request.Id], cancellationToken).ConfigureAwait(false);
+            if (found.FirstOrDefault(BatchRuns.IsBatch) is not { } batch)
+                return BatchRuns.NotFound(request.Id);
+
+            // A transaction has no room for the items, so the watcher stops them after the commit.
+            if (store.IsInTransaction
+                || BatchRuns.PlanStop(batch) is not { IsSuccess: true, Value.Runs: [var stopped] })
+            {
+                return await runs.HandleAsync(new ChangeRun(batch.Id, RunAction.Stop), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
+            // The time tells the watchers to take over only if this process fails.
+            JobChanges begun = new() { Runs = [stopped with { BeganAt = JobPlanner.Round(clock.GetUtcNow()) }] };
+            if (await store.SaveAsync(begun, cancellationToken).ConfigureAwait(false))
+            {
+                await StopItemsAsync(StoredBatch.Read(batch), CancellationToken.None).ConfigureAwait(false);
+                return Unit.Value;
+            }
+        }
+
+        return JobChangeHandler.KeepsChanging;
+    }
+
+    /// <summary>Stops the open items of a batch whose stop is stored.</summary>
+    internal async Task StopItemsAsync(StoredBatch batch, CancellationToken cancellationToken)
+    {
+        Guid[] items = [.. batch.FindItems(ItemOutcome.Pending), .. batch.FindItems(ItemOutcome.Failed)];
+        await runs.StopAsync(items, cancellationToken).ConfigureAwait(false);
+
+        // Pages now turn into stopped items, but the watcher may have been unpacking one when the stop was stored.
+        if (store is OrderedJobStore)
+        {
+            await unpacker.UnpackAllAsync(cancellationToken).ConfigureAwait(false);
+            await runs.StopAsync(items, cancellationToken).ConfigureAwait(false);
+        }
+
+        store.Announce(BatchRuns.Queue);
+    }
+
+    /// <summary>Reads a batch beside a transaction of the replicated store; empty in all other cases.</summary>
+    /// <remarks>In the transaction, the read would conflict with each change of the counts.</remarks>
+    internal ValueTask<IReadOnlyList<JobRun>> FindCommittedAsync(Guid id, CancellationToken cancellationToken) =>
+        store is OrderedJobStore { IsInTransaction: true } ordered
+            ? ordered.ReadCommittedAsync(entries => entries.FindRuns(id), cancellationToken)
+            : new([]);
 
     private static CatgaResult<Unit> ResolveDuplicate(JobRun stored, JobRun batch) =>
         !BatchRuns.IsBatch(stored)

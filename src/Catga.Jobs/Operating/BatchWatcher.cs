@@ -14,12 +14,15 @@ namespace Catga.Jobs.Operating;
 /// batch, the watcher sends no query: a start wakes it, and so does <see cref="QueueMaintainer"/> if it counts one.
 /// </remarks>
 internal sealed class BatchWatcher(
-    IRunStore store, StoreAccessRouter access, BatchUnpacker unpacker, RunChangeHandler runs, JobHistoryTrimmer history,
+    IRunStore store, StoreAccessRouter access, BatchUnpacker unpacker, BatchHandler batches, JobHistoryTrimmer history,
     ActiveRuns activeRuns, JobSignals signals, StalledWorkMonitor monitor, TimeProvider clock,
     WorkLogger<BatchWatcher> logger)
     : BackgroundService
 {
     private const int MaxIdsPerRead = 500;
+
+    // A request to stop does not wait until all items are in their queues.
+    private const int MaxPagesPerCheck = 4;
 
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(1);
@@ -61,9 +64,12 @@ internal sealed class BatchWatcher(
         DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
         IReadOnlyList<JobRun> open =
             await store.Queues.FindAsync(BatchRuns.Open, cancellationToken).ConfigureAwait(false);
-        (HashSet<Guid> packed, List<BatchScan> scans, List<Task> steps) = ([], [], []);
-        foreach (JobRun run in open.OrderByDescending(BatchRuns.IsPage))
-            await TryAsync(PrepareAsync(run)).ConfigureAwait(false);
+        (List<BatchScan> scans, List<Task> steps) = ([], []);
+        ILookup<Guid, JobRun> pages = open.Where(BatchRuns.IsPage).ToLookup(page => BatchPage.Read(page).BatchId);
+        foreach (JobRun batch in open.Where(BatchRuns.IsBatch))
+            await TryAsync(PrepareAsync(batch)).ConfigureAwait(false);
+        foreach (IGrouping<Guid, JobRun> packed in pages)
+            await TryAsync(UnpackAsync(packed.Take(MaxPagesPerCheck), cancellationToken)).ConfigureAwait(false);
         await ReadItemsAsync(scans, cancellationToken).ConfigureAwait(false);
         foreach (BatchScan scan in scans)
             await TryAsync(SaveAsync(scan, cancellationToken)).ConfigureAwait(false);
@@ -77,21 +83,18 @@ internal sealed class BatchWatcher(
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        async Task PrepareAsync(JobRun run)
+        async Task PrepareAsync(JobRun batch)
         {
-            if (BatchRuns.IsPage(run))
-            {
-                // Until its items are in their queues, a batch would count them as discarded.
-                packed.Add(BatchPage.Read(run).BatchId);
-                await unpacker.UnpackAsync(run, cancellationToken).ConfigureAwait(false);
-                _signal.SetStoreChanged();
-            }
-            else if (BatchRuns.IsBatch(run) && !packed.Contains(run.Id)
-                && !await TryStopAsync(run, now, cancellationToken).ConfigureAwait(false))
-            {
-                scans.Add(new(run, now));
-            }
+            if (!await TryStopAsync(batch, now, cancellationToken).ConfigureAwait(false))
+                scans.Add(new(batch, now) { HasPages = pages.Contains(batch.Id) });
         }
+    }
+
+    private async Task UnpackAsync(IEnumerable<JobRun> pages, CancellationToken cancellationToken)
+    {
+        foreach (JobRun page in pages)
+            await unpacker.UnpackAsync(page, cancellationToken).ConfigureAwait(false);
+        _signal.SetStoreChanged();
     }
 
     /// <summary>Stops the items of a batch if that was requested, and no process has just begun to do so.</summary>
@@ -105,10 +108,7 @@ internal sealed class BatchWatcher(
 
         JobChanges begun = new() { Runs = [run with { BeganAt = now }] };
         if (await store.SaveAsync(begun, cancellationToken).ConfigureAwait(false))
-        {
-            IEnumerable<Guid> items = batch.FindItems(ItemOutcome.Pending).Concat(batch.FindItems(ItemOutcome.Failed));
-            await runs.StopAsync(items, cancellationToken).ConfigureAwait(false);
-        }
+            await batches.StopItemsAsync(batch, cancellationToken).ConfigureAwait(false);
 
         _signal.SetStoreChanged();
         return true;

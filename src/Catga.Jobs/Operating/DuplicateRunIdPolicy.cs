@@ -94,7 +94,7 @@ internal sealed class DuplicateRunIdPolicy(
         options.Value.RefusesIdsOfFailedRuns && stored.State == JobRunState.Failed && !run.IsDelivery
         && IsRepeat(stored, run)
             ? new(
-                RunErrorCodes.Failed,
+                RunErrorCodes.IdOfFailedRun,
                 $"The run with the ID {run.Id} has failed, so nothing was enqueued. To run the command again, call "
                 + "RetryRunAsync, or use a new ID.")
             : null;

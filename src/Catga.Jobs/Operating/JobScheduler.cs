@@ -86,7 +86,9 @@ internal sealed class JobScheduler(
         Guid id, CancellationToken cancellationToken = default)
     {
         CatgaResult<IReadOnlyList<JobRun>> found =
-            await FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false);
+            await batches.FindCommittedAsync(id, cancellationToken).ConfigureAwait(false) is [_, ..] committed
+                ? CatgaResult.Success(committed)
+                : await FindRunsAsync(new() { Id = id }, cancellationToken).ConfigureAwait(false);
         return !found.IsSuccess ? found.Error : found.Value.FirstOrDefault(BatchRuns.IsBatch) switch
         {
             null => BatchRuns.NotFound(id),

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Catga.Jobs.Execution;
+using Catga.Jobs.Queues;
 using Catga.Messaging;
 using Catga.Startup;
 using Microsoft.Extensions.Options;
@@ -8,7 +9,8 @@ namespace Catga.Jobs.Operating;
 
 /// <summary>Reports a result that is read as a class whose members the handler's response cannot fill.</summary>
 internal sealed class ResultTypeCheck(
-    BackgroundHandlerRegistry handlers, IOptions<MessageSerializerOptions> options, RuntimeWarnings runtimeWarnings)
+    BackgroundHandlerRegistry handlers, StoreAccessRouter access, IOptions<MessageSerializerOptions> options,
+    RuntimeWarnings runtimeWarnings)
 {
     internal void Run(string command, Type requested)
     {
@@ -16,7 +18,8 @@ internal sealed class ResultTypeCheck(
             && runtimeWarnings.IsEnabled(WarningCode.UnrelatedResultType)
             && FindMissing(response, requested) is [_, ..] missing)
         {
-            runtimeWarnings.Warn(
+            Action<WarningCode, string> report = access.IsHere ? runtimeWarnings.Warn : runtimeWarnings.Log;
+            report(
                 WarningCode.UnrelatedResultType,
                 $"The result of {command} is read as {TypeNames.Of(requested)}, but its handler returns "
                 + $"{TypeNames.Of(response)}, so these members get no value: {StartupReport.List(missing)}. Use the "

@@ -1,3 +1,4 @@
+using Catga.Jobs.Entries;
 using Catga.Startup;
 using Microsoft.Extensions.Logging;
 
@@ -54,8 +55,8 @@ internal sealed class BulkStopHolds(
     {
         foreach ((string queue, int count) in due.CountBy(queue => queue, StringComparer.Ordinal))
         {
-            if (count > MaxRunsWithoutHold
-                && QueuePause.Read(await FindAsync(queue, cancellationToken).ConfigureAwait(false)) is null)
+            if (count > MaxRunsWithoutHold && warnings.IsEnabled(WarningCode.BulkStopInTransaction)
+                && !await IsPausedAsync(queue, cancellationToken).ConfigureAwait(false))
             {
                 warnings.Warn(
                     WarningCode.BulkStopInTransaction,
@@ -65,6 +66,14 @@ internal sealed class BulkStopHolds(
             }
         }
     }
+
+    // In the replicated store, a read in the caller's transaction would conflict with the heartbeats of workers.
+    private async Task<bool> IsPausedAsync(string queue, CancellationToken cancellationToken) =>
+        store is OrderedJobStore ordered
+            ? await ordered
+                .ReadCommittedAsync<bool>(entries => [OrderedQueueStore.IsPaused(entries, queue)], cancellationToken)
+                .ConfigureAwait(false) is [true]
+            : QueuePause.Read(await FindAsync(queue, cancellationToken).ConfigureAwait(false)) is not null;
 
     // A pause or hold of the application stays as it is.
     private async Task HoldAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)

@@ -60,7 +60,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
     private static async ValueTask<CatgaResult<Guid>> EnqueueAsync(
         IJobScheduler jobs, TCommand command, Guid id, CancellationToken cancellationToken) =>
         await jobs.EnqueueAsync(command, id, cancellationToken).ConfigureAwait(false) is var result
-        && result.Error?.Code == RunErrorCodes.Failed
+        && result.Error?.Code == RunErrorCodes.IdOfFailedRun
             ? id
             : result;
 

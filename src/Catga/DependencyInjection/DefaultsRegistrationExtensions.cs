@@ -23,7 +23,7 @@ public static class DefaultsRegistrationExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentOutOfRangeException.ThrowIfLessThan(level, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(level, SafetyLevel.Newest);
-        SafetyLevel.AddTo(services, level);
+        new SafetyLevel(level).AddTo(services);
         return services;
     }
 

@@ -25,7 +25,7 @@ internal sealed class LostMemberCheck(
     /// <summary>Checks a forwarded command. Unless its hidden members are errors, the cluster logs them.</summary>
     internal void CheckForwarded(object command)
     {
-        if (_finder.CanLoseMembers(command.GetType()))
+        if (_finder.CanLoseMembers(command.GetType(), withIgnored: true))
             Run(command, _warnings.IsError(WarningCode.HiddenMemberLost), reportsIgnored: true);
     }
 
@@ -41,7 +41,7 @@ internal sealed class LostMemberCheck(
 
     private void Run(object? value, bool reportsHidden, bool reportsIgnored)
     {
-        if (value?.GetType() is not { } type || !_finder.CanLoseMembers(type))
+        if (value?.GetType() is not { } type || !_finder.CanLoseMembers(type, reportsIgnored))
             return;
 
         // A mapped endpoint checks its own commands, and NoWarn for that check also applies to this one.

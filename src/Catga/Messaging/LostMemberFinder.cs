@@ -26,7 +26,7 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     private readonly ConcurrentDictionary<Type, Shape> _shapes = new();
-    private readonly ConcurrentDictionary<Type, bool> _typesWithOmissions = new();
+    private readonly ConcurrentDictionary<(Type Root, bool WithIgnored), bool> _typesWithOmissions = new();
     private readonly ConcurrentDictionary<(MemberInfo, Type), bool> _emptyMembers = new();
 
     /// <summary>Lists the members that the JSON omits although they have no <c>[JsonIgnore]</c>.</summary>
@@ -60,8 +60,8 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
     }
 
     /// <summary>Whether a type, or any type that it declares, omits a member. Most types do not.</summary>
-    internal bool CanLoseMembers(Type type) => _typesWithOmissions.GetOrAdd(
-        type, static (root, self) => Try(() => self.OmitsMembers(root, visited: [])), this);
+    internal bool CanLoseMembers(Type type, bool withIgnored) => _typesWithOmissions.GetOrAdd(
+        (type, withIgnored), static (key, self) => Try(() => self.OmitsMembers(key.Root, key.WithIgnored, [])), this);
 
     internal HashSet<OmittedMember> FindIn(object? value) => Try(() =>
     {
@@ -92,13 +92,14 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
         }
     }
 
-    private bool OmitsMembers(Type? type, HashSet<Type> visited) =>
+    private bool OmitsMembers(Type? type, bool withIgnored, HashSet<Type> visited) =>
         type is not null && visited.Add(type) && ContractOf(Nullable.GetUnderlyingType(type) ?? type) is { } contract
-        && ((contract.Kind == JsonTypeInfoKind.Object && FindOmitted(contract).Any())
-            || OmitsMembers(contract.ElementType, visited)
-            || (contract.PolymorphismOptions?.DerivedTypes ?? []).Any(each => OmitsMembers(each.DerivedType, visited))
-            || contract.Properties.Any(member =>
-                member is { Get: not null, CustomConverter: null } && OmitsMembers(member.PropertyType, visited)));
+        && ((contract.Kind == JsonTypeInfoKind.Object
+                && (withIgnored ? FindOmitted(contract) : FindHidden(contract)).Any())
+            || contract.Properties.Where(member => member is { Get: not null, CustomConverter: null })
+                .Select(Type? (member) => member.PropertyType).Append(contract.ElementType)
+                .Concat((contract.PolymorphismOptions?.DerivedTypes ?? []).Select(each => each.DerivedType))
+                .Any(part => OmitsMembers(part, withIgnored, visited)));
 
     private static IEnumerable<OmittedMember> FindOmitted(JsonTypeInfo contract) => FindHidden(contract).Concat(
         from member in contract.Type.GetMembers(BindingFlags.Public | BindingFlags.Instance)

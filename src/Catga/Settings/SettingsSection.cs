@@ -51,12 +51,9 @@ internal sealed class SettingsSection(
             return;
         }
 
-        select ??= static options => options;
         services.AddSingleton(this);
-        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TOptions>>(provider =>
-            new ConfigureOptions<TOptions>(options => Preset(select(options), provider.GetServices<SettingPreset>()))));
         services.AddSingleton<IPostConfigureOptions<TOptions>>(provider =>
-            new SettingsOptionsSetup<TOptions>(this, provider, select));
+            new SettingsOptionsSetup<TOptions>(this, provider, select ?? (static options => options)));
     }
 
     /// <summary>Reads the settings of a section. A value that cannot be read changes nothing.</summary>
@@ -87,11 +84,5 @@ internal sealed class SettingsSection(
             reader.CheckNames();
 
         return reader;
-    }
-
-    private void Preset(object options, IEnumerable<SettingPreset> presets)
-    {
-        foreach (SettingPreset preset in presets)
-            Properties.FirstOrDefault(each => $"{path}:{each.Name}" == preset.Path)?.SetValue(options, preset.Value);
     }
 }

@@ -22,4 +22,11 @@ internal sealed class RuntimeWarnings(IServiceProvider services, ILogger<Startin
         if (_filter.IsError(code) || _warnings.IsNew(text))
             _filter.Warn(logger ?? NullLogger<Starting.Pitfalls>.Instance, code, text);
     }
+
+    /// <summary>Logs a warning even if it is an error, for a case that an earlier release did not reject.</summary>
+    internal void Log(WarningCode code, string text)
+    {
+        if (_warnings.IsNew(text))
+            _filter.Log(logger ?? NullLogger<Starting.Pitfalls>.Instance, code, text);
+    }
 }

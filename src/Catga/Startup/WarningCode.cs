@@ -142,6 +142,7 @@ internal enum WarningCode
     [LogOnly] DetachedTimerRuns = 7612,
     UnrelatedResultType = 7614,
     BulkStopInTransaction = 7616,
+    SchedulerNotEnlisted = 7617,
 
     // The cluster and the replicated store
     [LogOnly] EvenMemberCount = 2012,

@@ -53,6 +53,10 @@ internal sealed class WarningFilter(IServiceProvider services)
     internal void Warn(ILogger logger, WarningCode code, string text) =>
         StartupLog.Problem(For(code, logger), Format(code, text));
 
+    /// <summary>Logs a warning as event 1401 even if it is an error, unless it is suppressed.</summary>
+    internal void Log(ILogger logger, WarningCode code, string text) =>
+        StartupLog.Problem(Allows(code) ? logger : NullLogger.Instance, Format(code, text));
+
     internal static string NameOf(WarningCode code) => $"CATGA{code:D}";
 
     /// <summary>Lists the warnings whose row in the table has an attribute that satisfies a condition.</summary>

@@ -8,8 +8,7 @@ public sealed class SafetyLevelTests
 {
     private static readonly Dictionary<string, string[]> AllowedFiles = new(StringComparer.Ordinal)
     {
-        ["SafetyLevel"] = ["DefaultsRegistrationExtensions"],
-        ["SettingPreset"] = ["SafetyLevel", "SettingsSection"],
+        ["SafetyLevel"] = ["DefaultsRegistrationExtensions", "SafetyLevel"],
         ["ErrorFromLevelAttribute"] = ["SafetyLevel"],
         ["WithSafetyLevel"] = [],
     };
@@ -19,7 +18,7 @@ public sealed class SafetyLevelTests
 
     [Theory]
     [InlineData("class It { int Level => SafetyLevel.Newest; }")]
-    [InlineData("class It(IEnumerable<SettingPreset> presets);")]
+    [InlineData("class It(ErrorFromLevelAttribute row);")]
     public void Other_code_that_reads_the_level_is_a_violation(string code) =>
         Rule.IsBrokenAt(Check([new("src/Catga/Compatibility/It.cs", code)]), "src/Catga/Compatibility/It.cs:1");
 

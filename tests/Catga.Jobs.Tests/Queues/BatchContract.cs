@@ -3,6 +3,7 @@ using Catga.Cluster;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Tests.Harness;
+using Catga.Store;
 using Catga.TestKit.Databases;
 using WorkNode;
 
@@ -11,7 +12,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests batches on every store. The final command of a batch is an export whose text is the batch ID.</summary>
 public abstract class BatchContract(TestServers servers, StoreKind store)
 {
-    private readonly ConcurrentQueue<(BatchStatus Batch, string? Tenant)> _reports = [];
+    private protected ConcurrentQueue<(BatchStatus Batch, string? Tenant)> Reports { get; } = [];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -23,7 +24,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         Guid id = await StartAsync(site, [new Book("a"), new Mail("bad"), new Quote("b", 1), new Ship("c", 1), new Mail("d")]);
 
         JobRun failed = Assert.Single(await site.RunUntilIdleAsync());
-        BatchStatus batch = Assert.Single(_reports).Batch;
+        BatchStatus batch = Assert.Single(Reports).Batch;
         Assert.Equal((5, 0, 4, 1, 0), (batch.Total, batch.Pending, batch.Succeeded, batch.Failed, batch.Stopped));
         Assert.Equal([failed.Id], batch.FailedRunIds);
         Assert.Equal($"export {id}", (await site.ReadEffectsAsync())[^1]);
@@ -52,7 +53,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         Assert.True((await ManyCommandsContract.SendAsync(site, new Book($"{outer}"))).IsSuccess);
 
         Assert.Empty(await site.RunUntilIdleAsync());
-        Assert.Equal([(inner, 0), (outer, 1)], _reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).OrderBy(each => each.Succeeded));
+        Assert.Equal([(inner, 0), (outer, 1)], Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).OrderBy(each => each.Succeeded));
         Assert.Equal(CatgaErrorCodes.NotFound, (await site.Jobs.GetBatchAsync(undone, Token)).Error?.Code);
     }
 
@@ -71,10 +72,10 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         Assert.Null(await StartAsAsync(site.Replicas[^1], "north", north, "a"));
         Assert.Equal(CatgaErrorCodes.Conflict, (await StartAsAsync(site.Replicas[^1], "south", north, "a"))?.Code);
         Assert.Equal(CatgaErrorCodes.Conflict, (await StartAsAsync(site.Replicas[^1], "north", north, "b"))?.Code);
-        Assert.Equal(CatgaErrorCodes.Conflict, (await StartAsAsync(site.Replicas[^1], "north", _reports.First().Batch.FinalRunId!.Value, "a"))?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await StartAsAsync(site.Replicas[^1], "north", Reports.First().Batch.FinalRunId!.Value, "a"))?.Code);
         await site.RunUntilIdleAsync();
         Assert.Equal(["north a", "south a"], items.Order(StringComparer.Ordinal));
-        Assert.Equal([(north, "north"), (south, "south")], _reports.Select(each => (each.Batch.Id, each.Tenant)).OrderBy(each => each.Tenant, StringComparer.Ordinal));
+        Assert.Equal([(north, "north"), (south, "south")], Reports.Select(each => (each.Batch.Id, each.Tenant)).OrderBy(each => each.Tenant, StringComparer.Ordinal));
 
         static async Task<CatgaError?> StartAsAsync(IServiceProvider replica, string tenant, Guid id, string text)
         {
@@ -113,7 +114,21 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
 
         Assert.Equal(
             [(stopped, 0, 600, way != "search"), (other, 1, 0, false)],
-            _reports.Select(each => (each.Batch.Id, each.Batch.Succeeded, each.Batch.Stopped, each.Batch.IsStopRequested)));
+            Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded, each.Batch.Stopped, each.Batch.IsStopRequested)));
+    }
+
+    [Fact]
+    public async Task No_item_starts_after_the_call_to_stop_has_returned()
+    {
+        await using Site site = await CreateSite().StartAsync();
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("wrong"), 300));
+
+        (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+
+        Assert.Equal(0, (await site.ReadQueueAsync("mails")).Waiting);
+        await WaitForReportAsync(site);
+        Assert.Equal(300, Assert.Single(Reports).Batch.Stopped);
     }
 
     [Fact]
@@ -134,7 +149,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         (await site.Jobs.RetryRunAsync(failed[2], Token)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
 
-        Assert.All([Assert.Single(_reports).Batch, await ReadAsync(site, id)], batch => Assert.Equal((2, 2), (batch.Succeeded, batch.Failed)));
+        Assert.All([Assert.Single(Reports).Batch, await ReadAsync(site, id)], batch => Assert.Equal((2, 2), (batch.Succeeded, batch.Failed)));
     }
 
     // The first page waits, so only a sweep sees the later items.
@@ -152,7 +167,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
         await WaitForReportAsync(site);
 
-        Assert.Equal((1, 0, 250), _reports.Select(each => (each.Batch.Succeeded, each.Batch.Failed, each.Batch.Stopped)).Single());
+        Assert.Equal((1, 0, 250), Reports.Select(each => (each.Batch.Succeeded, each.Batch.Failed, each.Batch.Stopped)).Single());
 
         async Task<bool> IsTrimmedAsync()
         {
@@ -198,13 +213,13 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
         await WaitForReportAsync(site);
 
-        BatchStatus batch = Assert.Single(_reports).Batch;
+        BatchStatus batch = Assert.Single(Reports).Batch;
         TestContext.Current.TestOutputHelper!.WriteLine($"{site.Calls.Count - before} started after the call");
         Assert.InRange(site.Calls.Count - before, 0, 200);
         Assert.Equal(3_000, batch.Succeeded + batch.Stopped);
     }
 
-    private Task WaitForReportAsync(Site site) => site.UntilAsync("the final command", () => Task.FromResult(!_reports.IsEmpty));
+    private Task WaitForReportAsync(Site site) => site.UntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
 
     private protected static async Task<Guid> StartAsync(Site site, IEnumerable<object> items)
     {
@@ -215,8 +230,10 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     private protected static async Task<BatchStatus> ReadAsync(Site site, Guid id) =>
         (await site.Jobs.GetBatchAsync(id, Token)).GetValueOrThrow();
 
-    private protected Site CreateSite(Action<Call>? runItem = null, Action<JobOptions>? configure = null) => new(servers, store, defaults: 2)
+    private protected Site CreateSite(
+        Action<Call>? runItem = null, Action<JobOptions>? configure = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults: 2)
     {
+        More = more,
         Configure = (_, jobs) => configure?.Invoke(jobs),
         Act = async call =>
         {
@@ -227,7 +244,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
             }
 
             CatgaResult<BatchStatus> batch = await call.Services.GetRequiredService<IJobScheduler>().GetBatchAsync(Guid.Parse(id));
-            _reports.Enqueue((batch.GetValueOrThrow(), call.Services.GetRequiredService<Tenant>().Name));
+            Reports.Enqueue((batch.GetValueOrThrow(), call.Services.GetRequiredService<Tenant>().Name));
         },
     };
 }
@@ -255,6 +272,97 @@ public sealed class BatchesOnTheReplicatedStore(TestServers servers) : BatchCont
         Assert.Empty(await site.FindAsync(new RunSearch()));
     }
 
+    [Theory]
+    [InlineData(20_000, false)]
+    [InlineData(10_000, true)]
+    [Trait("Suite", "Full")]
+    public async Task The_documented_numbers_of_items_fit_in_a_transaction(int count, bool hasGuid)
+    {
+        await using Site site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync();
+        IEnumerable<Mail> items = Enumerable.Range(0, count).Select(number => new Mail(hasGuid ? $"{Guid.NewGuid()}" : $"{number}"));
+
+        Guid id = await StartAsync(site, items);
+
+        Assert.Equal(count, (await ReadAsync(site, id)).Total);
+    }
+
+    [Fact]
+    public async Task Pages_that_exceed_a_transaction_are_unpacked_in_parts()
+    {
+        await using Site site = await CreateSite(
+            more: static services => services.Configure<StoreOptions>(store => store.MaxTransactionBytes = 60_000)).StartAsync();
+
+        await StartAsync(site, Enumerable.Repeat(new Mail("a"), 300));
+
+        await site.WakeUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
+        Assert.Equal(300, Assert.Single(Reports).Batch.Succeeded);
+    }
+
+    [Fact]
+    public async Task Items_that_are_stopped_before_they_are_unpacked_never_start_and_get_their_stop_events()
+    {
+        StopCounter stops = new();
+        await using Site site = await CreateSite(
+            more: services => services.AddSingleton(stops).AddNotificationHandler<RunStopped<Mail>, StopListener>()).StartAsync();
+        (Guid id, Func<Call, Task> report) = (Guid.NewGuid(), site.Act);
+        site.Act = async call =>
+        {
+            IJobScheduler jobs = call.Services.GetRequiredService<IJobScheduler>();
+            if (call.Text == "start")
+            {
+                (await jobs.EnqueueBatchAsync(Enumerable.Repeat(new Mail("wrong"), 300), new Export($"{id}"), id)).GetValueOrThrow();
+                (await jobs.StopBatchAsync(id)).GetValueOrThrow();
+            }
+
+            await report(call);
+        };
+
+        (await ManyCommandsContract.SendAsync(site, new Book("start"))).GetValueOrThrow();
+
+        await site.WakeUntilAsync("all events", () => Task.FromResult(!Reports.IsEmpty && stops.Count >= 300));
+        Assert.Equal(300, Assert.Single(Reports).Batch.Stopped);
+        Assert.DoesNotContain(site.Calls, call => call.Text == "wrong");
+    }
+
+    [Fact]
+    public async Task An_item_that_reads_its_batch_does_not_conflict_with_new_counts()
+    {
+        (Guid id, TaskCompletionSource hasRead) = (Guid.NewGuid(), new(TaskCreationOptions.RunContinuationsAsynchronously));
+        await using Site site = await CreateSite().StartAsync();
+        site.Act = async call =>
+        {
+            if (call.Text == "reads")
+            {
+                (await call.Services.GetRequiredService<IJobScheduler>().GetBatchAsync(id)).GetValueOrThrow();
+                hasRead.TrySetResult();
+            }
+
+            await (call.Text == "reads" ? site.Gate : hasRead).Task.WaitAsync(call.Cancelled);
+        };
+        (await site.Jobs.EnqueueBatchAsync([new Book("reads"), new Mail("a")], new Export("end"), id, TestContext.Current.CancellationToken))
+            .GetValueOrThrow();
+
+        await site.WakeUntilAsync("new counts", async () => (await ReadAsync(site, id)).Succeeded == 1);
+        site.Gate.SetResult();
+
+        await site.RunUntilIdleAsync();
+        Assert.Single(site.Calls, call => call.Text == "reads");
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_batch_that_fills_the_store_continues_when_its_items_expire()
+    {
+        await using Site site = await CreateSite(
+            configure: static jobs => (jobs.IdWindow, jobs.KeptDelayedCommands) = (TimeSpan.Zero, 2),
+            more: static services => services.Configure<StoreOptions>(store => store.MaxStoreBytes = 1024 * 1024)).StartAsync(replicas: 1);
+
+        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("a"), 1_500));
+
+        await site.AdvanceUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty), steps: 20);
+        Assert.Equal((id, 1_500), Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).First());
+    }
+
     [Fact]
     public async Task A_batch_is_kept_until_its_failed_final_command_has_succeeded()
     {
@@ -271,5 +379,16 @@ public sealed class BatchesOnTheReplicatedStore(TestServers servers) : BatchCont
 
         await site.WakeUntilAsync("the end of the batch", async () => (await site.FindAsync(id)).State == JobRunState.Succeeded);
         Assert.Equal(final.Id, (await ReadAsync(site, id)).FinalRunId);
+    }
+
+    private sealed class StopCounter : ConcurrentBag<Mail>;
+
+    private sealed class StopListener(StopCounter stops) : INotificationHandler<RunStopped<Mail>>
+    {
+        public ValueTask HandleAsync(RunStopped<Mail> notification, CancellationToken cancellationToken)
+        {
+            stops.Add(notification.Command);
+            return default;
+        }
     }
 }

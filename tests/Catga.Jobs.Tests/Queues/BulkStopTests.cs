@@ -79,6 +79,27 @@ public sealed class BulkStopTests(TestServers servers)
         Assert.Equal(!isPaused, site.Log.Contains("CATGA7616", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task The_check_for_a_pause_adds_no_conflict_to_the_transaction()
+    {
+        await using Site site = await new Site(servers, StoreKind.Replicated).StartAsync();
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
+        site.Act = async call =>
+        {
+            (await call.Services.GetRequiredService<IJobScheduler>().StopRunsAsync(Mails)).GetValueOrThrow();
+            await site.Gate.Task.WaitAsync(call.Cancelled);
+        };
+        Task<CatgaResult<Unit>> stop = ManyCommandsContract.SendAsync(site, new Book("stop"));
+        await site.WaitForCallsAsync(1);
+
+        (await site.Jobs.PauseQueueAsync(BackgroundAttribute.DefaultQueue, Token)).GetValueOrThrow();
+        site.Gate.SetResult();
+
+        Assert.Null((await stop).Error);
+        Assert.Single(site.Calls);
+    }
+
     private static async Task WorkAsync(Call call)
     {
         using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));

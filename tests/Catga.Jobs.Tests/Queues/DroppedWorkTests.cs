@@ -76,7 +76,7 @@ public sealed class DroppedWorkTests(TestServers servers)
         CatgaResult<Guid> again = await site.Jobs.EnqueueAsync(new Book("charge"), id, Cancelled);
         (await site.Jobs.EnqueueManyAsync([new Book("charge"), new Book("other")], [id, Guid.NewGuid()], Cancelled)).GetValueOrThrow();
 
-        Assert.Equal(RunErrorCodes.Failed, again.Error?.Code);
+        Assert.Equal(RunErrorCodes.IdOfFailedRun, again.Error?.Code);
         Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.EnqueueAsync(new Book("refund"), id, Cancelled)).Error?.Code);
         await site.RunUntilIdleAsync();
         Assert.Equal(["other"], await site.ReadEffectsAsync());

@@ -53,6 +53,24 @@ public sealed class OwnTransactionTests(TestServers servers)
         }
 
         await CheckAsync(site);
+        Assert.DoesNotContain("CATGA7617", site.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_transaction_scope_that_the_connection_does_not_join_is_reported()
+    {
+        string connection = $"{servers.Postgres};Database=d{Guid.NewGuid():N};Enlist=false;Pooling=false";
+        await using Site site = await new Site(servers, StoreKind.Postgres) { Connection = connection }.StartAsync(replicas: 1);
+
+        await using (AsyncServiceScope scope = site.Replicas[0].CreateAsyncScope())
+        {
+            using TransactionScope transaction = new(TransactionScopeAsyncFlowOption.Enabled);
+            await WriteAsync(scope.ServiceProvider, "kept");
+        }
+
+        await CheckAsync(site);
+        Assert.Contains("CATGA7617", site.Log, StringComparison.Ordinal);
     }
 
     private static async Task WriteAsync(IServiceProvider scope, string text)

@@ -66,6 +66,19 @@ public sealed class BackgroundRetryTests(Databases databases)
     }
 
     [Fact]
+    public async Task At_safety_level_1_a_repeated_request_gets_the_location_of_its_failed_run()
+    {
+        await using TestService web = await BackgroundApp.Create(
+            databases.Create(), static services => services.AddRequestHandler<Close, string, RefusingHandler>().WithSafetyLevel(1), Map).StartAsync();
+        Reply first = await web.PostAsync("/days", "{}", key: "monday");
+        Assert.Equal("failed", (await web.WaitForEndAsync(first)).Text("state"));
+
+        Reply second = await web.PostAsync("/days", "{}", key: "monday");
+
+        Assert.Equal((first.Status, first.Location), (second.Status, second.Location));
+    }
+
+    [Fact]
     public async Task An_error_that_is_too_large_for_the_store_does_not_end_the_run()
     {
         string folder = Directory.CreateDirectory(Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")).FullName;
@@ -110,6 +123,13 @@ public sealed class BackgroundRetryTests(Databases databases)
     private static void Map(WebApplication app) => app.MapBackground<Close>("/days");
 
     internal sealed record Close : ICommand<string>;
+
+    [Background(KeepsResult = true)]
+    private sealed class RefusingHandler : IRequestHandler<Close, string>
+    {
+        public ValueTask<CatgaResult<string>> HandleAsync(Close request, CancellationToken cancellationToken) =>
+            new(CatgaError.Permanent("The day is closed."));
+    }
 
     [Background(KeepsResult = true, FirstPauseSeconds = 3_600)]
     internal sealed class CloseHandler(CurrentRun run) : IRequestHandler<Close, string>

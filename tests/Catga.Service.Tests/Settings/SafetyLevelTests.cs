@@ -10,6 +10,7 @@ using Catga.RabbitMQ;
 using Catga.Service.Tests.Shop;
 using Catga.Store;
 using Catga.TestKit.Network;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Service.Tests.Settings;
@@ -76,6 +77,18 @@ public sealed class SafetyLevelTests(Databases databases)
         Assert.True(OptionsOf<EntityFrameworkOptions>(service.Services).InspectsAllContexts);
         Assert.True(OptionsOf<CatgaHttpOptions>(service.Services).UnwrapsBackgroundResults);
         Assert.Empty(service.Warnings);
+    }
+
+    [Fact]
+    public void The_level_does_not_displace_a_setup_class_that_is_added_only_if_there_is_none()
+    {
+        IServiceCollection services = new ServiceCollection().AddCatgaExceptionHandler().WithSafetyLevel(1);
+
+        services.TryAddSingleton<IConfigureOptions<CatgaHttpOptions>>(
+            new ConfigureOptions<CatgaHttpOptions>(options => options.ValidatesBeforeEnqueue = false));
+
+        using ServiceProvider provider = services.BuildServiceProvider();
+        Assert.False(OptionsOf<CatgaHttpOptions>(provider).ValidatesBeforeEnqueue);
     }
 
     [Theory]

@@ -13,6 +13,8 @@ internal sealed class StopAnnouncer(
     IOptions<HostOptions> host)
     : IHostedLifecycleService
 {
+    private static readonly TimeSpan MaxWaitForDisconnected = TimeSpan.FromMilliseconds(500);
+
     private bool _hasStarted;
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -52,7 +54,9 @@ internal sealed class StopAnnouncer(
         await Task.WhenAll(
             from member in coordinator.Members
             where member.Endpoint != RaftClusterConfiguration.NoEndpoint && member.NodeId != coordinator.NodeId
-            select services.GetRequiredService<HttpCommandTransport>()
-                .AnnounceStopAsync(member.Endpoint, cancellationToken)).ConfigureAwait(false);
+            let sent = services.GetRequiredService<HttpCommandTransport>()
+                .AnnounceStopAsync(member.Endpoint, cancellationToken)
+            select member.IsHealthy ? sent : sent.WaitAsync(MaxWaitForDisconnected, BootClock.Best, cancellationToken))
+            .ConfigureAwait(false);
     }
 }

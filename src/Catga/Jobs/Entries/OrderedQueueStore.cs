@@ -73,7 +73,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         await store.ReadAsync<bool>(entries => [IsPaused(entries, queue)], CancellationToken.None).ConfigureAwait(false)
             is [true];
 
-    private static bool IsPaused(IOrderedKeyValueView entries, string queue) =>
+    internal static bool IsPaused(IOrderedKeyValueView entries, string queue) =>
         entries.Get<string>(JobKeys.CoordinationRecords + CoordinationRecord.PauseOf(queue)) is not null;
 
     private static IEnumerable<JobRun> FindSuccessor(IOrderedKeyValueView entries, JobRun ended) =>
