@@ -28,6 +28,7 @@ public sealed partial class CompletenessTests
     private static readonly Dictionary<string, Origin> SchedulerMethods = new(StringComparer.Ordinal)
     {
         [nameof(IJobScheduler.EnqueueAsync)] = Origin.EnqueuedCommand,
+        [nameof(IJobScheduler.EnqueueBatchAsync)] = Origin.EnqueuedCommand,
         [nameof(IJobScheduler.EnqueueManyAsync)] = Origin.EnqueuedCommand,
         [nameof(IJobScheduler.SendAtAsync)] = Origin.DelayedCommand,
         [nameof(IJobScheduler.SetTimerAsync)] = Origin.Timer,

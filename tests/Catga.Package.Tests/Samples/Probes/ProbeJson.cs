@@ -22,6 +22,7 @@ namespace Probes;
 [JsonSerializable(typeof(Animal))]
 [JsonSerializable(typeof(Transfer))]
 [JsonSerializable(typeof(Audit))]
+[JsonSerializable(typeof(Cart))]
 [JsonSerializable(typeof(Charge))]
 [JsonSerializable(typeof(Refund))]
 [JsonSerializable(typeof(Count))]

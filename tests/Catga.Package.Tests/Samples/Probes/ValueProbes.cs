@@ -14,7 +14,7 @@ internal static class ValueProbes
         await StoreAsync(runner, "a list without a setter", new Basket { Items = { "tea" } });
         await StoreAsync(runner, "a private constructor", Voucher.Create("spring"));
         await StoreAsync(runner, "only private state", new Counter(70));
-        await StoreAsync(runner, "an internal member", new Audit { Tenant = "north" });
+        await StoreAsync(runner, "an internal member", new Cart { Total = 6 });
         await StoreAsync<Animal>(runner, "an undeclared derived type", new Dog { Tricks = 3 });
         await runner.RunAsync("the defaults of added members", async (node, key) =>
         {
@@ -127,6 +127,13 @@ internal sealed class Transfer : ICommand<string>
     public Account? Account { get; set; }
 
     public Wallet? Wallet { get; set; }
+}
+
+internal sealed class Cart
+{
+    public string Item { get; set; } = "tea";
+
+    internal int Total { get; set; }
 }
 
 [RefuseLostValues]
