@@ -6,7 +6,7 @@ namespace Catga.Jobs.Tests.Simulation.Owners;
 public sealed class OwnerSimulationTests
 {
     [Theory]
-    [InlineData(5)]
+    [InlineData(10)]
     [InlineData(1_000, Explicit = true)]
     public async Task No_command_takes_effect_twice_or_with_a_former_owner_and_all_succeed_after_the_faults(int seeds)
     {
