@@ -64,7 +64,7 @@ internal sealed class LockClient(
     {
         Guid holder = Guid.NewGuid();
         DistributedLock? held = null;
-        long countedFrom = start;
+        (long countedFrom, bool wasLate) = (start, false);
         try
         {
             while (true)
@@ -80,7 +80,13 @@ internal sealed class LockClient(
                 CatgaResult<LockReply> answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
                 if (answer is { IsSuccess: true, Value: { IsHeld: true, Token: var token } })
                 {
-                    if (clock.GetElapsedTime(askedAt) < options.Value.TimeToRely)
+                    // A late grant could expire before its first renewal. Asking again returns a fresh one.
+                    TimeSpan validFor = options.Value.TimeToRely - clock.GetElapsedTime(askedAt);
+                    wasLate = !wasLate && validFor < options.Value.TimeToRely / 6
+                        && clock.GetElapsedTime(countedFrom) < timeout;
+                    if (wasLate)
+                        continue;
+                    if (validFor > TimeSpan.Zero)
                         return held = HoldLock(request, token, askedAt);
                     answer = CatgaError.Unavailable("The lock expired before the response arrived.");
                 }

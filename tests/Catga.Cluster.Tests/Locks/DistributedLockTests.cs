@@ -33,6 +33,18 @@ public sealed class DistributedLockTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_grant_that_arrives_just_before_it_expires_is_replaced_by_a_fresh_one()
+    {
+        LeadForLong(term: 3);
+        Requests requests = _node.Services.GetRequiredService<Requests>();
+        requests.DelayNextReply = () => _node.Clock.Advance(new LockOptions().TimeToRely - TimeSpan.FromMilliseconds(10));
+
+        await using DistributedLock? held = await TryAcquire("door", Minute);
+
+        Assert.Equal((true, 2), (held!.IsValid, requests.Count(LockAction.Acquire)));
+    }
+
+    [Fact]
     public async Task Callers_get_a_lock_in_the_order_in_which_they_asked()
     {
         LeadForLong(term: 3);
@@ -209,6 +221,8 @@ public sealed class DistributedLockTests : IAsyncDisposable
     {
         private readonly ConcurrentBag<LockAction> _actions = [];
 
+        public Action? DelayNextReply { get; set; }
+
         public int Count(LockAction action) => _actions.Count(each => each == action);
 
         public void Add(LockAction action) => _actions.Add(action);
@@ -216,12 +230,15 @@ public sealed class DistributedLockTests : IAsyncDisposable
 
     private sealed class RequestCounter(Requests requests) : IPipelineBehavior<LockRequest, LockReply>
     {
-        public ValueTask<CatgaResult<LockReply>> HandleAsync<TNext>(
+        public async ValueTask<CatgaResult<LockReply>> HandleAsync<TNext>(
             LockRequest request, TNext next, CancellationToken cancellationToken)
             where TNext : struct, INext<LockRequest, LockReply>
         {
             requests.Add(request.Action);
-            return next.InvokeAsync(request, cancellationToken);
+            CatgaResult<LockReply> reply = await next.InvokeAsync(request, cancellationToken);
+            (Action? delay, requests.DelayNextReply) = (requests.DelayNextReply, null);
+            delay?.Invoke();
+            return reply;
         }
     }
 }
