@@ -7,6 +7,8 @@ namespace Catga.Store.Transactions;
 /// <summary>Finds a member of stored JSON that a type lacks, without running converters or constructors.</summary>
 internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
 {
+    private const int MaxBufferedName = 64;
+
     private readonly ConcurrentDictionary<Type, Shape?> _shapes = [];
 
     /// <summary>Whether the contract of a type describes its content. That of a converter does not.</summary>
@@ -52,15 +54,22 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
     private Type? FindInObject(ref Utf8JsonReader reader, Shape declared)
     {
         Shape? shape = declared;
+        Span<char> buffer = stackalloc char[MaxBufferedName];
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            string name = reader.GetString()!;
+            ReadOnlySpan<char> name =
+                reader.ValueSpan.Length <= buffer.Length ? buffer[..reader.CopyString(buffer)] : reader.GetString();
             reader.Read();
             Type? memberType = null;
-            if (declared.Contract.PolymorphismOptions is { } types && name == types.TypeDiscriminatorPropertyName)
+            if (declared.Contract.PolymorphismOptions is { } types
+                && name.SequenceEqual(types.TypeDiscriminatorPropertyName))
+            {
                 shape = ShapeOf(FindDerived(ref reader, types) ?? declared.Contract.Type);
+            }
             else if (shape?.KeepsMember(name, out memberType) == false && reader.TokenType != JsonTokenType.Null)
+            {
                 return shape.Contract.Type;
+            }
 
             if (FindInValue(ref reader, memberType) is { } found)
                 return found;
@@ -125,10 +134,13 @@ internal sealed class UnknownMemberFinder(JsonSerializerOptions json)
         internal JsonTypeInfo Contract { get; }
 
         /// <summary>Whether the type has a place for a member. Its type is null if it cannot be inspected.</summary>
-        internal bool KeepsMember(string name, out Type? type)
+        internal bool KeepsMember(ReadOnlySpan<char> name, out Type? type)
         {
             if (Contract.Kind == JsonTypeInfoKind.Object)
-                return _members.TryGetValue(name, out type) || _hasExtensionData || name is "$id" or "$ref" or "$type";
+            {
+                return _members.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out type)
+                    || _hasExtensionData || name is "$id" or "$ref" or "$type";
+            }
 
             // A list with metadata is an object that has the items in "$values".
             type = Contract.Kind == JsonTypeInfoKind.Dictionary ? Contract.ElementType : Contract.Type;
