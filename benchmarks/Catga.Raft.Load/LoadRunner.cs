@@ -71,10 +71,11 @@ internal sealed class LoadRunner(LoadSettings settings, string folder, TextWrite
         string target, ILoadedCluster cluster, int inFlight, TimeSpan duration, CancellationToken cancellationToken)
     {
         await cluster.FindLeaderAsync(cancellationToken);
-        HttpLoad load = new(cluster.Leader, cluster.WriteRequest(settings.Bytes));
+        IWriter[] writers = await Task.WhenAll(
+            Enumerable.Range(0, inFlight).Select(_ => cluster.ConnectAsync(settings.Bytes, cancellationToken)));
         double before = await cluster.CountSyncsAsync(cancellationToken);
         (IReadOnlyList<List<long>> latencies, TimeSpan elapsed) =
-            await load.RunAsync(inFlight, duration, cancellationToken);
+            await WriteLoad.RunAsync(writers, duration, cancellationToken);
         double syncs = await cluster.CountSyncsAsync(cancellationToken) - before;
         return Measurement.Of(target, latencies, elapsed, syncs);
     }

@@ -21,7 +21,7 @@ internal sealed record LoadSettings(
     string Folder)
 {
     public const string Disk = "write + fdatasync";
-    public const string Etcd = "etcd, through HTTP";
+    public const string Etcd = "etcd, through gRPC";
     public const string Catga = "Catga, through HTTP";
     public const string Inside = "Catga, in process";
 

@@ -46,8 +46,10 @@ internal sealed class CatgaCluster : ILoadedCluster
     public async Task FindLeaderAsync(CancellationToken cancellationToken) => Leader =
         await Polling.UntilAsync("a counter node leads", () => AskForLeaderAsync(cancellationToken), cancellationToken);
 
-    public byte[] WriteRequest(int bytes) => HttpConnection.PostRequest(
-        Leader, $"/counters/{Key}", "application/octet-stream", new byte[Math.Max(0, bytes - FrameBytes)]);
+    public async Task<IWriter> ConnectAsync(int bytes, CancellationToken cancellationToken) => new HttpWriter(
+        await HttpConnection.OpenAsync(Leader, cancellationToken),
+        HttpConnection.PostRequest(
+            Leader, $"/counters/{Key}", "application/octet-stream", new byte[Math.Max(0, bytes - FrameBytes)]));
 
     public async Task<double> CountSyncsAsync(CancellationToken cancellationToken) =>
         (await StatusAsync(Leader, cancellationToken)).GetProperty("syncs").GetInt64();

@@ -1,12 +1,11 @@
 using System.Globalization;
 using System.Net.Http.Json;
-using System.Text;
 using System.Text.Json;
 using Catga.Raft.Load.Http;
 
 namespace Catga.Raft.Load.Clusters;
 
-/// <summary>Three members of etcd as Debian ships it, with its defaults, written through its JSON gateway.</summary>
+/// <summary>Three members of the etcd on the path, with its defaults, written through gRPC.</summary>
 internal sealed class EtcdCluster : ILoadedCluster
 {
     private const string SyncCounter = "etcd_disk_wal_fsync_duration_seconds_count ";
@@ -46,13 +45,8 @@ internal sealed class EtcdCluster : ILoadedCluster
     public async Task FindLeaderAsync(CancellationToken cancellationToken) => Leader = await Polling.UntilAsync(
         "a member of etcd leads", () => AskForLeaderAsync(cancellationToken), cancellationToken);
 
-    public byte[] WriteRequest(int bytes)
-    {
-        string key = Convert.ToBase64String("load"u8);
-        string value = Convert.ToBase64String(new byte[bytes]);
-        byte[] body = Encoding.ASCII.GetBytes($$"""{"key":"{{key}}","value":"{{value}}"}""");
-        return HttpConnection.PostRequest(Leader, "/v3/kv/put", "application/json", body);
-    }
+    public Task<IWriter> ConnectAsync(int bytes, CancellationToken cancellationToken) =>
+        Task.FromResult<IWriter>(new EtcdWriter(_http, Leader, bytes));
 
     public async Task<double> CountSyncsAsync(CancellationToken cancellationToken)
     {
