@@ -1,6 +1,6 @@
 namespace Catga.Jobs;
 
-/// <summary>The error codes that explain why a run has no result.</summary>
+/// <summary>The error codes that explain why a run has no result, or was not enqueued.</summary>
 public static class RunErrorCodes
 {
     /// <summary>The run is waiting or running.</summary>

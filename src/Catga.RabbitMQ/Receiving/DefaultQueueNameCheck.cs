@@ -16,7 +16,7 @@ internal sealed class DefaultQueueNameCheck(
         {
             report.Warn(
                 WarningCode.DefaultQueueName,
-                "The RabbitMQ queue has no name of its own. If another service is also named "
+                "The RabbitMQ queue has no name in the settings. If another service is also named "
                 + $"{environment.ApplicationName}, the two share a queue, and each gets only some of the messages. Set "
                 + "Catga:RabbitMq:Queue to a name that only this service uses. If the service has run before, keep "
                 + "the name of its existing queue.");
