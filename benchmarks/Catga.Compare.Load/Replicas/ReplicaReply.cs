@@ -1,0 +1,8 @@
+using Catga.Compare.Load.Reporting;
+
+namespace Catga.Compare.Load.Replicas;
+
+/// <summary>A replica's reply to an instruction.</summary>
+/// <param name="IsLeader">Whether the replica is the leader of a cluster.</param>
+/// <param name="Cost">For "read", what the process has used since the previous "read".</param>
+internal sealed record ReplicaReply(bool IsLeader, Cost? Cost);

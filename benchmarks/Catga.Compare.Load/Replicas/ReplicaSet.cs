@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using Catga.Compare.Load.Reporting;
+using Shared;
+
+namespace Catga.Compare.Load.Replicas;
+
+/// <summary>The processes of one build. Each runs <see cref="ReplicaProgram"/>.</summary>
+internal sealed class ReplicaSet(PeerProcess[] replicas) : IAsyncDisposable
+{
+    /// <summary>Waits until each replica has started, and knows its leader.</summary>
+    public Task WaitForStartAsync() => ReadAsync();
+
+    /// <summary>Returns what one replica uses per second without a load.</summary>
+    public Task<Cost> IdleAsync(TimeSpan duration) =>
+        MeasureAsync(() => Task.Delay(duration), duration.TotalSeconds * replicas.Length);
+
+    /// <summary>Runs one turn, and returns what all replicas use per operation. In a cluster, a follower sends.</summary>
+    public async Task<Cost> RunAsync(Workload workload)
+    {
+        foreach (PeerProcess replica in replicas)
+        {
+            if ((await replica.MeasureAsync<ReplicaReply>($"prepare {workload.Name}")).IsLeader && replicas.Length > 1)
+                continue;
+            return await MeasureAsync(
+                () => replica.MeasureAsync<ReplicaReply>($"run {workload.Name}"), workload.Operations);
+        }
+
+        throw new InvalidOperationException("The cluster has no follower.");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (PeerProcess replica in replicas)
+            await replica.DisposeAsync();
+    }
+
+    private async Task<Cost> MeasureAsync(Func<Task> load, double operations)
+    {
+        await ReadAsync();
+        long start = Stopwatch.GetTimestamp();
+        await load();
+        TimeSpan elapsed = Stopwatch.GetElapsedTime(start);
+        Cost[] costs = await ReadAsync();
+
+        // In a cluster, the processes send the replies too.
+        return new(
+            costs.Sum(cost => cost.Processor) / operations,
+            costs.Sum(cost => cost.Bytes) / operations,
+            costs.Sum(cost => cost.RoundTrips) / operations / (replicas.Length > 1 ? 2 : 1),
+            elapsed.TotalMicroseconds / operations);
+    }
+
+    private Task<Cost[]> ReadAsync() =>
+        Task.WhenAll(replicas.Select(async replica => (await replica.MeasureAsync<ReplicaReply>("read")).Cost!));
+}
