@@ -49,7 +49,8 @@ internal sealed class ComparisonRun(LoadSettings settings, ReplicaLauncher launc
     private async Task<List<Turn>> AlternateAsync(Workload workload, ReplicaSet current, ReplicaSet release)
     {
         List<Turn> turns = [];
-        for (int turn = 0; turn < WarmUpTurns + settings.Turns; turn++)
+        (int warmUp, int measured) = workload.MeasuresHeap ? (0, 1) : (WarmUpTurns, settings.Turns);
+        for (int turn = 0; turn < warmUp + measured; turn++)
         {
             // The order changes, because a load can slow down the next.
             turns.Add(turn % 2 == 0
@@ -57,6 +58,6 @@ internal sealed class ComparisonRun(LoadSettings settings, ReplicaLauncher launc
                 : new(Release: await release.RunAsync(workload), Current: await current.RunAsync(workload)));
         }
 
-        return turns[WarmUpTurns..];
+        return turns[warmUp..];
     }
 }

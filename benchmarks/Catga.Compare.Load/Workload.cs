@@ -35,7 +35,11 @@ internal sealed record Workload(string Name, Setup Setup, int Operations)
         new("forward", Setup.Cluster, 600),
         new("store-write", Setup.Cluster, 200),
         new("large-put", Setup.Store, 20),
+        new("replies", Setup.Store, 100_000) { MeasuresHeap = true },
     ];
+
+    /// <summary>Whether it runs one long turn in each round, to measure the memory that its operations keep.</summary>
+    public bool MeasuresHeap { get; init; }
 
     public bool IsIdle => Operations == 0;
 

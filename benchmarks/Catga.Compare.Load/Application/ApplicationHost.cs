@@ -1,3 +1,4 @@
+using Catga.Cluster.DependencyInjection;
 using Catga.Service;
 using Microsoft.EntityFrameworkCore;
 
@@ -13,7 +14,7 @@ internal static class ApplicationHost
         builder.Services.AddSingleton(tally).AddCatga();
         if (setup is Setup.Cluster or Setup.Store)
         {
-            builder.Services.WithReplicatedStore();
+            builder.Services.WithReplicatedStore().AddForwardToLeaderBehavior<PingLeader, Unit>();
         }
         else
         {

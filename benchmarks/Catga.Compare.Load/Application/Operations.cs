@@ -36,6 +36,7 @@ internal sealed class Operations(IServiceProvider services, Tally tally)
         "forward" => RepeatAsync(workload, number => SendAsync(new PingLeader(number))),
         "store-write" => RepeatAsync(workload, number => SendAsync(new WriteNumber(number))),
         "large-put" => RepeatAsync(workload, _ => SendAsync(new WriteList()), callers: 1),
+        "replies" => RepeatAsync(workload, number => SendAsync(new ConfirmOrder(Guid.NewGuid(), number)), callers: 50),
         _ => throw new InvalidOperationException($"{workload.Name} has no operations."),
     };
 

@@ -1,11 +1,9 @@
-using Catga.Cluster;
-
 namespace Catga.Compare.Load.Application;
 
 /// <summary>A command that does nothing, on the leader.</summary>
 internal sealed record PingLeader(long Number) : ICommand;
 
-[ForwardToLeader]
+// With [ForwardToLeader], the replica on PostgreSQL would elect a leader too.
 [NotTransactional]
 internal sealed class PingLeaderHandler : IRequestHandler<PingLeader>
 {

@@ -1,6 +1,6 @@
 namespace Catga.Compare.Load.Application;
 
-/// <summary>Counts the messages that handlers have processed, and holds the handlers back until a turn starts.</summary>
+/// <summary>Counts the handled messages, and holds the handlers back until a turn starts.</summary>
 internal sealed class Tally
 {
     private TaskCompletionSource _started = new();

@@ -24,6 +24,7 @@ internal sealed class ReplicaLauncher(PostgresServer postgres, Uri broker, strin
             .. arguments.Where(each =>
                 !Comparison.IsRelease(build) || !each.StartsWith(PlantedSlowdown, StringComparison.Ordinal)),
             $"--urls={address}",
+            "--hostBuilder:reloadConfigOnChange=false",
             .. setup switch
             {
                 Setup.Database => [],

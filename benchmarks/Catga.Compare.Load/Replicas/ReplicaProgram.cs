@@ -26,7 +26,10 @@ internal static class ReplicaProgram
                 ["run", string name] => operations.RunAsync(Workload.Find(name)),
                 _ => Task.CompletedTask,
             });
-            return new ReplicaReply(cluster is { Status.IsSelf: true }, instruction == "read" ? meter.Read() : null);
+            return new ReplicaReply(
+                cluster is { Status.IsSelf: true },
+                instruction == "read" ? meter.Read() : null,
+                instruction == "heap" ? GC.GetTotalMemory(forceFullCollection: true) : 0);
         });
     }
 }

@@ -14,18 +14,23 @@ internal sealed class ReplicaSet(PeerProcess[] replicas) : IAsyncDisposable
     public Task<Cost> IdleAsync(TimeSpan duration) =>
         MeasureAsync(() => Task.Delay(duration), duration.TotalSeconds * replicas.Length);
 
-    /// <summary>Runs one turn, and returns what all replicas use per operation. In a cluster, a follower sends.</summary>
+    /// <summary>Returns what all replicas use per operation in one turn. In a cluster, a follower sends.</summary>
     public async Task<Cost> RunAsync(Workload workload)
     {
         foreach (PeerProcess replica in replicas)
         {
             if ((await replica.MeasureAsync<ReplicaReply>($"prepare {workload.Name}")).IsLeader && replicas.Length > 1)
                 continue;
-            return await MeasureAsync(
+            double heap = await ReadHeapAsync(replica);
+            Cost cost = await MeasureAsync(
                 () => replica.MeasureAsync<ReplicaReply>($"run {workload.Name}"), workload.Operations);
+            return cost with { Heap = (await ReadHeapAsync(replica) - heap) / workload.Operations };
         }
 
         throw new InvalidOperationException("The cluster has no follower.");
+
+        async Task<long> ReadHeapAsync(PeerProcess replica) =>
+            workload.MeasuresHeap ? (await replica.MeasureAsync<ReplicaReply>("heap")).Heap : 0;
     }
 
     public async ValueTask DisposeAsync()

@@ -11,7 +11,7 @@ internal static class ComparisonTable
 
     /// <summary>Writes the table.</summary>
     /// <returns>Whether the working copy is slower in a workload.</returns>
-    public static bool Write(TextWriter writer, IEnumerable<RoundResult> results)
+    public static bool Write(TextWriter writer, IReadOnlyList<RoundResult> results)
     {
         writer.WriteLine("Each cell has the working copy, and then the release. Figures are per operation, or per");
         writer.WriteLine("second of an idle replica. Ratios are medians, with the range of the rounds.");
@@ -19,7 +19,7 @@ internal static class ComparisonTable
         writer.WriteLine("| Workload | CPU, µs | Bytes | Round trips | Elapsed ratio | CPU ratio | CPU verdict |");
         writer.WriteLine("|---|---:|---:|---:|---:|---:|---|");
         bool isSlower = false;
-        foreach (IGrouping<Workload, RoundResult> rounds in results.GroupBy(result => result.Workload))
+        foreach (IGrouping<Workload, RoundResult> rounds in Select(measuresHeap: false))
         {
             double[] ratios = [.. rounds.Select(round => round.GetRatio(cost => cost.Processor))];
             double[] elapsed = [.. rounds.Select(round => round.GetRatio(cost => cost.Elapsed))];
@@ -33,7 +33,18 @@ internal static class ComparisonTable
                 + $"| {(rounds.Key.IsIdle ? "" : Format(elapsed))} | {Format(ratios)} | {verdict} |");
         }
 
+        foreach (IGrouping<Workload, RoundResult> rounds in Select(measuresHeap: true))
+        {
+            writer.WriteLine();
+            writer.WriteLine(
+                $"{rounds.Key.Name}: each operation keeps {Format(rounds, cost => cost.Heap)} bytes of the heap. "
+                + $"Ratio: {Format([.. rounds.Select(round => round.GetRatio(cost => cost.Heap))])}");
+        }
+
         return isSlower;
+
+        IEnumerable<IGrouping<Workload, RoundResult>> Select(bool measuresHeap) =>
+            results.Where(result => result.Workload.MeasuresHeap == measuresHeap).GroupBy(result => result.Workload);
     }
 
     // One round in five may disagree, because a single pair of processes can be an outlier.
