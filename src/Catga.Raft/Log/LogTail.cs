@@ -61,7 +61,8 @@ internal sealed class LogTail(LogIndex first)
 
     private void ForgetFirst()
     {
-        SizeBytes -= _entries[_offset++].SizeBytes;
+        SizeBytes -= _entries[_offset].SizeBytes;
+        _entries[_offset++] = null!;
         First = First.Next;
         if (_offset > 64 && _offset > _entries.Count / 2)
         {
