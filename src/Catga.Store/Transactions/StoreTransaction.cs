@@ -61,7 +61,7 @@ internal sealed class StoreTransaction(
         }
 
         byte[] keyBytes = StoreKeys.Of(key, Options);
-        droppedMembers?.Run(typeof(T), value, keyBytes, _entries);
+        droppedMembers?.Run(typeof(T), value, keyBytes, bytes, _entries);
         Write(keyBytes, bytes);
     }
 
