@@ -5,7 +5,7 @@ namespace Catga.Store.Inboxes;
 
 /// <summary>Finds, adds and removes the recorded replies of one kind.</summary>
 /// <param name="replies">The table with the replies.</param>
-/// <param name="order">The table with the order in which the replies were recorded.</param>
+/// <param name="order">The index of that table, in the order in which the replies were recorded.</param>
 /// <param name="tracksRemovals">
 /// Whether the table remembers the log index of the last removed reply. A caller that finds no reply can then tell
 /// whether one may have existed. An expired reply stays usable for as long as it is in such a table.
@@ -89,11 +89,13 @@ internal sealed class ReplyTable(StoreTable replies, StoreTable order, bool trac
     {
         // The table can still contain an expired reply to the same message, so remove its index entry.
         if (update[replies].TryGet(reply.Key, out StoredRecord expired))
-            update.Remove(order, TableKeys.Of(expired.Version));
+            update.Remove(order, expired);
 
         long expiresAt = update.Counters.After(reply.Window).Ticks;
-        update.Put(replies, reply.Key, new StoredReply(expiresAt, reply.Digest, reply.Reply).Write());
-        update.Put(order, TableKeys.Of(update.Counters.Index), reply.Key);
+        StoredRecord record =
+            new(reply.Key, new StoredReply(expiresAt, reply.Digest, reply.Reply).Write(), update.Counters.Index);
+        update.Put(replies, record);
+        update.Put(order, record);
         for (int i = 0; i < MaxRemovalsPerEntry && update[order].Count > 1; i++)
         {
             if (update[replies].Cost + update[order].Cost <= reply.MaxBytes)
@@ -106,17 +108,11 @@ internal sealed class ReplyTable(StoreTable replies, StoreTable order, bool trac
     {
         if (update[order].First() is not { } oldest)
             return false;
-
-        ReadOnlySpan<byte> key = oldest.Value.Span;
-        if (onlyIfExpired
-            && update[replies].TryGet(key, out StoredRecord record)
-            && StoredReply.Read(record.Value).ExpiresAt > update.Counters.Time)
-        {
+        if (onlyIfExpired && StoredReply.Read(oldest.Value).ExpiresAt > update.Counters.Time)
             return false;
-        }
 
-        update.Remove(order, oldest.Key);
-        update.Remove(replies, key);
+        update.Remove(order, oldest);
+        update.Remove(replies, oldest);
         if (tracksRemovals)
             update.Put(replies, RemovalKey, TableKeys.Of(oldest.Version));
         return true;

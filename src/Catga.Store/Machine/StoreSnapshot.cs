@@ -33,7 +33,9 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
             writer.Number(state[table].Count);
             foreach (StoredRecord record in state[table].All)
             {
-                writer.Bytes(record.Bytes);
+                writer.Bytes(state[table].IsIndex
+                    ? new StoredRecord(TableKeys.Of(record.Version), record.Key, record.Version).Bytes
+                    : record.Bytes);
                 if (writer.Length >= BufferBytes)
                     Flush(writer, destination);
             }
@@ -85,7 +87,9 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
             byte table = reader.ReadByte();
             if (table >= tables.Length)
                 throw new InvalidDataException($"This version does not support snapshot table {table}.");
-            tables[table] = ReadTable(reader, former.Tables[table]);
+            tables[table] = tables[table].IsIndex
+                ? OrderedMap.EmptyIndex.Put(ReadRecords(reader).Select(entry => FindIndexed(entry, tables[table - 1])))
+                : ReadTable(reader, former.Tables[table]);
         }
 
         CheckMagicBytes(reader.ReadBytes(MagicBytes.Length));
@@ -95,8 +99,18 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
     private static OrderedMap ReadTable(BinaryReader reader, OrderedMap former)
     {
         using FormerRecords formerRecords = new(former);
-        List<StoredRecord> records = [];
-        long cost = 0;
+        List<StoredRecord> records = [.. ReadRecords(reader).Select(formerRecords.Find)];
+        return new OrderedMap(ImmutableList.CreateRange(records), records.Sum(record => (long)record.Cost));
+    }
+
+    // A snapshot has a record for each entry of an index. Its value is a key of the previous table.
+    private static StoredRecord FindIndexed(StoredRecord entry, OrderedMap table) =>
+        table.TryGet(entry.Value.Span, out StoredRecord record) && record.Version == entry.Version
+            ? record
+            : throw new InvalidDataException("The snapshot is damaged: an index refers to a missing record.");
+
+    private static IEnumerable<StoredRecord> ReadRecords(BinaryReader reader)
+    {
         for (long left = reader.Read7BitEncodedInt64(); left > 0; left--)
         {
             long length = reader.Read7BitEncodedInt64();
@@ -104,11 +118,8 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
             if (bytes.Length != length || !StoredRecord.IsWellFormed(bytes))
                 throw new InvalidDataException($"The snapshot is damaged: a record of {length} bytes is invalid.");
 
-            records.Add(formerRecords.Find(new StoredRecord(bytes)));
-            cost += records[^1].Cost;
+            yield return new StoredRecord(bytes);
         }
-
-        return new OrderedMap(ImmutableList.CreateRange(records), cost);
     }
 
     private static void CheckMagicBytes(ReadOnlySpan<byte> magic)

@@ -5,8 +5,13 @@ namespace Catga.Store.State;
 /// <summary>The complete state after an entry of the log. It never changes, so any thread can read it.</summary>
 internal sealed record StoreState(StoreCounters Counters, IReadOnlyList<OrderedMap> Tables)
 {
-    internal static StoreState Empty { get; } =
-        new(default, [.. Enum.GetValues<StoreTable>().Select(_ => OrderedMap.Empty)]);
+    internal static StoreState Empty { get; } = new(default,
+    [
+        .. Enum.GetValues<StoreTable>().Select(table =>
+            table is StoreTable.ReplyOrder or StoreTable.CommandOrder or StoreTable.ConsumerOrder
+                ? OrderedMap.EmptyIndex
+                : OrderedMap.Empty),
+    ]);
 
     /// <summary>How much memory all records use, in bytes.</summary>
     internal long Cost => Tables.Sum(table => table.Cost);

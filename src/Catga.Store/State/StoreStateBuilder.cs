@@ -20,7 +20,11 @@ internal sealed class StoreStateBuilder(StoreState state, StoreCounters counters
     internal StoreState ToState() => new(Counters, _tables);
 
     internal void Put(StoreTable table, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        _tables[(int)table] = this[table].Put(new StoredRecord(key, value, Counters.Index));
+        Put(table, new StoredRecord(key, value, Counters.Index));
+
+    internal void Put(StoreTable table, StoredRecord record) => _tables[(int)table] = this[table].Put(record);
+
+    internal void Remove(StoreTable table, StoredRecord record) => _tables[(int)table] = this[table].Remove(record);
 
     /// <summary>Writes several records, which is faster than single calls. Skips records without a value.</summary>
     internal void Put(StoreTable table, IEnumerable<(byte[] Key, byte[]? Value)> records) =>
