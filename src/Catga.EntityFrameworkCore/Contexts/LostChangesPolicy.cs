@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Reflection;
 using System.Transactions;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Startup;
@@ -21,6 +23,9 @@ internal sealed class LostChangesPolicy(
 
     /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
     internal LogOnceLogger Warnings { get; } = new(logger);
+
+    /// <summary>The members of each type that <see cref="PrematureKeyCopyDetector"/> checks.</summary>
+    internal ConcurrentDictionary<Type, PropertyInfo[]> IdMembers { get; } = [];
 
     internal EntityFrameworkOptions Options => options.Value;
 

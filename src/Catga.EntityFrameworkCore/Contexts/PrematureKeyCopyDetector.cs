@@ -91,9 +91,10 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
         }
     }
 
-    private static IEnumerable<Type> FindEmptyIds(object? value) =>
-        (value?.GetType().GetProperties().Where(IsId).Select(id => id.GetValue(value)) ?? [])
-            .Append(value).Where(IsEmpty).Select(id => id!.GetType());
+    private IEnumerable<Type> FindEmptyIds(object? value) => value is null or Unit
+        ? []
+        : policy.IdMembers.GetOrAdd(value.GetType(), static type => Array.FindAll(type.GetProperties(), IsId))
+            .Select(id => id.GetValue(value)).Append(value).Where(IsEmpty).Select(id => id!.GetType());
 
     // A getter of the application can throw, or load something.
     private static bool IsId(PropertyInfo member) =>

@@ -178,8 +178,12 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
     public string Listen(string channel) => $"LISTEN {channel}";
 
     // With multiplexing, a connection has no dedicated session, so it counts as being behind a pooler.
-    public int SessionOf(DbConnection connection) =>
-        connection is NpgsqlConnection session && !HasAny(session, "Multiplexing") ? session.ProcessID : 0;
+    // The search spares each notification and each poll of the election the parsing of the connection string.
+    public int SessionOf(DbConnection connection) => connection is NpgsqlConnection session
+        && !(session.ConnectionString.Contains("Multiplexing", StringComparison.OrdinalIgnoreCase)
+            && HasAny(session, "Multiplexing"))
+            ? session.ProcessID
+            : 0;
 
     public async Task ReceiveAsync(
         DbConnection connection,

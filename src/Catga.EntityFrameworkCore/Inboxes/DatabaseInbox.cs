@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Dispatch;
@@ -18,6 +19,7 @@ internal sealed class DatabaseInbox(
     : IInboxStore
 {
     private readonly InboxKeyLocks _locks = new();
+    private readonly ConcurrentDictionary<Type, string> _recordedNames = [];
 
     public async ValueTask<InboxTurn<TResponse>> BeginAsync<TResponse>(
         InboxKey key, CancellationToken cancellationToken = default)
@@ -62,7 +64,8 @@ internal sealed class DatabaseInbox(
             transaction.Replies.Remember(replyKey, reply);
 
         // The handler may have failed because of an error after which the database accepts no further statement.
-        if (transaction is not null && key.MessageName == MessageNames.RecordedName(transaction.Request))
+        if (transaction is not null
+            && key.MessageName == _recordedNames.GetOrAdd(transaction.Request, MessageNames.RecordedName))
         {
             if (reply.IsSuccess)
                 transaction.Replies.Add(replyKey, reply);

@@ -35,12 +35,15 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
     public async ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
         string queue, IReadOnlyList<string> except, CancellationToken cancellationToken)
     {
-        IReadOnlyList<(RunStage, DateTimeOffset)> first = await ReadQuietlyAsync(
+        RepeatedQuery peek = new(
+            string.Join('\n', ["peek", queue, .. except]),
             context => RunQuery.NeedWorker
                 .Select(stage => RunQuery.ToPeek(queue, stage, except))
                 .Select(query => Rows(context, query, isPoll: true)
                     .OrderBy(run => run.StartAt).Take(1).Select(run => new { run.Stage, run.StartAt }))
-                .Aggregate(Queryable.Concat),
+                .Aggregate(Queryable.Concat));
+        IReadOnlyList<(RunStage, DateTimeOffset)> first = await ReadQuietlyAsync(
+            peek,
             static row => ((RunStage)row.GetInt32(0), new DateTimeOffset(row.GetDateTime(1).Ticks, TimeSpan.Zero)),
             cancellationToken).ConfigureAwait(false);
         claims.RecordPoll(queue, first);
@@ -62,8 +65,8 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
 
     public ValueTask<IReadOnlyList<CoordinationRecord>> ReadCoordinationRecordsAsync(
         CancellationToken cancellationToken) => ReadQuietlyAsync(
-        static context => context.Set<WorkMarkRow>()
-            .Select(mark => new { mark.Name, mark.Version, mark.Progress, mark.SilentMilliseconds }),
+        new("coordination records", static context => context.Set<WorkMarkRow>()
+            .Select(mark => new { mark.Name, mark.Version, mark.Progress, mark.SilentMilliseconds })),
         static row => new CoordinationRecord(
             row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2), row.GetInt32(3)),
         cancellationToken);
@@ -127,7 +130,7 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
     }
 
     private async ValueTask<IReadOnlyList<T>> ReadQuietlyAsync<T>(
-        Func<DbContext, IQueryable> query, Func<DbDataReader, T> read, CancellationToken cancellationToken) =>
+        RepeatedQuery query, Func<DbDataReader, T> read, CancellationToken cancellationToken) =>
         await database.RunAsync((context, token) => context.ReadQuietlyAsync(query, read, token), cancellationToken)
             .ConfigureAwait(false);
 }

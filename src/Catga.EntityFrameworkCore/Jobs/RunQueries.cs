@@ -72,10 +72,10 @@ internal static class RunQueries
         context.ReadQuietlyAsync(Claims, ReadClaim, cancellationToken);
 
     // A locked run must not be skipped, because its worker would consider it lost.
-    internal static IQueryable Claims(DbContext context) => TableStatements
+    internal static RepeatedQuery Claims { get; } = new("claims", static context => TableStatements
         .Query<WorkRow>(context, context.Dialect().SeekOnly)
         .Where(run => run.Stage == (int)RunStage.Running)
-        .Select(run => new { run.Id, run.Worker, run.Version, run.Queue });
+        .Select(run => new { run.Id, run.Worker, run.Version, run.Queue }));
 
     // An application can store its ids as texts or bytes, so accept each form.
     internal static RunClaim ReadClaim(DbDataReader row) => new(

@@ -80,7 +80,7 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
         if (request is not null)
             AddWorkerRecord(batch, request.Worker, request.Progress);
         long start = _clock.GetTimestamp();
-        IReadOnlyList<RunClaim> claims = batch.Read(RunQueries.Claims(batch.Context), RunQueries.ReadClaim);
+        IReadOnlyList<RunClaim> claims = batch.Read(RunQueries.Claims, RunQueries.ReadClaim);
         batch.Then(_ =>
         {
             _snapshot = new(claims, start);
@@ -97,9 +97,7 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
         (string, object?) name = (nameof(WorkMarkRow.Name), worker);
         (string, object?)[] values =
             [(nameof(WorkMarkRow.Progress), progress), (nameof(WorkMarkRow.SilentMilliseconds), 0)];
-        IReadOnlyList<bool> found = batch.Read(
-            batch.Context.Set<WorkMarkRow>().Where(mark => mark.Name == worker).Select(mark => mark.Version),
-            static _ => true);
+        IReadOnlyList<bool> found = batch.Read(marks.Find(name), static _ => true);
         batch.Write(marks.Raise(nameof(WorkMarkRow.Version), values, name));
         batch.Then(token => found.Count > 0
             ? Task.CompletedTask

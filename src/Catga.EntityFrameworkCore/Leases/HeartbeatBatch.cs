@@ -14,8 +14,8 @@ internal sealed class HeartbeatBatch(DbContext context) : IDisposable
     internal void Write(DbCommand change) => _steps.Add(new(change));
 
     /// <summary>Adds a query, which may not see this heartbeat's writes. The returned list is filled later.</summary>
-    internal IReadOnlyList<T> Read<T>(IQueryable query, Func<DbDataReader, T> read) =>
-        Read(query.CreateDbCommand(), read);
+    internal IReadOnlyList<T> Read<T>(RepeatedQuery query, Func<DbDataReader, T> read) =>
+        Read(query.CreateCommand(context), read);
 
     internal IReadOnlyList<T> Read<T>(DbCommand query, Func<DbDataReader, T> read)
     {

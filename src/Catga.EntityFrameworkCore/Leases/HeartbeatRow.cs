@@ -1,5 +1,6 @@
 using System.Globalization;
 using Catga.EntityFrameworkCore.Tables;
+using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Leases;
 
@@ -18,17 +19,18 @@ internal sealed record HeartbeatRow(string Name, long Token, DateTime? Time)
     /// <summary>The lease to which the token of a process belongs.</summary>
     internal string Work => Name.Split('/') is [_, _, _, var work] ? work : FenceName.Outbox;
 
+    internal static IReadOnlyList<HeartbeatRow> ReadAll(HeartbeatBatch batch, bool withProcesses) => batch.Read(
+        new RepeatedQuery(withProcesses ? "leases and processes" : "leases", context => Find(context, withProcesses)),
+        static row => new HeartbeatRow(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetDateTime(2)));
+
     // Without the process rows, the query uses the index, and scans no row that a handler has locked.
-    internal static IReadOnlyList<HeartbeatRow> ReadAll(HeartbeatBatch batch, bool withProcesses)
+    private static IQueryable Find(DbContext context, bool withProcesses)
     {
-        IQueryable<FenceRow> rows = batch.Context.Set<FenceRow>();
+        IQueryable<FenceRow> rows = context.Set<FenceRow>();
         rows = withProcesses
             ? rows.Where(row =>
                 row.Resource == FenceName.Outbox || row.Resource == FenceName.Jobs || row.Resource.StartsWith(Prefix))
             : rows.Where(row => row.Resource == FenceName.Outbox || row.Resource == FenceName.Jobs);
-        return batch.Read(
-            rows.Select(row => new { row.Resource, row.Token, row.HeldUntil }),
-            static row =>
-                new HeartbeatRow(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetDateTime(2)));
+        return rows.Select(row => new { row.Resource, row.Token, row.HeldUntil });
     }
 }

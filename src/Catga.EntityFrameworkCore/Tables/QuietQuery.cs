@@ -28,6 +28,11 @@ internal static class QuietQuery
             (command, token) => command.ReadAsync(read, token),
             cancellationToken);
 
+    internal static Task<IReadOnlyList<T>> ReadQuietlyAsync<T>(
+        this DbContext context, RepeatedQuery query, Func<DbDataReader, T> read, CancellationToken cancellationToken) =>
+        context.RunQuietlyAsync(
+            () => query.CreateCommand(context), (command, token) => command.ReadAsync(read, token), cancellationToken);
+
     /// <summary>Runs a statement without parameters.</summary>
     internal static Task<int> ExecuteQuietlyAsync(
         this DbContext context, string statement, CancellationToken cancellationToken) =>

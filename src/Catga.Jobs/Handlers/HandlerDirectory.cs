@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Background;
@@ -115,6 +116,9 @@ internal sealed class HandlerList(IReadOnlyList<string> entries)
     internal ILookup<string, RecordedHandler> ByMessage => field ??= Handlers
         .SelectMany(each => each.Handler.Messages, (each, message) => (each.Handler, message))
         .ToLookup(each => each.message, each => each.Handler, StringComparer.Ordinal);
+
+    /// <summary>Caches the handlers of each event that this process lacks.</summary>
+    internal ConcurrentDictionary<(string? Name, Type? Content), RecordedHandler[]> Unserved { get; } = [];
 
     /// <summary>The queues that have had runs with keys, by the key of their handler's name.</summary>
     private ILookup<string, string> OrderedQueues => field ??= Entries.Select(entry => entry.Split(' '))

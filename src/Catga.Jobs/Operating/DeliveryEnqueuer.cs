@@ -41,15 +41,15 @@ internal sealed class DeliveryEnqueuer(
 
         // The content can name a derived type, whose handlers include those of its base.
         content = content == typeof(UnreadMessage) ? null : content;
-        RecordedHandler[] recorded =
-        [
-            .. content is null ? [] : list.ByMessage[MessageNames.RecordedName(content)],
-            .. list.ByMessage[envelope.Name],
-        ];
-        HashSet<string> served = [.. content is null ? [] : events.Of(content).SelectMany(each => each.HandlerNames)];
-        served.UnionWith([.. recorded.Where(each => served.Overlaps(each.Handlers)).SelectMany(NamesOf)]);
+        (string? Name, Type? Content) key = (list.ByMessage.Contains(envelope.Name) ? envelope.Name : null, content);
+        RecordedHandler[] unserved = list.Unserved.GetOrAdd(
+            key, static (key, state) => state.self.FindUnserved(state.list, key), (self: this, list));
+        if (unserved.Length == 0)
+            return [];
+
+        HashSet<string> served = [];
         List<RecordedHandler> absent = [];
-        foreach (RecordedHandler handler in recorded.Where(each => !served.Overlaps(NamesOf(each))))
+        foreach (RecordedHandler handler in unserved.Where(each => !served.Overlaps(NamesOf(each))))
         {
             if (origin == CommandContext.OutboxOrigin || (bus is not null && handler.BusQueue is { } queue
                 && await bus.IsSameAsync(origin, handler.Application, queue, cancellationToken).ConfigureAwait(false)))
@@ -93,6 +93,19 @@ internal sealed class DeliveryEnqueuer(
         run = run with { Queue = queue, Starts = MayBePoison(arrived) && !handler.BeginsOnce ? 1 : 0 };
         await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
         return true;
+    }
+
+    private RecordedHandler[] FindUnserved(HandlerList list, (string? Name, Type? Content) message)
+    {
+        (string? name, Type? content) = message;
+        RecordedHandler[] recorded =
+        [
+            .. content is null ? [] : list.ByMessage[MessageNames.RecordedName(content)],
+            .. name is null ? [] : list.ByMessage[name],
+        ];
+        HashSet<string> served = [.. content is null ? [] : events.Of(content).SelectMany(each => each.HandlerNames)];
+        served.UnionWith([.. recorded.Where(each => served.Overlaps(each.Handlers)).SelectMany(NamesOf)]);
+        return Array.FindAll(recorded, each => !served.Overlaps(NamesOf(each)));
     }
 
     private static IEnumerable<string> NamesOf(RecordedHandler handler) =>
