@@ -137,12 +137,11 @@ public sealed class OutboxRelay(
         queue.Add(messages);
         await queue.CloseAsync().ConfigureAwait(false);
         RelayOutcome outcome = queue.TakeOutcome();
-        CatgaResult<bool> reported = await new RelayLoop(store, queue, token, _options, clock)
-            .ReportAsync(outcome).ConfigureAwait(false);
+        error = await new RelayLoop(store, queue, token, _options, clock).ReportAsync(outcome).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         int dead = outcome.Failed.Count(each => each.Failure.RetryAfter is null);
-        return reported.IsSuccess
+        return error is null
             ? new RelayedBatch(messages.Count, outcome.Published.Count, outcome.Failed.Count - dead, dead)
-            : reported.Error;
+            : error;
     }
 }

@@ -35,8 +35,8 @@ internal sealed class RelayLookAhead(
     }
 
     /// <summary>Adds the next messages of unsaturated keys and lanes, and schedules the next pass.</summary>
-    /// <returns>False, or the error of the store.</returns>
-    internal async ValueTask<CatgaResult<bool>> FetchAsync(CancellationToken cancellationToken)
+    /// <returns>The store's error, or null.</returns>
+    internal async ValueTask<CatgaError?> FetchAsync(CancellationToken cancellationToken)
     {
         (long start, int added) = (clock.GetTimestamp(), 0);
         if (((2 * options.BatchSize) - queue.Count) / CapacityDivisor is > 0 and var room)
@@ -54,6 +54,6 @@ internal sealed class RelayLookAhead(
         long wanted = long.Max(added > 0 ? MinDelay.Ticks : _delay.Ticks * 2, elapsed * DelayFactor);
         _delay = TimeSpan.FromTicks(long.Max(long.Min(wanted, DefaultDelay.Ticks), elapsed));
         (_delayStart, _waitTask) = (clock.GetTimestamp(), Task.CompletedTask);
-        return false;
+        return null;
     }
 }

@@ -4,10 +4,13 @@ using Catga.Telemetry;
 namespace Catga.Outbox;
 
 /// <summary>
-/// Moves messages from a store to a queue that publishes them, and tells the store the outcomes. A slow message delays
-/// only those with the same key, and a backlog only those with the same key or the same lane. <paramref name="token"/>
-/// is the relay's fencing token. <paramref name="progress"/> is null if the relay is not monitored.
+/// Claims messages from the store, adds them to a queue that publishes them in the background, and reports their
+/// outcomes to the store. Each pass lets <see cref="RelayConditions.Decide"/> choose a state, and then acts on it.
 /// </summary>
+/// <remarks>
+/// A message stays in the queue and the store until its outcome is reported. Local handlers also add to the queue.
+/// The store rejects the fencing <paramref name="token"/> once another relay has taken over.
+/// </remarks>
 internal sealed class RelayLoop(
     IOutboxStore store,
     RelayQueue queue,
@@ -31,16 +34,20 @@ internal sealed class RelayLoop(
     private static readonly TimeSpan ShortReadInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly IRelayedOutbox? _relayedOutbox = store as IRelayedOutbox;
-    private readonly TimeProvider _real = clock.Real();
+
+    // Reports and the look-ahead use real time, because a test that stops the clock must get its messages too.
+    private readonly TimeProvider _realClock = clock.Real();
 
     // With a parallelism of 1, applications rely on the order of all messages, so do not read ahead.
     private readonly RelayLookAhead? _lookAhead =
         store is IFairOutbox fair && options.Parallelism > 1 ? new(fair, queue, token, options, clock.Real()) : null;
 
     private int _batchSize = int.Min(FirstBatchSize, options.BatchSize);
-    private bool _mayHaveMore;
+    private bool _storeMayHaveMore;
     private long? _lastReport;
     private long _lastRead;
+
+    // A wait can end for several reasons, so the next pass reuses the timers and signals that are still pending.
     private Task _nextRead = Task.CompletedTask;
     private Task _nextReport = Task.CompletedTask;
     private Task? _nextChange;
@@ -49,57 +56,63 @@ internal sealed class RelayLoop(
     /// <summary>Returns whether the relay must stop, as if its idle timeout had expired.</summary>
     internal Func<bool>? Resigns { get; init; }
 
-    // In real time, because a test that stops the clock must get its messages too. Timers count whole milliseconds.
+    // Timers count whole milliseconds, so round up.
     private int MillisecondsUntilReport => _lastReport is { } last
         ? (int)Math.Ceiling(double.Clamp(
-            (ReportDelay - _real.GetElapsedTime(last)).TotalMilliseconds, 0, ReportInterval.TotalMilliseconds))
+            (ReportDelay - _realClock.GetElapsedTime(last)).TotalMilliseconds, 0, ReportInterval.TotalMilliseconds))
         : 0;
 
-    // Several groups of gathered messages share a report, unless the next claim waits for it.
-    private TimeSpan ReportDelay => _mayHaveMore ? ReportInterval : ReportInterval + (3 * options.Linger);
+    // The groups of messages that the queue forms during Linger share a report, unless the next claim waits for it.
+    private TimeSpan ReportDelay => _storeMayHaveMore ? ReportInterval : ReportInterval + (3 * options.Linger);
 
     private TimeSpan MaxReadInterval => _relayedOutbox is null ? ShortReadInterval : ReadInterval;
 
-    // A claim returns the messages of the queue again, so it should bring at least as many new ones.
-    private bool IsHalfEmpty => queue.Count <= options.BatchSize / 2;
-
-    private bool HasBacklog => _mayHaveMore && !IsHalfEmpty;
-
-    /// <summary>Publishes until the store rejects the token, or the idle timeout expires.</summary>
-    /// <returns>The store's error; null if the idle timeout expired.</returns>
+    /// <summary>Publishes until the store returns an error, the idle timeout expires, or the relay resigns.</summary>
+    /// <returns>The store's error, or null.</returns>
     internal async Task<CatgaError?> RunAsync(
         TimeSpan idleLimit, Action? whenAccepted, CancellationToken cancellationToken)
     {
         progress?.Begin();
-        CatgaResult<bool> isIdle = await ClaimAsync(cancellationToken).ConfigureAwait(false);
-        if (isIdle.IsSuccess)
+        CatgaError? error = await ClaimAsync(cancellationToken).ConfigureAwait(false);
+        if (error is null)
             whenAccepted?.Invoke();
-        while (isIdle is { IsSuccess: true, Value: false } && Resigns?.Invoke() != true)
+        bool hasTimedOut = false;
+        while (error is null && !hasTimedOut && Resigns?.Invoke() != true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Task finished = queue.MessageFinished.Next;
+            Task finished = queue.MessageFinished.Next; // Before the queue is read, so that no outcome is missed.
             NoticeChange();
-            bool collects = queue.HasOutcome && IsHalfEmpty && MillisecondsUntilReport > 0;
-            if (queue.Count == 0 && !_mayHaveMore)
-                isIdle = await WaitForMessageAsync(finished, idleLimit, cancellationToken).ConfigureAwait(false);
-            else if (HasBacklog && _lookAhead is { IsDue: true })
-                isIdle = await _lookAhead.FetchAsync(cancellationToken).ConfigureAwait(false);
-            else if (collects && !(_mayHaveMore && queue.IsNearlyIdle))
-                await CollectAsync(_mayHaveMore ? finished : _nextChange, cancellationToken).ConfigureAwait(false);
-            else if (collects && _relayedOutbox is not null && queue.Count < RelayQueue.Few)
-                isIdle = await ClaimAsync(cancellationToken).ConfigureAwait(false);
-            else if (queue.HasOutcome || (_mayHaveMore && IsHalfEmpty))
-                isIdle = await ReportAndClaimAsync(cancellationToken).ConfigureAwait(false);
-            else
-                await WaitForOutcomeAsync(finished, cancellationToken).ConfigureAwait(false);
+            RelayConditions conditions = ReadConditions();
+            switch (conditions.Decide())
+            {
+                case RelayState.Idle:
+                    (hasTimedOut, error) =
+                        await WaitForMessageAsync(finished, idleLimit, cancellationToken).ConfigureAwait(false);
+                    break;
+                case RelayState.LookingAhead:
+                    error = await _lookAhead!.FetchAsync(cancellationToken).ConfigureAwait(false);
+                    break;
+                case RelayState.CollectingOutcomes:
+                    await WaitForReportAsync(finished, cancellationToken).ConfigureAwait(false);
+                    break;
+                case RelayState.Claiming:
+                    error = await ClaimAsync(cancellationToken).ConfigureAwait(false);
+                    break;
+                case RelayState.ReportingAndClaiming:
+                    error = await ReportAndClaimAsync(cancellationToken).ConfigureAwait(false);
+                    break;
+                case RelayState.WaitingForOutcome:
+                    await WaitForOutcomeAsync(finished, conditions.HasBacklog, cancellationToken).ConfigureAwait(false);
+                    break;
+            }
         }
 
-        return isIdle.Error;
+        return error;
     }
 
     /// <summary>Reports the outcomes of messages to the store, and removes them from the queue.</summary>
-    /// <returns>False, or the error of the store.</returns>
-    internal async ValueTask<CatgaResult<bool>> ReportAsync(RelayOutcome outcome)
+    /// <returns>The store's error, or null.</returns>
+    internal async ValueTask<CatgaError?> ReportAsync(RelayOutcome outcome)
     {
         // Do not use the token of the relay here: otherwise messages would be published again after each of its stops.
         using CancellationTokenSource timeout = new(options.Timeout, clock);
@@ -127,21 +140,24 @@ internal sealed class RelayLoop(
 
         queue.Remove(outcome);
         progress?.RecordProgress();
-        _lastReport = _real.GetTimestamp();
-        return false;
+        _lastReport = _realClock.GetTimestamp();
+        return null;
     }
+
+    private RelayConditions ReadConditions() => new(
+        queue.Count, options.BatchSize, queue.HasOutcome, queue.IsNearlyIdle, _storeMayHaveMore,
+        IsBuiltInStore: _relayedOutbox is not null, IsReportDue: MillisecondsUntilReport == 0,
+        IsLookAheadDue: _lookAhead is { IsDue: true });
 
     /// <summary>Reports before it claims, so that the claim does not return published messages.</summary>
-    private async ValueTask<CatgaResult<bool>> ReportAndClaimAsync(CancellationToken cancellationToken)
+    private async ValueTask<CatgaError?> ReportAndClaimAsync(CancellationToken cancellationToken)
     {
-        CatgaResult<bool> reported =
-            queue.HasOutcome ? await ReportAsync(queue.TakeOutcome()).ConfigureAwait(false) : false;
-        return reported.IsSuccess && _mayHaveMore && IsHalfEmpty
-            ? await ClaimAsync(cancellationToken).ConfigureAwait(false)
-            : reported;
+        if (queue.HasOutcome && await ReportAsync(queue.TakeOutcome()).ConfigureAwait(false) is { } error)
+            return error;
+        return ReadConditions().NeedsClaim ? await ClaimAsync(cancellationToken).ConfigureAwait(false) : null;
     }
 
-    private async ValueTask<CatgaResult<bool>> ClaimAsync(CancellationToken cancellationToken)
+    private async ValueTask<CatgaError?> ClaimAsync(CancellationToken cancellationToken)
     {
         _lastRead = clock.GetTimestamp();
         int max = int.Min(queue.Count + _batchSize, options.BatchSize);
@@ -151,42 +167,43 @@ internal sealed class RelayLoop(
             return error;
 
         queue.Add(messages);
-        _mayHaveMore = messages.Count == max;
-        if (_mayHaveMore && messages.Sum(message => (long)message.Payload.Length) < LargeBatchBytes)
+        _storeMayHaveMore = messages.Count == max;
+        if (_storeMayHaveMore && messages.Sum(message => (long)message.Payload.Length) < LargeBatchBytes)
             _batchSize = int.Min(_batchSize * 2, options.BatchSize);
-        return false;
+        return null;
     }
 
     /// <summary>Remembers that the store has changed since the last claim began, or was not read for a while.</summary>
     private void NoticeChange()
     {
         if (clock.GetElapsedTime(_lastRead) >= MaxReadInterval)
-            _mayHaveMore = true;
+            _storeMayHaveMore = true;
         if (_relayedOutbox is null || _nextChange is { IsCompleted: false })
             return;
-        _mayHaveMore = true;
+        _storeMayHaveMore = true;
         _nextChange = _relayedOutbox.Changed.Next;
     }
 
     /// <summary>Waits until the outcomes have to be reported, or until a claim may be useful.</summary>
-    private async Task CollectAsync(Task? change, CancellationToken cancellationToken)
+    private async Task WaitForReportAsync(Task finished, CancellationToken cancellationToken)
     {
         if (_nextReport.IsCompleted)
-            _nextReport = Task.Delay(TimeSpan.FromMilliseconds(MillisecondsUntilReport), _real, cancellationToken);
-        await Task.WhenAny(_nextReport, change ?? _nextReport).ConfigureAwait(false);
+            _nextReport = Task.Delay(TimeSpan.FromMilliseconds(MillisecondsUntilReport), _realClock, cancellationToken);
+        await Task.WhenAny(_nextReport, _storeMayHaveMore ? finished : _nextChange ?? _nextReport)
+            .ConfigureAwait(false);
     }
 
-    private async Task WaitForOutcomeAsync(Task finished, CancellationToken cancellationToken)
+    /// <summary>Waits until a message finishes, the store changes, or a read or a look-ahead is due.</summary>
+    private async Task WaitForOutcomeAsync(Task finished, bool hasBacklog, CancellationToken cancellationToken)
     {
         if (_nextRead.IsCompleted)
             _nextRead = Task.Delay(MaxReadInterval, clock, cancellationToken);
-        Task nextPass = HasBacklog && _lookAhead is not null ? _lookAhead.WaitAsync(cancellationToken) : _nextRead;
-        await Task.WhenAny(finished, _nextRead, _nextChange ?? _nextRead, nextPass).ConfigureAwait(false);
+        Task lookAhead = hasBacklog && _lookAhead is not null ? _lookAhead.WaitAsync(cancellationToken) : _nextRead;
+        await Task.WhenAny(finished, _nextRead, _nextChange ?? _nextRead, lookAhead).ConfigureAwait(false);
     }
 
     /// <summary>Waits until the store has a message, or the queue publishes one from a local handler.</summary>
-    /// <returns>Whether the idle timeout expired, or the store's error.</returns>
-    private async ValueTask<CatgaResult<bool>> WaitForMessageAsync(
+    private async ValueTask<(bool HasTimedOut, CatgaError? Error)> WaitForMessageAsync(
         Task finished, TimeSpan idleLimit, CancellationToken cancellationToken)
     {
         progress?.MarkIdle();
@@ -202,11 +219,61 @@ internal sealed class RelayLoop(
         _lookAhead?.MarkIdle();
         _lastRead = clock.GetTimestamp(); // The store has signaled every change so far.
         if (!_nextMessage.IsCompleted)
-            return !finished.IsCompleted && queue.TryClose();
+            return (HasTimedOut: !finished.IsCompleted && queue.TryClose(), Error: null);
 
         CatgaResult<Unit> found = await _nextMessage.ConfigureAwait(false);
         _nextMessage = null;
-        _mayHaveMore = true;
-        return found.IsSuccess ? false : found.Error;
+        _storeMayHaveMore = true;
+        return (HasTimedOut: false, found.Error);
     }
+}
+
+/// <summary>What the relay knows at the start of a pass. It decides without a clock, a queue or a store.</summary>
+/// <param name="QueuedCount">The messages in the queue, including finished ones that are not reported yet.</param>
+/// <param name="BatchSize">The most messages that a claim returns.</param>
+/// <param name="HasOutcome">A message was published or has failed, and the store does not know that yet.</param>
+/// <param name="IsNearlyIdle">Only a few messages in the queue are unfinished.</param>
+/// <param name="StoreMayHaveMore">The last claim was full or long ago, or the store has changed since.</param>
+/// <param name="IsBuiltInStore">The store is one of Catga's that signal their changes to the relay.</param>
+/// <param name="IsReportDue">The interval for collecting outcomes has passed since the last report.</param>
+/// <param name="IsLookAheadDue">The store can skip a backlog, and it is time to read behind one.</param>
+internal readonly record struct RelayConditions(
+    int QueuedCount, int BatchSize, bool HasOutcome, bool IsNearlyIdle, bool StoreMayHaveMore, bool IsBuiltInStore,
+    bool IsReportDue, bool IsLookAheadDue)
+{
+    internal bool NeedsClaim => StoreMayHaveMore && IsHalfEmpty;
+
+    internal bool HasBacklog => StoreMayHaveMore && !IsHalfEmpty;
+
+    // A claim returns the messages of the queue again, so it should bring at least as many new ones.
+    private bool IsHalfEmpty => QueuedCount <= BatchSize / 2;
+
+    // Only a report frees the queue's capacity, so a fuller queue reports at once.
+    private bool CanDelayReport => HasOutcome && IsHalfEmpty && !IsReportDue;
+
+    internal RelayState Decide() => this switch
+    {
+        { QueuedCount: 0, StoreMayHaveMore: false } => RelayState.Idle,
+
+        // A claim would return only the backlog, so fetch the messages behind it that have other keys or names.
+        { HasBacklog: true, IsLookAheadDue: true } => RelayState.LookingAhead,
+
+        // Let more outcomes share the report, unless the queue runs out of work while the store may have more.
+        { CanDelayReport: true } when !(StoreMayHaveMore && IsNearlyIdle) => RelayState.CollectingOutcomes,
+
+        // Reading a few finished messages again costs less than a report. A custom store gets its report first.
+        { CanDelayReport: true, IsBuiltInStore: true, QueuedCount: < RelayQueue.Few } => RelayState.Claiming,
+        { HasOutcome: true } or { NeedsClaim: true } => RelayState.ReportingAndClaiming,
+        _ => RelayState.WaitingForOutcome,
+    };
+}
+
+internal enum RelayState
+{
+    Idle,
+    LookingAhead,
+    CollectingOutcomes,
+    Claiming,
+    ReportingAndClaiming,
+    WaitingForOutcome,
 }
