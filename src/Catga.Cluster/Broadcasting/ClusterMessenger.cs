@@ -34,7 +34,7 @@ internal sealed class ClusterMessenger(
             return Refuse<TResponse>(nodeId: null, refusal);
 
         ForwardedCommandResponse answer =
-            await sender.SendAsync(command!, leader: null, cancellationToken).ConfigureAwait(false);
+            await sender.SendAsync(command!, new(Leader: null), cancellationToken).ConfigureAwait(false);
         return Read<TResponse>(answer.Node, command!, answer);
     }
 

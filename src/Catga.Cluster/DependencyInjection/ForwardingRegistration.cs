@@ -43,15 +43,13 @@ internal static class ForwardingRegistration
             provider.GetRequiredService<ClusterSecret>().Secondary));
         services.TryAddSingleton(CreateConnector);
         services.TryAddSingleton(static provider => new PeerCertificates(
-            Tls(provider),
-            provider.GetRequiredService<TimeProvider>(),
+            Tls(provider), provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<PeerCertificates>>()));
         services.TryAddSingleton<CertificateRejectionLogger>();
         services.TryAddSingleton(CreateQueue);
         services.TryAddSingleton<StoppingPeers>();
         services.TryAddSingleton<HttpCommandTransport>();
-        services.TryAddSingleton<ICommandTransport>(
-            static provider => provider.GetRequiredService<HttpCommandTransport>());
+        services.TryAddSingleton<ICommandTransport>(static each => each.GetRequiredService<HttpCommandTransport>());
         services.TryAddSingleton<ForwardedExceptionSerializer>();
 
         // Member names in serialization warnings can come from other nodes, or from converters that generate them.
@@ -59,6 +57,8 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<VersionMismatchReporter>();
         services.TryAddSingleton<SerializationLossCheck>();
         services.TryAddSingleton<CommandSerializer>();
+        services.TryAddSingleton<RecordedReplyPolicy>();
+        services.TryAddSingleton<LoopbackSender>();
         services.TryAddSingleton<CommandSender>();
         if (services.FirstOrDefault(static each => each.ImplementationType == typeof(LocalCommandReceiver)) is { } own)
             services.Remove(own);
@@ -75,6 +75,8 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<RetryShutdownDelay>();
         services.AddHostedService(static provider => provider.GetRequiredService<RetryShutdownDelay>());
         services.TryAddSingleton<AuthenticationFailureTracker>();
+        services.TryAddSingleton<ForwardedCommandReader>();
+        services.TryAddSingleton<ForwardedResponseFactory>();
         services.TryAddSingleton<ForwardedCommandRunner>();
         services.TryAddSingleton<CommandEndpoint>();
         services.AddEndpointOfNodes<CommandEndpoint>();

@@ -142,6 +142,10 @@ internal sealed record ForwardedCommand
             name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;
     }
 
+    /// <summary>Creates the HTTP context in which the services of the command find the sender's user.</summary>
+    public DefaultHttpContext ToHttpContext(IServiceProvider services, CancellationToken cancellationToken) =>
+        new() { RequestServices = services, RequestAborted = cancellationToken, User = User?.ToPrincipal() ?? new() };
+
     public CommandContext ToContext() => new()
     {
         CommandId = CommandId,

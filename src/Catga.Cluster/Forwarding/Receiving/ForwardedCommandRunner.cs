@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
 using Catga.Cluster.Forwarding.Values;
 using Catga.Execution;
 using Catga.Messaging;
@@ -8,277 +7,165 @@ using Catga.Startup;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
-/// <summary>Passes each command from another node to the executor once, and creates its response.</summary>
+/// <summary>The steps of a command that another node has sent, in order.</summary>
+/// <remarks>
+/// A sender that gets no response resends its command with the same ID. The handler must not run twice, so such a
+/// duplicate waits for the running command, or gets its stored reply. <see cref="ReplyStorage"/> says where that is.
+/// </remarks>
 internal sealed class ForwardedCommandRunner(
+    ForwardedCommandReader reader,
+    IClusterCoordinator coordinator,
+    OwnedKeys owned,
+    RecordedReplyPolicy recordedReplies,
     CommandExecutor executor,
     IHttpContextAccessor http,
-    IHostEnvironment environment,
-    IClusterCoordinator coordinator,
-    CommandTargets targets,
-    OwnedKeys owned,
-    IOptions<RaftClusterConfiguration> cluster,
-    IOptions<MessageSerializerOptions> messageOptions,
-    ForwardedExceptionSerializer exceptions,
+    ForwardedResponseFactory responses,
     VersionMismatchReporter versions,
-    SerializationLossCheck lossCheck,
+    IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
-    ILogger<ForwardedCommandRunner> logger,
-    IRecordsReplies? transactions = null,
-    RuntimeWarnings? runtimeWarnings = null,
-    IWrappedTargets? wrapped = null)
+    RuntimeWarnings? warnings = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
     private readonly Lock _lock = new();
-    private readonly ResponseCache _answersOfThisNode = new(term: 0, cluster.Value.Forwarding, clock);
-    private readonly ResponseCache _answersOfOwners = new(term: 0, cluster.Value.Forwarding, clock);
-    private readonly ForwardedResponseFactory _factory = new(environment, exceptions, logger);
-    private ResponseCache? _cache;
+    private readonly ResponseCache _nodeCache = new(term: 0, cluster.Value.Forwarding, clock);
+    private readonly ResponseCache _ownerCache = new(term: 0, cluster.Value.Forwarding, clock);
+    private ResponseCache? _leaderCache;
     private int _runningCount;
 
-    /// <summary>Runs a command, or returns its recorded response if it has already run.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="cancellationToken">Cancels the wait, but not the command.</param>
+    /// <summary>Returns a command's response. The token cancels the wait, but not the handler.</summary>
     public async Task<ForwardedCommandResponse> RunAsync(ForwardedCommand command, CancellationToken cancellationToken)
     {
+        // 1. Continue the sender's trace, and not that of the HTTP request, which carries many commands.
         _ = ActivityContext.TryParse(
             command.TraceParent, command.TraceState, isRemote: true, out ActivityContext cause);
-        Activity.Current = null; // The HTTP request belongs to the trace of one command, and carries many.
+        Activity.Current = null;
         using Activity? activity = ForwardTrace.Start(command.Message, ActivityKind.Server, cause);
         using Activity? unrecorded =
             activity is null ? MessageTrace.PassOn(command.TraceParent, command.TraceState) : null;
-        ForwardedCommandResponse? answer = null;
+        ForwardedCommandResponse? response = null;
         try
         {
-            return answer = await RunWithinLimitsAsync(command, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            ForwardTrace.Complete(activity, answer);
-        }
-    }
-
-    /// <summary>Runs a command of this node itself, as if another node had sent it.</summary>
-    public Task<ForwardedCommandResponse> RunOwnAsync(ForwardedCommand command, CancellationToken cancellationToken)
-    {
-        // The HTTP context of the command must not replace that of the request which is being handled here.
-        using (ExecutionContext.SuppressFlow())
-            return Task.Run(() => RunAsync(command, cancellationToken), cancellationToken);
-    }
-
-    /// <summary>Requires the leader to record the reply, if the command's handler supports that.</summary>
-    public ForwardedCommand RequireRecordedReply(ForwardedCommand command, ClusterStatus status) =>
-        RecordsAnswers(targets.FindForwarded(command.Message))
-            ? command with { RecordedSince = status.CommitIndex }
-            : command;
-
-    /// <summary>Creates the HTTP context in which the services of a command find the sender's user.</summary>
-    public static HttpContext CreateHttpContext(
-        ForwardedCommand command, IServiceProvider services, CancellationToken cancellationToken) =>
-        new DefaultHttpContext
-        {
-            RequestServices = services,
-            RequestAborted = cancellationToken,
-            User = command.User?.ToPrincipal() ?? new(),
-        };
-
-    private bool RecordsAnswers(CommandTarget? target) => target?.IsTransactional == true && transactions is not null;
-
-    private async ValueTask<ForwardedCommandResponse> RunWithinLimitsAsync(
-        ForwardedCommand command, CancellationToken cancellationToken)
-    {
-        try
-        {
+            // 2. Check the concurrency limit and the recipient. When the other steps return, check the response's size.
             if (Interlocked.Increment(ref _runningCount) > _options.MaxConcurrentRequests)
-            {
-                return ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
-                    $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the "
-                    + "limit set by Cluster:Forwarding:MaxConcurrentRequests."), mayRetry: true);
-            }
-
+                return response = responses.Overloaded();
             if (command.Recipient is { } recipient && recipient != coordinator.NodeId)
-            {
-                CatgaError error = CatgaError.Unavailable(
-                    $"The address of the node {recipient} leads to the node {coordinator.NodeId}. Nothing was done.");
-                return ForwardedCommandResponse.NotExecuted(error) with { Node = coordinator.NodeId };
-            }
-
-            ForwardedCommandResponse answer = await FindOrRunAsync(command, cancellationToken).ConfigureAwait(false);
-            return answer.Value?.Length > _options.MaxReplyBytes
-                ? ForwardedCommandResponse.Unknown(command, $"The response is {answer.Value.Value.Length} bytes, but "
-                    + $"Cluster:Forwarding:MaxReplyBytes allows {_options.MaxReplyBytes}.") with { IsFinal = true }
-                : answer;
+                return response = ForwardedResponseFactory.WrongNode(recipient, coordinator.NodeId);
+            return response =
+                responses.LimitSize(command, await AcceptAsync(command, cancellationToken).ConfigureAwait(false));
         }
         finally
         {
             Interlocked.Decrement(ref _runningCount);
+            ForwardTrace.Complete(activity, response);
         }
     }
 
-    private async ValueTask<ForwardedCommandResponse> FindOrRunAsync(
+    private async ValueTask<ForwardedCommandResponse> AcceptAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
-        CommandTarget? target = FindTarget(ref command);
-        if (command.Owner is not null && target?.NeedsOwner != true)
-            return ForwardedCommandResponse.NotExecuted(ClusterErrors.UnknownMessage(command.AsSent().Message));
-        if (target is null)
-            return ForwardedCommandResponse.NotExecuted(ClusterErrors.UnknownMessage(command.Message));
-        if (command.Body.Length > _options.MaxRequestBytes
-            && command.Delivery is null && !target.Type.IsAssignableTo(typeof(ICarriesMessage)))
+        // 3. Find the handler, and decide the command's kind.
+        if (!reader.FindTarget(ref command).TryGetValue(out CommandTarget? target, out CatgaError? error))
+            return ForwardedCommandResponse.NotExecuted(error);
+        var kind = ForwardedCommandKind.Of(command);
+
+        // 4. Respond to a resent command that this node has started, even if it is no longer the leader or the owner.
+        // Without a transaction, no other node has the reply.
+        if (kind is { MayHaveRun: true, Reply: not ReplyStorage.Transaction, Role: not ReceiverRole.Node }
+            && (kind.Role == ReceiverRole.Owner ? _ownerCache : Volatile.Read(ref _leaderCache))
+                ?.Find(command, new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key) is { } started)
         {
-            return ForwardedCommandResponse.NotExecuted(ClusterErrors.TooLarge(
-                command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes"));
+            return await started.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        if (FindStarted(command, target) is { } begun)
-            return await begun.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
-
+        // 5. Redirect the sender if this node does not have the required role.
         ClusterStatus status = coordinator.Status;
-        KeyOwnershipSession? owner = command.Owner is { } resource ? owned.Find(resource) : null;
-        if (owner is null && command.Owner is { } held && owned.FindRefusal(held) is { } refusal)
-            return refusal;
-        if (command.Owner is null ? status.LeadershipTerm is null && !command.IsForThisNode : owner is null)
+        KeyOwnershipSession? owner = kind.Role == ReceiverRole.Owner ? owned.Find(command.Owner!) : null;
+        if (kind.Role == ReceiverRole.Owner && owner is null)
+            return owned.FindRefusal(command.Owner!) ?? ForwardedResponseFactory.Redirect(command, status);
+        if (kind.Role == ReceiverRole.Leader && status.LeadershipTerm is null)
             return ForwardedResponseFactory.Redirect(command, status);
 
-        object message;
-        try
-        {
-            JsonSerializerOptions json = target.IsInternal ? messageOptions.Value.InternalJson : _json;
-            message = ForwardedPayloadSerializer.ReadRequest(command, json.GetTypeInfo(target.Type));
-        }
-        catch (JsonException failure)
-        {
-            return ForwardedCommandResponse.NotExecuted(CatgaError.Invalid(
-                $"The body is not a valid {target.Type.Name}: at {failure.Path ?? "$"}, {failure.Message}"));
-        }
-        catch (NotSupportedException failure)
-        {
-            return ForwardedCommandResponse.NotExecuted(CatgaError.Invalid(
-                $"{target.Type.Name} cannot be read from JSON: {failure.Message}"));
-        }
-
-        IReadOnlyList<string>? differences = versions.CompareReceived(command.Message, target.Type, command.Body.Span);
-        if (differences is not null && (command.RefusesLostValues || lossCheck.RefusesLostValues(target.Type)))
-            return ForwardedCommandResponse.NotExecuted(VersionMismatchReporter.Refuse(command.Message, differences));
-
-        ForwardedCommandResponse answer =
-            await RunOnceAsync(command, target, message, status, owner, cancellationToken).ConfigureAwait(false);
+        // 6. Deserialize the message. If the sender has another version of its type, the response says what differs.
+        CatgaResult<object> message = reader.Read(command, target, out IReadOnlyList<string>? differences);
+        if (!message.IsSuccess)
+            return ForwardedCommandResponse.NotExecuted(message.Error);
+        ForwardedCommandResponse response = await StartOrJoinAsync(
+            command, kind, target, message.Value, status, owner, cancellationToken).ConfigureAwait(false);
         if (differences is null)
-            return answer;
+            return response;
         versions.Report(command.Message, differences);
-        return answer with { Differences = differences };
+        return response with { Differences = differences };
     }
 
-    /// <summary>Finds the handler of a command. A wrapper is replaced by the message that it contains.</summary>
-    private CommandTarget? FindTarget(ref ForwardedCommand command)
+    private async ValueTask<ForwardedCommandResponse> StartOrJoinAsync(
+        ForwardedCommand command, ForwardedCommandKind kind, CommandTarget target, object message, ClusterStatus status,
+        KeyOwnershipSession? owner, CancellationToken cancellationToken)
     {
-        if (wrapped?.Unwrap(command.Message, command.Body.Span) is not { } message)
-            return targets.FindForwarded(command.Message);
-
-        bool hasNoMessageId = command.HasNoMessageId || !wrapped.ForwardsContext;
-        command = command with { Message = message.Name, Body = message.Body, HasNoMessageId = hasNoMessageId };
-        return wrapped.Find(message.Name);
-    }
-
-    private async ValueTask<ForwardedCommandResponse> RunOnceAsync(
-        ForwardedCommand command,
-        CommandTarget target,
-        object message,
-        ClusterStatus status,
-        KeyOwnershipSession? owner,
-        CancellationToken cancellationToken)
-    {
-        // If a response is lost, the sender relies on the next leader finding the recorded reply.
-        if (command.RecordedSince is not null && !RecordsAnswers(target))
+        // 7. Reject the command if its sender relies on a recorded reply, but this node's handler cannot record one.
+        if (kind.Reply == ReplyStorage.Transaction && !recordedReplies.CanRecord(target))
             return new ForwardedCommandResponse { Outcome = ForwardedOutcome.NotRecordable, MayRetry = true };
 
+        // 8. Start a new command, or join the cached one with the same ID. Then wait for its response.
         ReceivedCommand received = new(target, command.ToContext(), command.Body.Span)
         {
             Leadership = target.NeedsLeader ? status.LeadershipTerm : null,
             Owner = owner,
             History = command.RecordedSince is { } since ? new(since) : null,
-            MayHaveRun = command.BegunTerm is not null,
+            MayHaveRun = kind.MayHaveRun,
         };
-        ResponseCache cache = owner is not null ? _answersOfOwners
-            : command.IsForThisNode ? _answersOfThisNode
-            : AnswersOf(status.Term);
+        ResponseCache cache = GetCache(kind.Role, status.Term);
         if (cache.TryBegin(command, received.Key, out CachedResponse? cached))
-            _ = CompleteAsync(received, message, command, cached!, cache);
+            _ = ExecuteAsync(command, kind, received, message, cached!, cache);
         else if (cached is null)
             return ForwardedCommandResponse.Unknown(
                 command, "An earlier attempt may have run; this node has no record of it.");
         else if (!cached.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
             return ForwardedCommandResponse.NotExecuted(ClusterErrors.IdReused(command.Message));
         else if (cached is { Answer.IsCompleted: true, IsFinal: false })
-            WarnOfRepeatedFailure(command, target);
+            WarnOfRepeatedFailure(command, kind, target);
         return await cached!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    // Only warn, because existing programs may rely on a leader or a single node returning the recorded failure.
-    private void WarnOfRepeatedFailure(ForwardedCommand command, CommandTarget target)
-    {
-        if (command is { SendId: null, BegunTerm: null, RecordedSince: null, Delivery: null } && !target.IsInternal)
-        {
-            runtimeWarnings?.Warn(
-                WarningCode.FailureRepeated,
-                $"{target.Type.Name} was resent with the same ID after an exception or a transient error. Its handler "
-                + "has no transaction, so this node returns the recorded failure during Cluster:Forwarding:ReplyWindow "
-                + "and does not run the handler. To try again, use a new ID, or give the handler a transaction.");
-        }
-    }
-
-    // A node finishes its commands when it hands over. Unless a transaction records the reply, only this node has it.
-    private CachedResponse? FindStarted(ForwardedCommand command, CommandTarget target) =>
-        command is { BegunTerm: not null, RecordedSince: null, IsForThisNode: false }
-            ? (command.Owner is null ? Volatile.Read(ref _cache) : _answersOfOwners)
-                ?.Find(command, new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key)
-            : null;
-
     // Not canceled with the request: the sender may have lost the connection, and may retry to get the response.
-    private async Task CompleteAsync(
-        ReceivedCommand received, object message, ForwardedCommand command, CachedResponse cached, ResponseCache cache)
+    private async Task ExecuteAsync(
+        ForwardedCommand command, ForwardedCommandKind kind, ReceivedCommand received, object message,
+        CachedResponse cached, ResponseCache cache)
     {
+        // 9. Run the handler. If this node loses its role before anything has changed, another node can run it.
         CommandOutcome<byte[]> outcome = received is { Target.NeedsLeader: true, Leadership: null }
             ? new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged)
             : await executor.ExecuteAsync(
                 received,
-                (services, token) => SendAsync(received.Target, message, command, cached, services, token),
+                (services, token) => SendAsync(command, received.Target, message, cached, services, token),
                 CancellationToken.None).ConfigureAwait(false);
         if (outcome.End == CommandOutcomeKind.NothingDone)
         {
-            // Another attempt may run it.
             cache.Withdraw(cached, ForwardedResponseFactory.Redirect(command, coordinator.Status));
             return;
         }
 
-        ForwardedCommandResponse answer =
-            _factory.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
-
-        // A queue repeats a failed message with the same ID, and so does a bus if the handler has a transaction.
-        bool isRepeated = command.IsDelivery || (command.Delivery is not null && received.History is not null);
-        if (message is IIdempotentRequest || (isRepeated && answer.Outcome == ForwardedOutcome.Failed))
-            cache.Withdraw(cached, answer);
-        else if (received.History is null && command.SendId is not null && !cached.IsFinal)
-            cache.CompleteSends(cached, answer);
-        else if (received.History is null)
-            cache.Complete(cached, answer);
-        else if (!received.MayHaveRun || outcome.IsCertain)
-            cache.Withdraw(cached, answer); // If the command has changed anything, the transaction has recorded it.
+        // 10. Respond to the waiting attempts. Complete also caches the response for later ones, and Withdraw does not.
+        ForwardedCommandResponse response =
+            responses.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
+        if (message is IIdempotentRequest || (kind.RetriesFailure && response.Outcome == ForwardedOutcome.Failed))
+            cache.Withdraw(cached, response); // A duplicate may run the handler again.
+        else if (kind.Reply == ReplyStorage.CachePerSend && !cached.IsFinal)
+            cache.CompleteSends(cached, response);
+        else if (kind.Reply != ReplyStorage.Transaction)
+            cache.Complete(cached, response);
+        else if (!kind.MayHaveRun || outcome.IsCertain)
+            cache.Withdraw(cached, response); // If the command has changed anything, its transaction has the reply.
         else
             cache.Withdraw(cached, ForwardedCommandResponse.Unknown(
                 command, "An earlier attempt may have run, and this attempt's response could not be recorded."));
     }
 
-    /// <summary>Sends the command with an HTTP context that has the sender's user.</summary>
+    /// <summary>Sends the message through the mediator, with an HTTP context that has the sender's user.</summary>
     private async ValueTask<CatgaResult<byte[]>> SendAsync(
-        CommandTarget target,
-        object message,
-        ForwardedCommand command,
-        CachedResponse cached,
-        IServiceProvider services,
-        CancellationToken cancellationToken)
+        ForwardedCommand command, CommandTarget target, object message, CachedResponse cached,
+        IServiceProvider services, CancellationToken cancellationToken)
     {
-        http.HttpContext = CreateHttpContext(command, services, cancellationToken);
+        http.HttpContext = command.ToHttpContext(services, cancellationToken);
         try
         {
             CatgaResult<object?> result =
@@ -286,15 +173,10 @@ internal sealed class ForwardedCommandRunner(
 
             // If this node has forwarded the command to an owner, the handler's exception arrives as an error.
             CatgaError? error = command.SendId is null ? result.Error : target.FindError(result);
-            cached.IsFinal = RedeliveryPolicy.IsReusable(error);
+            cached.IsFinal = RedeliveryPolicy.IsReusable(error); // False for a transient error.
 
-            // A response may still need the services of its scope while it is serialized.
-            if (!result.IsSuccess)
-                return result.Error;
-            if (command.Origin is null)
-                lossCheck.CheckResponse(target.Type, result.Value, target.ResponseType);
-            return ForwardedPayloadSerializer.WriteResponse(
-                command.CommandId, result.Value, target.ResponseType, _json);
+            // A value may still need the services of its scope while it is serialized.
+            return result.IsSuccess ? responses.Serialize(command, target, result.Value) : result.Error;
         }
         finally
         {
@@ -302,13 +184,65 @@ internal sealed class ForwardedCommandRunner(
         }
     }
 
-    private ResponseCache AnswersOf(long term)
+    // Only warn, because existing programs may rely on a leader or a single node returning the recorded failure.
+    private void WarnOfRepeatedFailure(ForwardedCommand command, ForwardedCommandKind kind, CommandTarget target)
     {
-        lock (_lock)
+        if (kind is { Reply: ReplyStorage.Cache, MayHaveRun: false } && command.Delivery is null && !target.IsInternal)
         {
-            return _cache is { } known && known.Term >= term
-                ? known
-                : _cache = new ResponseCache(term, _options, clock);
+            warnings?.Warn(
+                WarningCode.FailureRepeated,
+                $"{target.Type.Name} was resent with the same ID after an exception or a transient error. Its handler "
+                + "has no transaction, so this node returns the recorded failure during Cluster:Forwarding:ReplyWindow "
+                + "and does not run the handler. To try again, use a new ID, or give the handler a transaction.");
         }
     }
+
+    // Each term of a leader starts with an empty cache.
+    private ResponseCache GetCache(ReceiverRole role, long term)
+    {
+        if (role != ReceiverRole.Leader)
+            return role == ReceiverRole.Owner ? _ownerCache : _nodeCache;
+        lock (_lock)
+            return _leaderCache is { } cache && cache.Term >= term ? cache : _leaderCache = new(term, _options, clock);
+    }
+}
+
+/// <summary>What the sender's envelope says about where a command runs, and how its duplicates are handled.</summary>
+/// <param name="Role">The role that this node must have.</param>
+/// <param name="Reply">Where a duplicate finds the reply.</param>
+/// <param name="MayHaveRun">An earlier attempt of the sender may have started, here or on another node.</param>
+/// <param name="RetriesFailure">
+/// The origin resends a failed command with the same ID, so that it runs again. A queue always does that, and a bus
+/// does if the handler has a transaction.
+/// </param>
+internal readonly record struct ForwardedCommandKind(
+    ReceiverRole Role, ReplyStorage Reply, bool MayHaveRun, bool RetriesFailure)
+{
+    public static ForwardedCommandKind Of(ForwardedCommand command) => new(
+        Role: command.Owner is not null ? ReceiverRole.Owner
+            : command.IsForThisNode ? ReceiverRole.Node : ReceiverRole.Leader,
+        Reply: command.RecordedSince is not null ? ReplyStorage.Transaction
+            : command.SendId is not null ? ReplyStorage.CachePerSend : ReplyStorage.Cache,
+        MayHaveRun: command.BegunTerm is not null,
+        RetriesFailure: command.IsDelivery || command is { Delivery: not null, RecordedSince: not null });
+}
+
+/// <summary>A command is for the leader, for the owner of its key, or for whichever node receives it.</summary>
+internal enum ReceiverRole
+{
+    Leader,
+    Owner,
+    Node,
+}
+
+internal enum ReplyStorage
+{
+    /// <summary>This node's memory has the response, even if it is a failure.</summary>
+    Cache,
+
+    /// <summary>The cache has the response, but a transient failure applies only to the attempts of one call.</summary>
+    CachePerSend,
+
+    /// <summary>The handler's transaction records the reply with its changes, so any node can find it.</summary>
+    Transaction,
 }

@@ -1,11 +1,30 @@
+using System.Text.Json;
+using Catga.Cluster.Forwarding.Values;
 using Catga.Execution;
+using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
 /// <summary>Converts the outcome of a forwarded command into the response for its sender.</summary>
 internal sealed class ForwardedResponseFactory(
-    IHostEnvironment environment, ForwardedExceptionSerializer exceptions, ILogger logger)
+    IHostEnvironment environment,
+    IOptions<RaftClusterConfiguration> cluster,
+    IOptions<MessageSerializerOptions> messageOptions,
+    ForwardedExceptionSerializer exceptions,
+    SerializationLossCheck lossCheck,
+    ILogger<ForwardedCommandRunner> logger)
 {
+    private readonly ForwardingOptions _options = cluster.Value.Forwarding;
+    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
+
+    public ForwardedCommandResponse Overloaded() => ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
+        $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the "
+        + "limit set by Cluster:Forwarding:MaxConcurrentRequests."), mayRetry: true);
+
+    public static ForwardedCommandResponse WrongNode(string recipient, string node) =>
+        ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
+            $"The address of the node {recipient} leads to the node {node}. Nothing was done.")) with { Node = node };
+
     /// <summary>Rejects a command that another node must run.</summary>
     public static ForwardedCommandResponse Redirect(ForwardedCommand command, ClusterStatus view)
     {
@@ -29,6 +48,28 @@ internal sealed class ForwardedResponseFactory(
             Term = view.Term,
         };
     }
+
+    /// <summary>Serializes the value that a handler has returned.</summary>
+    public CatgaResult<byte[]> Serialize(ForwardedCommand command, CommandTarget target, object? value)
+    {
+        if (command.Origin is null)
+            lossCheck.CheckResponse(target.Type, value, target.ResponseType);
+        try
+        {
+            return JsonSerializer.SerializeToUtf8Bytes(value, _json.GetTypeInfo(target.ResponseType));
+        }
+        catch (Exception failure) when (failure is NotSupportedException or JsonException)
+        {
+            string reason = $"The handler succeeded, but its response cannot be sent as JSON. {failure.Message}";
+            return ClusterErrors.OutcomeUnknown(command.CommandId, reason);
+        }
+    }
+
+    public ForwardedCommandResponse LimitSize(ForwardedCommand command, ForwardedCommandResponse response) =>
+        response.Value?.Length > _options.MaxReplyBytes
+            ? ForwardedCommandResponse.Unknown(command, $"The response is {response.Value.Value.Length} bytes, but "
+                + $"Cluster:Forwarding:MaxReplyBytes allows {_options.MaxReplyBytes}.") with { IsFinal = true }
+            : response;
 
     public ForwardedCommandResponse Describe(
         ForwardedCommand command, CommandOutcome<byte[]> outcome, KeyOwnershipSession? owner) => outcome switch

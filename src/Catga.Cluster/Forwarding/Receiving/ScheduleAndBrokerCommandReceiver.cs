@@ -9,7 +9,8 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
     CommandSerializer serializer,
     CommandTargets targets,
     CommandSender sender,
-    ForwardedCommandRunner runner)
+    LoopbackSender loopback,
+    RecordedReplyPolicy recordedReplies)
     : ICommandReceiver, IEventForwarder
 {
     public async ValueTask<CatgaResult<TResponse>> ReceiveAsync<TResponse>(
@@ -25,10 +26,10 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
         if (target is { NeedsOwner: true })
             written.SendId = Guid.NewGuid();
         ForwardedCommandResponse answer = target is { NeedsLeader: false }
-            ? await runner.RunOwnAsync(
-                runner.RequireRecordedReply(written, coordinator.Status) with { IsForThisNode = true },
+            ? await loopback.SendAsync(
+                recordedReplies.Apply(written, coordinator.Status) with { IsForThisNode = true },
                 cancellationToken).ConfigureAwait(false)
-            : await sender.SendAsync(written, leader: null, cancellationToken).ConfigureAwait(false);
+            : await sender.SendAsync(written, new(Leader: null), cancellationToken).ConfigureAwait(false);
         return serializer.Read<TResponse>(written, answer);
     }
 
@@ -40,6 +41,6 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
 
         ForwardedCommand command = written! with { Message = handler.Name, HasNoMessageId = true };
         return serializer.Read<Unit>(
-            command, await sender.SendAsync(command, leader: null, cancellationToken).ConfigureAwait(false));
+            command, await sender.SendAsync(command, new(Leader: null), cancellationToken).ConfigureAwait(false));
     }
 }

@@ -1,4 +1,3 @@
-using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Leadership;
 using Polly;
 using Polly.Retry;
@@ -11,7 +10,8 @@ internal sealed class CommandSender(
     LeaderWaitQueue queue,
     LeaderChanges leaderChanges,
     ICommandTransport transport,
-    ForwardedCommandRunner runner,
+    LoopbackSender loopback,
+    RecordedReplyPolicy recordedReplies,
     HandlingNodes nodes,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
@@ -22,29 +22,12 @@ internal sealed class CommandSender(
         CreateRetries(cluster.Value.Forwarding, clock);
 
     /// <summary>Sends a command until its outcome is known, or its deadline has passed.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="leader">
-    /// The address of another node that leads. If this node leads when the command is sent, the result is
-    /// <see cref="ClusterGate.LeaderIsHere"/>. Null for a command that can also run here.
-    /// </param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
-    public ValueTask<ForwardedCommandResponse> SendAsync(
-        ForwardedCommand command, string? leader, CancellationToken cancellationToken) =>
-        SendAsync(command, leader, customTransport: null, cancellationToken);
-
-    /// <summary>Sends a command through a custom transport, or with HTTP if there is none.</summary>
-    public ValueTask<ForwardedCommandResponse> SendAsync(
-        ForwardedCommand command, string? leader, ICommandTransport? customTransport,
-        CancellationToken cancellationToken) =>
-        SendAsync(command, new Destination(leader, customTransport), cancellationToken);
-
-    /// <summary>Sends a command to any destination.</summary>
     public async ValueTask<ForwardedCommandResponse> SendAsync(
         ForwardedCommand command, Destination destination, CancellationToken cancellationToken)
     {
         ClusterStatus status = coordinator.Status;
         RetryState attempts = new(
-            runner.RequireRecordedReply(command, status), destination.Leader, status,
+            recordedReplies.Apply(command, status), destination.Leader, status,
             destination.Transport ?? transport, clock)
         {
             Route = destination.Owner,
@@ -140,7 +123,7 @@ internal sealed class CommandSender(
         ForwardedCommand command = attempts.NextCommand(coordinator.Status);
         ForwardedCommandResponse answer = attempts.Endpoint is { } endpoint
             ? await PostAsync(attempts, endpoint, cancellationToken).ConfigureAwait(false)
-            : await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
+            : await loopback.SendAsync(command, cancellationToken).ConfigureAwait(false);
         if (answer.Node is null)
             route.Forget();
         if (answer.Outcome == ForwardedOutcome.NotRecordable && command.BegunTerm is not null)
@@ -186,7 +169,7 @@ internal sealed class CommandSender(
         else if (attempts.CanRunHere || command is { BegunTerm: not null, RecordedSince: not null })
         {
             // A former leader may have run the command. This node's recorded replies show whether it did.
-            answer = await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
+            answer = await loopback.SendAsync(command, cancellationToken).ConfigureAwait(false);
         }
         else
         {
@@ -232,7 +215,10 @@ internal sealed class CommandSender(
 }
 
 /// <summary>Where a command goes.</summary>
-/// <param name="Leader">The address of another node that leads; null if the command can also run here.</param>
+/// <param name="Leader">
+/// The address of another node that leads. If this node leads when the command is sent, the result is
+/// <see cref="ClusterGate.LeaderIsHere"/>. Null for a command that can also run here.
+/// </param>
 /// <param name="Transport">A custom transport; null for HTTP.</param>
 /// <param name="Owner">Finds the owner of the command's key; null if the command is for the leader.</param>
 internal readonly record struct Destination(

@@ -1,4 +1,3 @@
-using Catga.Cluster.Forwarding.Receiving;
 using Catga.Startup;
 using Polly;
 
@@ -11,7 +10,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 internal sealed class NodeSender(
     IClusterCoordinator coordinator,
     ICommandTransport transport,
-    ForwardedCommandRunner runner,
+    LoopbackSender loopback,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
     RuntimeWarnings? warnings = null)
@@ -30,7 +29,7 @@ internal sealed class NodeSender(
     {
         command = command with { IsForThisNode = true };
         if (member.NodeId == coordinator.NodeId)
-            return await runner.RunOwnAsync(command, cancellationToken).ConfigureAwait(false);
+            return await loopback.SendAsync(command, cancellationToken).ConfigureAwait(false);
 
         long start = clock.GetTimestamp();
         string? loss = null; // Why the most recent attempt that may have run got no response.

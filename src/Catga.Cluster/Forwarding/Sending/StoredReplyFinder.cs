@@ -1,4 +1,3 @@
-using Catga.Cluster.Forwarding.Receiving;
 using Catga.Dispatch;
 using Catga.Execution;
 
@@ -50,7 +49,7 @@ internal sealed class StoredReplyFinder(
             received,
             async (services, token) =>
             {
-                http.HttpContext = ForwardedCommandRunner.CreateHttpContext(command, services, token);
+                http.HttpContext = command.ToHttpContext(services, token);
                 return CatgaResult<CatgaResult<TResponse>?>.Success(
                     await replies!.FindAsync<TResponse>(services, received.Key, token).ConfigureAwait(false));
             },
