@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Net;
+using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Raft.Hosting.Runtime;
 using DotNext.Net.Cluster;
@@ -12,7 +13,7 @@ namespace Catga.Cluster.DotNext;
 /// Uses a DotNext cluster as the engine. DotNext elects the leader, and this class keeps asking a majority whether this
 /// node still leads.
 /// </summary>
-internal sealed class DotNextEngine : IClusterEngine, IHasLimits, IHostedLifecycleService, IDisposable
+internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimits, IDisposable
 {
     // Terms and grants share the 63 bits of a token: 134 million terms with 68 billion tokens each.
     private const long TokensPerTerm = 1L << 36;
@@ -153,7 +154,7 @@ internal sealed class DotNextEngine : IClusterEngine, IHasLimits, IHostedLifecyc
     }
 
     // Subscribes before DotNext starts, so that no election is missed. Only a TCP cluster can be running already.
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    public override async Task StartingAsync(CancellationToken cancellationToken)
     {
         bool isRunning = _raft.Readiness.IsCompleted;
         _raft.LeaderChanged += (_, leader) => OnLeaderChanged(leader);
@@ -180,19 +181,11 @@ internal sealed class DotNextEngine : IClusterEngine, IHasLimits, IHostedLifecyc
         _ = LeadAsync(_lifetime.ApplicationStopping);
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public override Task StartedAsync(CancellationToken cancellationToken)
     {
         _directory.Refresh(_lifetime.ApplicationStopping);
         return _transport.StartedAsync(cancellationToken);
     }
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => _membership.Dispose();
 

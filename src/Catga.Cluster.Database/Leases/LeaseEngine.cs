@@ -12,7 +12,7 @@ namespace Catga.Cluster.Database.Leases;
 /// database, a renewal thus never waits for the thread pool. Callers of the engine return to the pool.
 /// </remarks>
 internal sealed class LeaseEngine
-    : IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership, IHostedLifecycleService,
+    : LifecycleService, IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership,
       IPollsMembers, IHasLimits, IDisposable
 {
     private readonly ILeaseStore _store;
@@ -146,22 +146,14 @@ internal sealed class LeaseEngine
     public void Start() => _ = _runTask.Value;
 
     // Starts before other hosted services, because they may wait for a leader during startup.
-    public Task StartingAsync(CancellationToken cancellationToken)
+    public override Task StartingAsync(CancellationToken cancellationToken)
     {
         Start();
         return Task.CompletedTask;
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     // Stops after other hosted services, because the leader's work must have ended first.
-    public async Task StoppedAsync(CancellationToken cancellationToken)
+    public override async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await _stopped.CancelAsync().ConfigureAwait(false);
         if (_runTask.IsValueCreated)

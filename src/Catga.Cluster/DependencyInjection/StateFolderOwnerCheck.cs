@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Formation;
 using Catga.Raft.Hosting.Runtime;
@@ -11,12 +12,12 @@ internal sealed class StateFolderOwnerCheck(
     IServiceProvider services,
     IOptions<RaftHostOptions> hostOptions,
     ILogger<RaftClusterConfiguration> logger,
-    IHostEnvironment? environment = null) : IHostedLifecycleService
+    IHostEnvironment? environment = null) : LifecycleService
 {
     private readonly string? _application = environment?.ApplicationName?.Trim();
     private string? _missingFile;
 
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    public override async Task StartingAsync(CancellationToken cancellationToken)
     {
         WarningFilter filter = new(services);
         if (hostOptions.Value.PersistentStatePath is not { } path || string.IsNullOrEmpty(_application)
@@ -43,7 +44,7 @@ internal sealed class StateFolderOwnerCheck(
     }
 
     // The node has now created its folder, and holds its lock.
-    public async Task StartedAsync(CancellationToken cancellationToken)
+    public override async Task StartedAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -55,14 +56,6 @@ internal sealed class StateFolderOwnerCheck(
             // The file only serves a warning, and the next start tries again.
         }
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Returns the stored name, which is empty if there is none; null if the file cannot be read.</summary>
     private static async Task<string?> ReadAsync(string file)

@@ -18,7 +18,7 @@ internal sealed class KeyedTaskHost(
     IClusterEngine engine,
     NodeReports reports,
     IOptions<RaftClusterConfiguration> cluster)
-    : IHostedLifecycleService, IShutdownHandOverParticipant, IHealthCheck, IDisposable
+    : LifecycleService, IShutdownHandOverParticipant, IHealthCheck, IDisposable
 {
     public const string HealthCheck = "catga-tasks";
 
@@ -49,15 +49,13 @@ internal sealed class KeyedTaskHost(
 
     private string[] Problems => [.. _tasks.SelectMany(task => task.Problems)];
 
-    public Task StartingAsync(CancellationToken cancellationToken) => engine.FencingRefusal is { } reason
+    public override Task StartingAsync(CancellationToken cancellationToken) => engine.FencingRefusal is { } reason
         ? throw new InvalidOperationException(
             $"AddSingletonTasks() needs locks, but this cluster cannot grant them. {reason}")
         : Task.CompletedTask;
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     // Starts after other hosted services, because tasks may need what they prepare, such as database tables.
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public override Task StartedAsync(CancellationToken cancellationToken)
     {
         _tasks =
             [.. definitions.Select(task =>
@@ -95,10 +93,8 @@ internal sealed class KeyedTaskHost(
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     // A task that needs longer than the hand-over keeps its key for as long as the host waits.
-    public async Task StopAsync(CancellationToken cancellationToken)
+    public override async Task StopAsync(CancellationToken cancellationToken)
     {
         Cancel(_leavingSource);
         await _rounds.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -110,8 +106,6 @@ internal sealed class KeyedTaskHost(
 
         Dispose();
     }
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Cancels all tasks, but releases no locks. Token sources without timers need no disposal.</summary>
     public void Dispose()

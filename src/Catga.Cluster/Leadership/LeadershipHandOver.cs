@@ -72,16 +72,10 @@ internal sealed class LeadershipHandOver(
 internal sealed class HandOverOnStop(
     IClusterCoordinator coordinator, ILogger<HandOverOnStop> logger, IEnumerable<IShutdownHandOverParticipant> keys,
     IOptions<HostOptions>? host = null, IClusterEngine? engine = null)
-    : IHostedLifecycleService
+    : LifecycleService
 {
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     // At this stage, the node is still connected to the others and still serves requests.
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    public override async Task StoppingAsync(CancellationToken cancellationToken)
     {
         await RefreshMembersAsync(cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(keys.Select(each => each.HandOverAsync(cancellationToken))).ConfigureAwait(false);
@@ -111,10 +105,6 @@ internal sealed class HandOverOnStop(
             LeadershipLog.StopsAsLeader(logger, failure.Message);
         }
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static bool IsRunningWorker(ClusterMember member) =>
         member is { IsHealthy: true, Endpoint: RaftClusterConfiguration.NoEndpoint };

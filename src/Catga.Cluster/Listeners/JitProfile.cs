@@ -1,4 +1,5 @@
 using System.Runtime;
+using Catga.Background;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Formation;
 
@@ -9,14 +10,14 @@ namespace Catga.Cluster.Listeners;
 /// </summary>
 /// <remarks>Otherwise, the node's first clients and first commands as leader would wait for the compiler.</remarks>
 internal sealed class JitProfile(IRaftHost host, IOptions<RaftClusterConfiguration> cluster)
-    : IHostedLifecycleService
+    : LifecycleService
 {
     // The suffix cannot collide with a node's folder name, which never contains it.
     private const string Suffix = "%methods";
 
     private readonly string? _path = cluster.Value.IsAlone ? null : cluster.Value.PersistentStatePath;
 
-    public Task StartingAsync(CancellationToken cancellationToken)
+    public override Task StartingAsync(CancellationToken cancellationToken)
     {
         if (_path is not null)
         {
@@ -27,16 +28,8 @@ internal sealed class JitProfile(IRaftHost host, IOptions<RaftClusterConfigurati
         return Task.CompletedTask;
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     /// <summary>Writes the profile. A node that is killed keeps the previous one.</summary>
-    public Task StoppedAsync(CancellationToken cancellationToken)
+    public override Task StoppedAsync(CancellationToken cancellationToken)
     {
         if (_path is not null)
             ProfileOptimization.StartProfile(null);

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Security;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -12,7 +13,7 @@ internal sealed class ListeningCheck(
     IOptions<RaftHostOptions> host,
     IServer? server = null,
     CoreDefaults? defaults = null)
-    : IHostedLifecycleService
+    : LifecycleService
 {
     private readonly IServer? _server = server
         ?? ((defaults is { RunsAloneWithoutServer: true } && cluster.Value.IsAlone) || cluster.Value.HasNoServer
@@ -21,12 +22,8 @@ internal sealed class ListeningCheck(
                 "AddCatgaCluster() needs a web application, because the nodes talk to each other over HTTP. Create the "
                 + "application with WebApplication.CreateBuilder()."));
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     // The server knows its actual addresses only after it has started, so check them here.
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public override Task StartedAsync(CancellationToken cancellationToken)
     {
         // No other node connects to a single node, and a test server has no addresses.
         if (cluster.Value.IsAlone
@@ -60,12 +57,6 @@ internal sealed class ListeningCheck(
             + "configured. Give all nodes the same Cluster:Secret (at least 16 characters), use mutual TLS, or listen "
             + "on loopback addresses only.");
     }
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }
 
 /// <summary>Adds the node's own address to the addresses of the server, if it is missing.</summary>

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
+using Catga.Background;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Leases;
@@ -21,7 +21,7 @@ internal sealed class ProcessHeartbeat(
     ConnectionPoolerMonitor pooler,
     IOptions<EntityFrameworkOptions> options,
     TimeProvider clock)
-    : IHostedLifecycleService, IDisposable
+    : LifecycleService, IDisposable
 {
     internal const int BeatsPerLease = 5;
 
@@ -77,9 +77,7 @@ internal sealed class ProcessHeartbeat(
             _ = RequestBeatAsync();
     }
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken)
+    public override Task StartAsync(CancellationToken cancellationToken)
     {
         _monitorsOthers = options.Value.EndsFrozenTransactions;
         if (_monitorsOthers)
@@ -87,14 +85,8 @@ internal sealed class ProcessHeartbeat(
         return Task.CompletedTask;
     }
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     // Stops last, because handlers can still run while other services stop.
-    public async Task StoppedAsync(CancellationToken cancellationToken)
+    public override async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await _stopped.CancelAsync().ConfigureAwait(false);
         await _runTask.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

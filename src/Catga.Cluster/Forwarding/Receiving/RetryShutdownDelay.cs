@@ -1,10 +1,11 @@
+using Catga.Background;
 using Catga.Raft.Hosting.Runtime;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
 /// <summary>Delays the server's shutdown while a sender may be about to retry.</summary>
 /// <remarks>Only this node has the response to a command that it has run without a transaction.</remarks>
-internal sealed class RetryShutdownDelay(IOptions<RaftClusterConfiguration> cluster) : IHostedLifecycleService
+internal sealed class RetryShutdownDelay(IOptions<RaftClusterConfiguration> cluster) : LifecycleService
 {
     // The application's clock may be a test clock that never advances, so use a real one.
     private readonly TimeProvider _clock = BootClock.Best;
@@ -13,13 +14,7 @@ internal sealed class RetryShutdownDelay(IOptions<RaftClusterConfiguration> clus
     /// <summary>Records that a sender has stopped waiting for a response.</summary>
     public void OnSenderLeft() => Volatile.Write(ref _leftAt, _clock.GetTimestamp());
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    public override async Task StoppingAsync(CancellationToken cancellationToken)
     {
         if (Volatile.Read(ref _leftAt) is not (not 0 and var leftAt))
             return;
@@ -33,8 +28,4 @@ internal sealed class RetryShutdownDelay(IOptions<RaftClusterConfiguration> clus
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

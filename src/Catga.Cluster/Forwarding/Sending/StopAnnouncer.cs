@@ -11,23 +11,19 @@ internal sealed class StopAnnouncer(
     IServiceProvider services,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<HostOptions> host)
-    : IHostedLifecycleService
+    : LifecycleService
 {
     private static readonly TimeSpan MaxWaitForDisconnected = TimeSpan.FromMilliseconds(500);
 
     private bool _hasStarted;
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public override Task StartedAsync(CancellationToken cancellationToken)
     {
         _hasStarted = true;
         return Task.CompletedTask;
     }
 
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    public override async Task StoppingAsync(CancellationToken cancellationToken)
     {
         if (!Interlocked.Exchange(ref _hasStarted, false) || !probe.IsNeeded
             || cluster.Value is { IsAlone: true } or { HasNoServer: true })
@@ -39,10 +35,6 @@ internal sealed class StopAnnouncer(
         using TimeLimit limit = new(ShutdownBudget.ForOtherProcesses(host.Value), BootClock.Best, cancellationToken);
         await AnnounceAsync(limit.Token).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private async Task AnnounceAsync(CancellationToken cancellationToken)
     {
