@@ -5,51 +5,31 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Catga.Raft.Hosting.Transport;
 
 /// <summary>The HTTP endpoint for other nodes. Other callers only get a status code.</summary>
-internal sealed class PeerEndpoint
+internal sealed class PeerEndpoint(
+    RaftTransportOptions options,
+    RaftTransport transport,
+    ActiveRequestCounter requests,
+    TimeProvider clock,
+    ILogger<PeerEndpoint> logger,
+    IHostApplicationLifetime? lifetime = null,
+    CampaignGate? gate = null)
 {
-    private readonly RaftTransportOptions _options;
-    private readonly RaftTransport _transport;
-    private readonly TimeProvider _clock;
-    private readonly ActiveRequestCounter _requests;
-    private readonly ILogger<PeerEndpoint> _logger;
-    private readonly IHostApplicationLifetime? _lifetime;
-    private readonly CampaignGate? _gate;
-    private readonly AuthenticationThrottle _authenticationThrottle;
-    private readonly LogThrottle _logThrottle;
-
-    public PeerEndpoint(
-        RaftTransportOptions options,
-        RaftTransport transport,
-        ActiveRequestCounter requests,
-        TimeProvider clock,
-        ILogger<PeerEndpoint> logger,
-        IHostApplicationLifetime? lifetime = null,
-        CampaignGate? gate = null)
-    {
-        _options = options;
-        _transport = transport;
-        _clock = clock;
-        _requests = requests;
-        _logger = logger;
-        _lifetime = lifetime;
-        _gate = gate;
-        _authenticationThrottle = new AuthenticationThrottle(clock, options.FailedAuthenticationBurst);
-        _logThrottle = new LogThrottle(clock);
-    }
+    private readonly AuthenticationThrottle _authenticationThrottle = new(clock, options.FailedAuthenticationBurst);
+    private readonly LogThrottle _logThrottle = new(clock);
 
     /// <summary>Handles a request, and returns when the connection ends.</summary>
     public async Task InvokeAsync(HttpContext context)
     {
-        _gate?.RecordRequest();
+        gate?.RecordRequest();
         IPAddress? address = context.Connection.RemoteIpAddress;
         if (PeerCertificates.ReadNotice(context) is { } problem)
         {
             string caller = $"{address}";
             if (_logThrottle.ShouldLog($"certificate {caller}", problem))
-                TransportLog.OwnCertificateRefused(_logger, caller, problem);
+                TransportLog.OwnCertificateRefused(logger, caller, problem);
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
         }
-        else if (PeerUpgradeRequestValidator.Refuse(context, _options, _transport.Secret, _clock) is { } refusal)
+        else if (PeerUpgradeRequestValidator.Refuse(context, options, transport.Secret, clock) is { } refusal)
         {
             Reject(context, refusal);
         }
@@ -57,7 +37,7 @@ internal sealed class PeerEndpoint
         {
             Reject(context, "too many authentication attempts from that address have failed");
         }
-        else if (!_transport.IsOpen)
+        else if (!transport.IsOpen)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         }
@@ -74,18 +54,18 @@ internal sealed class PeerEndpoint
         Stream stream = await StreamUpgrade.AcceptAsync(context, RaftTransportOptions.Protocol).ConfigureAwait(false);
         try
         {
-            await _transport.ServeAsync(stream, address, context.Abort, context.RequestAborted).ConfigureAwait(false);
+            await transport.ServeAsync(stream, address, context.Abort, context.RequestAborted).ConfigureAwait(false);
         }
         catch (PeerConnectionException refusal)
         {
             if (refusal.Failure is PeerConnectionFailure.NotAuthenticated or PeerConnectionFailure.ProtocolError)
                 _authenticationThrottle.Add(address);
-            _transport.LogFailure($"the caller from {address}", refusal);
+            transport.LogFailure($"the caller from {address}", refusal);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
             PeerConnectionException gone = new(PeerConnectionFailure.Unreachable, "it closed the connection");
-            _transport.LogFailure($"the caller from {address}", gone);
+            transport.LogFailure($"the caller from {address}", gone);
         }
     }
 
@@ -94,10 +74,10 @@ internal sealed class PeerEndpoint
     {
         // If the application continues, the server only opens its port again, for example with a renewed certificate.
         // The port is closed until all connections have ended, and the other node then connects again.
-        if (_lifetime is { ApplicationStopping.IsCancellationRequested: false })
+        if (lifetime is { ApplicationStopping.IsCancellationRequested: false })
             context.Abort();
         else
-            _requests.Close();
+            requests.Close();
     }
 
     private static CancellationToken GetClosingToken(HttpContext context) =>
@@ -107,7 +87,7 @@ internal sealed class PeerEndpoint
     {
         string address = context.Connection.RemoteIpAddress?.ToString() ?? "a local caller";
         if (_logThrottle.ShouldLog(address, reason))
-            TransportLog.NotLetIn(_logger, address, reason);
+            TransportLog.NotLetIn(logger, address, reason);
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
         context.Response.ContentLength = 0;
     }

@@ -4,32 +4,19 @@ using Catga.Background;
 namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Sends commands to other nodes over HTTP. Concurrent commands share a request.</summary>
-internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
+internal sealed class HttpCommandTransport(
+    IHttpClientFactory clients,
+    RequestSigner signer,
+    IOptions<RaftClusterConfiguration> cluster,
+    TimeProvider clock,
+    CertificateRejectionLogger? rejectionLogger = null,
+    StoppingPeers? stopping = null)
+    : ICommandTransport, IDisposable
 {
     private readonly ConcurrentDictionary<string, RequestBatcher> _nodes = new(StringComparer.Ordinal);
-    private readonly HttpClient _http;
-    private readonly RequestSigner _signer;
-    private readonly ForwardingOptions _options;
-    private readonly TimeProvider _clock;
-    private readonly CertificateRejectionLogger? _rejectionLogger;
-    private readonly StoppingPeers _stopping;
-
-    public HttpCommandTransport(
-        IHttpClientFactory clients,
-        RequestSigner signer,
-        IOptions<RaftClusterConfiguration> cluster,
-        TimeProvider clock,
-        CertificateRejectionLogger? refused = null,
-        StoppingPeers? stopping = null)
-    {
-        _http = clients.CreateClient(ForwardingOptions.HttpClientName);
-        _http.Timeout = Timeout.InfiniteTimeSpan; // Every request has its own timeout.
-        _signer = signer;
-        _options = cluster.Value.Forwarding;
-        _clock = clock;
-        _rejectionLogger = refused;
-        _stopping = stopping ?? new StoppingPeers();
-    }
+    private readonly HttpClient _http = CreateClient(clients);
+    private readonly ForwardingOptions _options = cluster.Value.Forwarding;
+    private readonly StoppingPeers _stopping = stopping ?? new();
 
     public async Task<ForwardedCommandResponse> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
@@ -39,7 +26,7 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
         node.Add(waiting);
         try
         {
-            return await waiting.Task.WaitAsync(limit, _clock, cancellationToken).ConfigureAwait(false);
+            return await waiting.Task.WaitAsync(limit, clock, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
@@ -52,7 +39,7 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
     /// <returns>Why it does not; null if it does.</returns>
     public async Task<NodeFailure?> ProbeAsync(string endpoint, CancellationToken cancellationToken)
     {
-        using TimeLimit limit = new(_options.AttemptTimeout, _clock, cancellationToken);
+        using TimeLimit limit = new(_options.AttemptTimeout, clock, cancellationToken);
         return await Find(endpoint).Connection.PingAsync(limit.Token).ConfigureAwait(false);
     }
 
@@ -62,9 +49,16 @@ internal sealed class HttpCommandTransport : ICommandTransport, IDisposable
 
     public void Dispose() => _http.Dispose();
 
+    private static HttpClient CreateClient(IHttpClientFactory clients)
+    {
+        HttpClient http = clients.CreateClient(ForwardingOptions.HttpClientName);
+        http.Timeout = Timeout.InfiniteTimeSpan; // Every request has its own timeout.
+        return http;
+    }
+
     private RequestBatcher Find(string endpoint) =>
         _nodes.GetOrAdd(endpoint, static (endpoint, transport) => transport.Create(endpoint), this);
 
     private RequestBatcher Create(string endpoint) =>
-        new(new NodeConnection(endpoint, _http, _signer, _rejectionLogger), _signer, _stopping, _options, _clock);
+        new(new NodeConnection(endpoint, _http, signer, rejectionLogger), signer, _stopping, _options, clock);
 }
