@@ -31,9 +31,8 @@ internal sealed class CustomForwarderAdapter(
     {
         ArgumentNullException.ThrowIfNull(leaderEndpoint);
         ArgumentNullException.ThrowIfNull(transport);
-        return forwarder.ForwardAsync<TRequest, TResponse>(
-            request, leaderEndpoint, context, new CustomCommandTransport(transport, _numbers, signer, clock),
-            cancellationToken);
+        Destination destination = new(leaderEndpoint, new CustomCommandTransport(transport, _numbers, signer, clock));
+        return forwarder.SendAsync<TResponse>(request, destination, context, cancellationToken);
     }
 
     public async Task<ReadOnlyMemory<byte>> ReceiveAsync(

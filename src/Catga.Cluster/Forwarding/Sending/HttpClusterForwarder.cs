@@ -25,26 +25,15 @@ internal sealed class HttpClusterForwarder(
     public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CancellationToken cancellationToken = default)
         where TRequest : IRequest<TResponse> =>
-        ForwardAsync<TRequest, TResponse>(
-            request, leaderEndpoint, context: null, customTransport: null, cancellationToken);
+        SendAsync<TResponse>(request, new(leaderEndpoint), context: null, cancellationToken);
 
     public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
         TRequest request, string leaderEndpoint, CommandContext context, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse>
     {
         ArgumentNullException.ThrowIfNull(context);
-        return ForwardAsync<TRequest, TResponse>(request, leaderEndpoint, context, null, cancellationToken);
+        return SendAsync<TResponse>(request, new(leaderEndpoint), context, cancellationToken);
     }
-
-    /// <summary>Forwards a request through a custom transport, or with HTTP if there is none.</summary>
-    public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
-        TRequest request,
-        string leaderEndpoint,
-        CommandContext? context,
-        ICommandTransport? customTransport,
-        CancellationToken cancellationToken)
-        where TRequest : IRequest<TResponse> =>
-        SendAsync<TResponse>(request, new(leaderEndpoint, customTransport), context, cancellationToken);
 
     /// <summary>Forwards a request to any destination.</summary>
     public async Task<CatgaResult<TResponse>> SendAsync<TResponse>(

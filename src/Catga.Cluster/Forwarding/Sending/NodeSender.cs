@@ -3,10 +3,7 @@ using Polly;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
-/// <summary>
-/// Sends a command to one node. If there is no response, it retries for as long as this node is connected to the other
-/// one.
-/// </summary>
+/// <summary>Sends a command to any one node, even this one. It retries while that node is connected.</summary>
 internal sealed class NodeSender(
     IClusterCoordinator coordinator,
     ICommandTransport transport,
@@ -21,9 +18,6 @@ internal sealed class NodeSender(
         CommandSender.CreateRetries(cluster.Value.Forwarding, clock);
 
     /// <summary>Sends a command until its outcome is known, its deadline has passed, or the node is gone.</summary>
-    /// <param name="member">The node, which can be this one.</param>
-    /// <param name="command">The command.</param>
-    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     public async ValueTask<ForwardedCommandResponse> SendAsync(
         ClusterMember member, ForwardedCommand command, CancellationToken cancellationToken)
     {
