@@ -33,9 +33,9 @@ internal sealed class ClusterMessenger(
         if (Write(request, out ForwardedCommand? command) is { } refusal)
             return Refuse<TResponse>(nodeId: null, refusal);
 
-        ForwardedCommandResponse answer =
+        ForwardedCommandResponse response =
             await sender.SendAsync(command!, new(Leader: null), cancellationToken).ConfigureAwait(false);
-        return Read<TResponse>(answer.Node, command!, answer);
+        return Read<TResponse>(response.Node, command!, response);
     }
 
     public async ValueTask<IReadOnlyList<NodeAnswer<TResponse>>> SendToAllAsync<TResponse>(
@@ -83,21 +83,21 @@ internal sealed class ClusterMessenger(
         ClusterMember receiver, ForwardedCommand command, CancellationToken cancellationToken)
     {
         command = command with { Recipient = receiver.NodeId };
-        ForwardedCommandResponse answer =
+        ForwardedCommandResponse response =
             await nodes.SendAsync(receiver, command, cancellationToken).ConfigureAwait(false);
-        return Read<TResponse>(NameOf(receiver), command, answer);
+        return Read<TResponse>(NameOf(receiver), command, response);
     }
 
     private NodeAnswer<TResponse> Read<TResponse>(
-        string? nodeId, ForwardedCommand command, ForwardedCommandResponse answer) => new(
+        string? nodeId, ForwardedCommand command, ForwardedCommandResponse response) => new(
         nodeId,
-        answer.Outcome switch
+        response.Outcome switch
         {
             ForwardedOutcome.Succeeded or ForwardedOutcome.Failed => MessageOutcome.Executed,
             ForwardedOutcome.Unknown => MessageOutcome.Unknown,
             _ => MessageOutcome.NotExecuted,
         },
-        serializer.Read<TResponse>(command, answer));
+        serializer.Read<TResponse>(command, response));
 
     private static string NameOf(ClusterMember member) => member.NodeId ?? member.Endpoint;
 

@@ -63,13 +63,8 @@ internal sealed record ForwardedCommandResponse
             MayRetry = true, Failure = reason, IsLate = isLate,
         };
 
-    public static ForwardedCommandResponse Unknown(
-        ForwardedCommand command, string reason, bool mayRetry = false) => new()
-    {
-        Outcome = ForwardedOutcome.Unknown,
-        Error = ClusterErrors.OutcomeUnknown(command.CommandId, reason),
-        MayRetry = mayRetry,
-    };
+    public static ForwardedCommandResponse Unknown(ForwardedCommand command, string reason) =>
+        new() { Outcome = ForwardedOutcome.Unknown, Error = ClusterErrors.OutcomeUnknown(command.CommandId, reason) };
 }
 
 internal enum ForwardedOutcome

@@ -8,8 +8,6 @@ internal sealed class RecordedReplyPolicy(CommandTargets targets, IRecordsReplie
     public bool CanRecord(CommandTarget? target) => target?.IsTransactional == true && transactions is not null;
 
     /// <summary>Requires the receiver to record the reply, if the command's handler supports that.</summary>
-    public ForwardedCommand Apply(ForwardedCommand command, ClusterStatus status) =>
-        CanRecord(targets.FindForwarded(command.Message))
-            ? command with { RecordedSince = status.CommitIndex }
-            : command;
+    public ForwardedCommand Apply(ForwardedCommand command, long commitIndex) =>
+        CanRecord(targets.FindForwarded(command.Message)) ? command with { RecordedSince = commitIndex } : command;
 }

@@ -114,7 +114,7 @@ internal sealed class RelayLoop(
     /// <returns>The store's error, or null.</returns>
     internal async ValueTask<CatgaError?> ReportAsync(RelayOutcome outcome)
     {
-        // Do not use the token of the relay here: otherwise messages would be published again after each of its stops.
+        // A stop of the relay does not cancel the report, because its messages would then be published again.
         using CancellationTokenSource timeout = new(options.Timeout, clock);
         if (outcome.Published is { Count: > 0 } published)
         {

@@ -55,9 +55,9 @@ internal sealed class CustomForwarderAdapter(
         Task<ForwardedCommandResponse> running;
         using (ExecutionContext.SuppressFlow())
             running = Task.Run(() => commands.RunAsync(command, cancellationToken), cancellationToken);
-        byte[] answer = JsonSerializer.SerializeToUtf8Bytes(
+        byte[] response = JsonSerializer.SerializeToUtf8Bytes(
             await running.ConfigureAwait(false), ForwardingJson.Default.ForwardedCommandResponse);
-        return CustomForwarderMessageCodec.WriteReply(signer, request, ReplyKind.Answer, answer);
+        return CustomForwarderMessageCodec.WriteReply(signer, request, ReplyKind.Answer, response);
     }
 
     private ReadOnlyMemory<byte> Reject(string reason)

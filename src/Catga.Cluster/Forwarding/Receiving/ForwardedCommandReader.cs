@@ -17,7 +17,6 @@ internal sealed class ForwardedCommandReader(
     IWrappedTargets? wrapped = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly MessageSerializerOptions _serializer = messageOptions.Value;
 
     /// <summary>Finds the handler of a command. A wrapper is replaced by the message that it contains.</summary>
     public CatgaResult<CommandTarget> FindTarget(ref ForwardedCommand command)
@@ -41,7 +40,8 @@ internal sealed class ForwardedCommandReader(
         object message;
         try
         {
-            JsonSerializerOptions json = target.IsInternal ? _serializer.InternalJson : _serializer.Json;
+            JsonSerializerOptions json =
+                target.IsInternal ? messageOptions.Value.InternalJson : messageOptions.Value.Json;
             message = Deserialize(command, json.GetTypeInfo(target.Type));
         }
         catch (JsonException failure)

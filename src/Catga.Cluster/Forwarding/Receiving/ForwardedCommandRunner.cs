@@ -144,7 +144,7 @@ internal sealed class ForwardedCommandRunner(
             return;
         }
 
-        // 10. Respond to the waiting attempts. Complete also caches the response for later ones, and Withdraw does not.
+        // 10. Respond to the waiting attempts. The Complete methods cache the response, and Withdraw does not.
         ForwardedCommandResponse response =
             responses.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
         if (message is IIdempotentRequest || (kind.RetriesFailure && response.Outcome == ForwardedOutcome.Failed))

@@ -25,12 +25,12 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
         CommandTarget? target = targets.Find(written!.Message);
         if (target is { NeedsOwner: true })
             written.SendId = Guid.NewGuid();
-        ForwardedCommandResponse answer = target is { NeedsLeader: false }
+        ForwardedCommandResponse response = target is { NeedsLeader: false }
             ? await loopback.SendAsync(
-                recordedReplies.Apply(written, coordinator.Status) with { IsForThisNode = true },
+                recordedReplies.Apply(written, coordinator.Status.CommitIndex) with { IsForThisNode = true },
                 cancellationToken).ConfigureAwait(false)
             : await sender.SendAsync(written, new(Leader: null), cancellationToken).ConfigureAwait(false);
-        return serializer.Read<TResponse>(written, answer);
+        return serializer.Read<TResponse>(written, response);
     }
 
     public async ValueTask<CatgaResult<Unit>> SendAsync(

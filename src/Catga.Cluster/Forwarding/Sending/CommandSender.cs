@@ -27,7 +27,7 @@ internal sealed class CommandSender(
     {
         ClusterStatus status = coordinator.Status;
         RetryState attempts = new(
-            recordedReplies.Apply(command, status), destination.Leader, status,
+            recordedReplies.Apply(command, status.CommitIndex), destination.Leader, status,
             destination.Transport ?? transport, clock)
         {
             Route = destination.Owner,
@@ -37,21 +37,21 @@ internal sealed class CommandSender(
         bool hasOwnTime = command.Timeout > _options.Timeout;
 
         // Most commands need only one attempt, so the first one bypasses the retry pipeline.
-        ForwardedCommandResponse answer;
+        ForwardedCommandResponse response;
         do
         {
             attempts.NewLeader = leaderChanges.NextChangeToken;
-            answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false);
-            if (!answer.MayRetry || _options.MaxRetries == 0)
+            response = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false);
+            if (!response.MayRetry || _options.MaxRetries == 0)
                 break;
-            answer = await RetryAsync(attempts, answer, cancellationToken).ConfigureAwait(false);
+            response = await RetryAsync(attempts, response, cancellationToken).ConfigureAwait(false);
         }
-        while (answer.MayRetry
+        while (response.MayRetry
             && (attempts.NewLeader.IsCancellationRequested || (hasOwnTime && attempts.IsUnanswered))
             && !cancellationToken.IsCancellationRequested);
 
         cancellationToken.ThrowIfCancellationRequested();
-        return attempts.Conclude(answer);
+        return attempts.Conclude(response);
     }
 
     internal static ResiliencePipeline<ForwardedCommandResponse> CreateRetries(
@@ -78,7 +78,7 @@ internal sealed class CommandSender(
     /// command at once.</summary>
     /// <returns>The response to the last attempt.</returns>
     private async ValueTask<ForwardedCommandResponse> RetryAsync(
-        RetryState attempts, ForwardedCommandResponse answer, CancellationToken cancellationToken)
+        RetryState attempts, ForwardedCommandResponse response, CancellationToken cancellationToken)
     {
         using CancellationTokenSource delays =
             CancellationTokenSource.CreateLinkedTokenSource(attempts.NewLeader, cancellationToken);
@@ -88,13 +88,13 @@ internal sealed class CommandSender(
             // Polly's first call returns the existing response. An attempt is never interrupted for a new leader.
             return await _retries.ExecuteAsync(
                 async _ => calls++ == 0
-                    ? answer
-                    : answer = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false),
+                    ? response
+                    : response = await AttemptAsync(attempts, cancellationToken).ConfigureAwait(false),
                 delays.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (attempts.NewLeader.IsCancellationRequested)
         {
-            return answer;
+            return response;
         }
     }
 
@@ -121,19 +121,19 @@ internal sealed class CommandSender(
 
         attempts.Endpoint = pinned ?? found.Endpoint;
         ForwardedCommand command = attempts.NextCommand(coordinator.Status);
-        ForwardedCommandResponse answer = attempts.Endpoint is { } endpoint
+        ForwardedCommandResponse response = attempts.Endpoint is { } endpoint
             ? await PostAsync(attempts, endpoint, cancellationToken).ConfigureAwait(false)
             : await loopback.SendAsync(command, cancellationToken).ConfigureAwait(false);
-        if (answer.Node is null)
+        if (response.Node is null)
             route.Forget();
-        if (answer.Outcome == ForwardedOutcome.NotRecordable && command.BegunTerm is not null)
-            answer = ForwardedCommandResponse.NotExecuted(
+        if (response.Outcome == ForwardedOutcome.NotRecordable && command.BegunTerm is not null)
+            response = ForwardedCommandResponse.NotExecuted(
                 CatgaError.Unavailable("The next owner does not record replies."));
-        if (answer.Error is { Code: ClusterErrorCodes.NoLeader } unreachable && answer.Failure is not null)
-            answer = answer with { Error = unreachable with { Code = CatgaErrorCodes.Unavailable } };
+        if (response.Error is { Code: ClusterErrorCodes.NoLeader } unreachable && response.Failure is not null)
+            response = response with { Error = unreachable with { Code = CatgaErrorCodes.Unavailable } };
 
         bool hasMoved = pinned is not null && pinned != found.Endpoint && found.Refusal?.MayRetry != true;
-        return RecordAttempt(attempts, hasMoved ? answer with { MayRetry = false } : answer);
+        return RecordAttempt(attempts, hasMoved ? response with { MayRetry = false } : response);
     }
 
     private static ForwardedCommandResponse OutOfTime(RetryState attempts) => ForwardedCommandResponse.NotExecuted(
@@ -161,15 +161,15 @@ internal sealed class CommandSender(
         }
 
         ForwardedCommand command = attempts.NextCommand(view);
-        ForwardedCommandResponse answer;
+        ForwardedCommandResponse response;
         if (attempts.Endpoint is { } leader)
         {
-            answer = await PostAsync(attempts, leader, cancellationToken).ConfigureAwait(false);
+            response = await PostAsync(attempts, leader, cancellationToken).ConfigureAwait(false);
         }
         else if (attempts.CanRunHere || command is { BegunTerm: not null, RecordedSince: not null })
         {
             // A former leader may have run the command. This node's recorded replies show whether it did.
-            answer = await loopback.SendAsync(command, cancellationToken).ConfigureAwait(false);
+            response = await loopback.SendAsync(command, cancellationToken).ConfigureAwait(false);
         }
         else
         {
@@ -177,7 +177,7 @@ internal sealed class CommandSender(
             return ForwardedCommandResponse.NotExecuted(ClusterGate.LeaderIsHere(command.CommandId));
         }
 
-        return RecordAttempt(attempts, answer);
+        return RecordAttempt(attempts, response);
     }
 
     /// <summary>Asks the node that began the command. A leader finishes its commands before it hands over.</summary>
@@ -189,9 +189,9 @@ internal sealed class CommandSender(
             return null;
 
         attempts.NextCommand(view);
-        ForwardedCommandResponse answer = await PostAsync(attempts, former, cancellationToken).ConfigureAwait(false);
-        if (answer is { Failure: null, Outcome: not ForwardedOutcome.NotExecuted })
-            return RecordAttempt(attempts, answer);
+        ForwardedCommandResponse response = await PostAsync(attempts, former, cancellationToken).ConfigureAwait(false);
+        if (response is { Failure: null, Outcome: not ForwardedOutcome.NotExecuted })
+            return RecordAttempt(attempts, response);
         return attempts.TimeLeft > TimeSpan.Zero ? null : attempts.GiveUp("No leader accepted the command in time.");
     }
 
@@ -200,17 +200,17 @@ internal sealed class CommandSender(
     {
         ForwardedCommand command = attempts.Command;
         TimeSpan limit = command.Timeout < _options.AttemptTimeout ? command.Timeout : _options.AttemptTimeout;
-        ForwardedCommandResponse answer =
+        ForwardedCommandResponse response =
             await attempts.Transport.SendAsync(endpoint, command, limit, cancellationToken).ConfigureAwait(false);
-        ForwardingLog.Attempted(logger, command.Message, command.CommandId, endpoint, answer.Outcome, answer.Error);
-        return answer;
+        ForwardingLog.Attempted(logger, command.Message, command.CommandId, endpoint, response.Outcome, response.Error);
+        return response;
     }
 
-    private ForwardedCommandResponse RecordAttempt(RetryState attempts, ForwardedCommandResponse answer)
+    private ForwardedCommandResponse RecordAttempt(RetryState attempts, ForwardedCommandResponse response)
     {
-        if (answer.Node is { } node)
+        if (response.Node is { } node)
             nodes.Record(node);
-        return attempts.RecordAttempt(answer, isLast: attempts.Command.Timeout < _options.AttemptTimeout);
+        return attempts.RecordAttempt(response, isLast: attempts.Command.Timeout < _options.AttemptTimeout);
     }
 }
 

@@ -18,8 +18,6 @@ internal sealed class HttpClusterForwarder(
     TimeProvider clock)
     : IClusterForwarder, IHasForwardabilityValidator
 {
-    private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-
     public IForwardabilityValidator Check => values;
 
     public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
@@ -40,7 +38,7 @@ internal sealed class HttpClusterForwarder(
         object request, Destination destination, CommandContext? context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        context ??= CommandContext.Of(request, _options.Timeout, caller, clock);
+        context ??= CommandContext.Of(request, cluster.Value.Forwarding.Timeout, caller, clock);
         if (serializer.Write(request, typeof(TResponse), context, out ForwardedCommand? command) is { } refusal)
             return refusal;
 
@@ -50,34 +48,35 @@ internal sealed class HttpClusterForwarder(
         if (activity is { IdFormat: ActivityIdFormat.W3C })
             command = command with { TraceParent = activity.Id };
         long start = clock.GetTimestamp();
-        ForwardedCommandResponse? answer = null;
+        ForwardedCommandResponse? response = null;
         try
         {
-            answer = await sender.SendAsync(command, destination, cancellationToken).ConfigureAwait(false);
-            return MayBeDuplicateWithoutOwner(request, command, answer)
+            response = await sender.SendAsync(command, destination, cancellationToken).ConfigureAwait(false);
+            return MayBeDuplicateWithoutOwner(request, command, response)
                 && await replies.FindAsync<TResponse>(command, cancellationToken).ConfigureAwait(false) is { } reply
                     ? reply
-                    : serializer.Read<TResponse>(command, answer, WrappedMessage.In(request));
+                    : serializer.Read<TResponse>(command, response, WrappedMessage.In(request));
         }
         finally
         {
-            ForwardTrace.Complete(activity, answer);
+            ForwardTrace.Complete(activity, response);
 
             // A command that this node runs itself was not forwarded.
-            if (ClusterInstruments.ForwardDuration.Enabled && !ClusterGate.IsReturned(answer?.Error, command.CommandId)
-                && (command.Owner is null || answer?.Node != coordinator.NodeId))
+            if (ClusterInstruments.ForwardDuration.Enabled
+                && !ClusterGate.IsReturned(response?.Error, command.CommandId)
+                && (command.Owner is null || response?.Node != coordinator.NodeId))
             {
                 ClusterInstruments.ForwardDuration.Record(
                     clock.GetElapsedTime(start).TotalSeconds,
                     new(ClusterTelemetry.RequestName, command.Message),
-                    new(ClusterTelemetry.Outcome, ForwardTrace.NameOf(answer?.Outcome)));
+                    new(ClusterTelemetry.Outcome, ForwardTrace.NameOf(response?.Outcome)));
             }
         }
     }
 
     // Only a sender that chooses the ID, or a job or a bus that repeats its command, can send a duplicate.
     private static bool MayBeDuplicateWithoutOwner(
-        object request, ForwardedCommand command, ForwardedCommandResponse answer) =>
-        answer is { Outcome: ForwardedOutcome.NotExecuted, Error.Code: ClusterErrorCodes.NoOwner }
+        object request, ForwardedCommand command, ForwardedCommandResponse response) =>
+        response is { Outcome: ForwardedOutcome.NotExecuted, Error.Code: ClusterErrorCodes.NoOwner }
         && ((request is IIdentified && !command.HasNoMessageId) || command.IsDelivery || command.Origin is not null);
 }

@@ -27,11 +27,11 @@ internal sealed class NodeSender(
 
         long start = clock.GetTimestamp();
         string? loss = null; // Why the most recent attempt that may have run got no response.
-        ForwardedCommandResponse answer =
+        ForwardedCommandResponse response =
             await _retries.ExecuteAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        WarnOfOtherNode(member, answer);
-        if (answer.Outcome == ForwardedOutcome.NotExecuted && loss is not null)
+        WarnOfOtherNode(member, response);
+        if (response.Outcome == ForwardedOutcome.NotExecuted && loss is not null)
         {
             bool isLate = clock.GetElapsedTime(start) >= command.Timeout;
             return ForwardedCommandResponse.Unknown(
@@ -39,9 +39,9 @@ internal sealed class NodeSender(
         }
 
         // A node that cannot be reached does not mean that there is no leader.
-        return answer.Error is { Code: ClusterErrorCodes.NoLeader } error
-            ? answer with { Error = error with { Code = CatgaErrorCodes.Unavailable } }
-            : answer;
+        return response.Error is { Code: ClusterErrorCodes.NoLeader } error
+            ? response with { Error = error with { Code = CatgaErrorCodes.Unavailable } }
+            : response;
 
         async ValueTask<ForwardedCommandResponse> AttemptAsync(CancellationToken cancellationToken)
         {
@@ -67,9 +67,9 @@ internal sealed class NodeSender(
     public bool IsConnected(string endpoint) =>
         coordinator.Members.Any(member => member.Endpoint == endpoint && member.IsHealthy);
 
-    private void WarnOfOtherNode(ClusterMember member, ForwardedCommandResponse answer)
+    private void WarnOfOtherNode(ClusterMember member, ForwardedCommandResponse response)
     {
-        if (member is { IsHealthy: true, NodeId: { } expected } && answer.Node is { } actual && actual != expected)
+        if (member is { IsHealthy: true, NodeId: { } expected } && response.Node is { } actual && actual != expected)
         {
             warnings?.Warn(
                 WarningCode.SharedNodeAddress,
