@@ -9,7 +9,7 @@ namespace Catga.AspNetCore.Tests;
 
 public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("/items/1", HttpStatusCode.OK, """{"id":1,"name":"tea"}""")]
@@ -23,18 +23,18 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
     [InlineData("/items/x", HttpStatusCode.BadRequest, "catga.invalid")]
     public async Task A_query_returns_its_value_or_its_error(string path, HttpStatusCode status, string content)
     {
-        using HttpResponseMessage response = await shop.Client.GetAsync(path, Cancelled);
+        using HttpResponseMessage response = await shop.Client.GetAsync(path, TestToken);
 
         Assert.Equal(status, response.StatusCode);
-        Assert.Contains(content, await response.Content.ReadAsStringAsync(Cancelled));
+        Assert.Contains(content, await response.Content.ReadAsStringAsync(TestToken));
     }
 
     [Fact]
     public async Task Invalid_fields_have_the_names_that_the_client_uses()
     {
-        using HttpResponseMessage response = await shop.Client.GetAsync("/items/4", Cancelled);
+        using HttpResponseMessage response = await shop.Client.GetAsync("/items/4", TestToken);
 
-        JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(Cancelled);
+        JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(TestToken);
         Assert.Equal(
             ["lines[0].unitPrice", IdempotencyKey.Header],
             problem.GetProperty("errors").EnumerateObject().Select(field => field.Name));
@@ -43,7 +43,7 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
     [Fact]
     public async Task A_client_learns_when_to_try_again()
     {
-        using HttpResponseMessage response = await shop.Client.GetAsync("/items/3", Cancelled);
+        using HttpResponseMessage response = await shop.Client.GetAsync("/items/3", TestToken);
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
         Assert.Equal(TimeSpan.FromSeconds(1), response.Headers.RetryAfter?.Delta);
@@ -54,10 +54,10 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
     public async Task Commands_get_their_values_from_the_route_and_the_body()
     {
         using HttpResponseMessage renamed =
-            await shop.Client.PutAsJsonAsync("/items/7", new ItemName("coffee"), Cancelled);
-        using HttpResponseMessage deleted = await shop.Client.DeleteAsync("/items/7", Cancelled);
+            await shop.Client.PutAsJsonAsync("/items/7", new ItemName("coffee"), TestToken);
+        using HttpResponseMessage deleted = await shop.Client.DeleteAsync("/items/7", TestToken);
 
-        Assert.Equal(new Item(7, "coffee"), await renamed.Content.ReadFromJsonAsync<Item>(Cancelled));
+        Assert.Equal(new Item(7, "coffee"), await renamed.Content.ReadFromJsonAsync<Item>(TestToken));
         Assert.Equal(HttpStatusCode.NoContent, deleted.StatusCode);
     }
 
@@ -80,7 +80,7 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
         using HttpResponseMessage response = await PostAsync(path, Guid.Empty.ToString());
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
-        Assert.Contains("must not be the empty GUID", await response.Content.ReadAsStringAsync(Cancelled));
+        Assert.Contains("must not be the empty GUID", await response.Content.ReadAsStringAsync(TestToken));
     }
 
     [Theory]
@@ -104,17 +104,17 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
     public async Task An_unreadable_body_is_explained(string body, string explanation)
     {
         using StringContent content = new(body, mediaType: new("application/json"));
-        using HttpResponseMessage response = await shop.Client.PostAsync("/items", content, Cancelled);
+        using HttpResponseMessage response = await shop.Client.PostAsync("/items", content, TestToken);
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
-        Assert.Contains(explanation, await response.Content.ReadAsStringAsync(Cancelled));
+        Assert.Contains(explanation, await response.Content.ReadAsStringAsync(TestToken));
     }
 
     [Fact]
     public async Task OpenApi_describes_the_endpoints()
     {
         JsonElement paths =
-            (await shop.Client.GetFromJsonAsync<JsonElement>("/openapi/v1.json", Cancelled)).GetProperty("paths");
+            (await shop.Client.GetFromJsonAsync<JsonElement>("/openapi/v1.json", TestToken)).GetProperty("paths");
 
         JsonElement find = paths.GetProperty("/items/{id}").GetProperty("get");
         Assert.Equal(["id", "Language"], find.GetProperty("parameters").EnumerateArray()
@@ -137,7 +137,7 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
     private async Task<Guid> AddAsync(string? key)
     {
         using HttpResponseMessage response = await PostAsync("/items", key);
-        return await response.Content.ReadFromJsonAsync<Guid>(Cancelled);
+        return await response.Content.ReadFromJsonAsync<Guid>(TestToken);
     }
 
     private async Task<HttpResponseMessage> PostAsync(string path, string? key)
@@ -148,6 +148,6 @@ public sealed class HttpTests(Shop shop) : IClassFixture<Shop>
         };
         if (key is not null)
             request.Headers.Add("Idempotency-Key", key);
-        return await shop.Client.SendAsync(request, Cancelled);
+        return await shop.Client.SendAsync(request, TestToken);
     }
 }

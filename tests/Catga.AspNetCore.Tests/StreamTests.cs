@@ -9,7 +9,7 @@ namespace Catga.AspNetCore.Tests;
 /// <summary>Checks that stream requests return server-sent events.</summary>
 public sealed class StreamTests(StreamTests.Endpoints endpoints) : IClassFixture<StreamTests.Endpoints>
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("/items/2", """data: {"id":1,"name":"tea"}""")]
@@ -33,11 +33,11 @@ public sealed class StreamTests(StreamTests.Endpoints endpoints) : IClassFixture
     [Fact]
     public async Task An_item_arrives_while_the_handler_runs_and_the_handler_ends_with_the_client()
     {
-        using (Stream events = await endpoints.Server.Client.GetStreamAsync("/endless", Cancelled))
+        using (Stream events = await endpoints.Server.Client.GetStreamAsync("/endless", TestToken))
         using (StreamReader reader = new(events))
-            Assert.Equal("data: first", await reader.ReadLineAsync(Cancelled));
+            Assert.Equal("data: first", await reader.ReadLineAsync(TestToken));
 
-        await endpoints.Ended.Task.WaitAsync(TimeSpan.FromMinutes(1), Cancelled);
+        await endpoints.Ended.Task.WaitAsync(TimeSpan.FromMinutes(1), TestToken);
     }
 
     [Fact]

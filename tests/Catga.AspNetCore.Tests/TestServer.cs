@@ -18,7 +18,7 @@ internal sealed class TestServer : IAsyncDisposable
 
     internal HttpClient Client { get; } = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>Starts the application.</summary>
     /// <param name="map">Maps the endpoints.</param>
@@ -41,7 +41,7 @@ internal sealed class TestServer : IAsyncDisposable
             app.UseExceptionHandler();
         app.MapOpenApi();
         map(app);
-        await app.StartAsync(Cancelled);
+        await app.StartAsync(TestToken);
         TestServer server = new(app);
         server.Client.BaseAddress = new Uri(app.Urls.Single());
         return server;
@@ -61,10 +61,10 @@ internal sealed class TestServer : IAsyncDisposable
         using HttpRequestMessage request = new(new HttpMethod(method), path) { Content = content };
         foreach ((string name, string value) in headers)
             request.Headers.Add(name, value);
-        using HttpResponseMessage response = await Client.SendAsync(request, Cancelled);
+        using HttpResponseMessage response = await Client.SendAsync(request, TestToken);
         return new(
             response.StatusCode, response.Content.Headers.ContentType,
-            await response.Content.ReadAsStringAsync(Cancelled));
+            await response.Content.ReadAsStringAsync(TestToken));
     }
 
     /// <summary>Gets the description of an endpoint from the real OpenAPI document.</summary>

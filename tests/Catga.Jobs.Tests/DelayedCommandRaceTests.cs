@@ -11,7 +11,7 @@ public sealed class DelayedCommandRaceTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public Task A_command_runs_if_the_test_clock_passes_its_due_time_just_before_its_timer_is_created() =>
@@ -27,16 +27,16 @@ public sealed class DelayedCommandRaceTests
         builder.Logging.ClearProviders();
         change(builder.Services.AddSingleton<Journal>().AddJournalHandlers().AddJobs());
         using IHost host = builder.Build();
-        await host.StartAsync(Cancelled);
+        await host.StartAsync(TestToken);
         IJobScheduler jobs = host.Services.GetRequiredService<IJobScheduler>();
         DateTimeOffset now = host.Services.GetRequiredService<TimeProvider>().GetUtcNow();
 
-        CatgaResult<Guid> id = await jobs.SendAtAsync(new Remind("Ada"), now + delay, cancellationToken: Cancelled);
+        CatgaResult<Guid> id = await jobs.SendAtAsync(new Remind("Ada"), now + delay, cancellationToken: TestToken);
 
         Assert.Null(id.Error);
         await Poll.UntilAsync("the command runs", () => host.Services.GetRequiredService<Journal>().Count("remind Ada") > 0);
-        Assert.Equal(id.Value, Assert.Single((await jobs.ReadRunsAsync("", cancellationToken: Cancelled)).Value).Id);
-        await host.StopAsync(Cancelled);
+        Assert.Equal(id.Value, Assert.Single((await jobs.ReadRunsAsync("", cancellationToken: TestToken)).Value).Id);
+        await host.StopAsync(TestToken);
     }
 
     private sealed class OvertakingClock : TimeProvider

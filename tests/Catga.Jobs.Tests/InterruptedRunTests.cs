@@ -22,7 +22,7 @@ public sealed class InterruptedRunTests : IAsyncDisposable
         _host = builder.Build();
     }
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask DisposeAsync()
     {
@@ -47,7 +47,7 @@ public sealed class InterruptedRunTests : IAsyncDisposable
         await Poll.UntilAsync("the first run", () => _journal.Count("wait") > 0);
 
         _clock.Advance(TimeSpan.FromMinutes(2));
-        HealthReport health = await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled);
+        HealthReport health = await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken);
         int atOnce = _journal.Count("wait");
         _journal.Release.SetResult();
         await Poll.UntilAsync("the other runs", () => _journal.Count("wait") == 3);
@@ -68,7 +68,7 @@ public sealed class InterruptedRunTests : IAsyncDisposable
             State = JobRunState.Running,
             Starts = starts,
         });
-        Assert.True(await _host.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [.. runs] }, Cancelled));
-        await _host.StartAsync(Cancelled);
+        Assert.True(await _host.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [.. runs] }, TestToken));
+        await _host.StartAsync(TestToken);
     }
 }

@@ -12,7 +12,7 @@ public sealed class JobHistoryTrimmerTests
     private readonly InMemoryJobStore _store = new();
     private readonly JobOptions _options = new() { KeptRuns = 1, KeptDelayedCommands = 1 };
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("nightly")]
@@ -21,15 +21,15 @@ public sealed class JobHistoryTrimmerTests
     {
         JobRun[] ended = [.. Enumerable.Range(-4, 4).Select(hour => Create(job, hour, JobRunState.Succeeded))];
         JobRun[] waiting = [.. Enumerable.Range(1, 20).Select(hour => Create(job, hour, JobRunState.Waiting))];
-        Assert.True(await _store.SaveAsync(new() { Runs = [.. ended, .. waiting] }, Cancelled));
+        Assert.True(await _store.SaveAsync(new() { Runs = [.. ended, .. waiting] }, TestToken));
 
         JobHistoryTrimmer history = new(_store, Options.Create(_options));
         history.RecordGrowth(ended[^1]);
-        await history.TrimGrownAsync(Noon, Cancelled);
+        await history.TrimGrownAsync(Noon, TestToken);
 
         Assert.Equal(
             [ended[^1].Id, .. waiting.Select(run => run.Id)],
-            (await _store.ReadHistoryAsync(job, 100, cancellationToken: Cancelled)).Select(run => run.Id).Reverse());
+            (await _store.ReadHistoryAsync(job, 100, cancellationToken: TestToken)).Select(run => run.Id).Reverse());
     }
 
     private static JobRun Create(string job, int hour, JobRunState state) => new()

@@ -5,7 +5,7 @@ public abstract class JobStoreContract
 {
     private static readonly DateTimeOffset Noon = new(2026, 12, 24, 12, 0, 0, TimeSpan.Zero);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private protected abstract IJobStore Store { get; }
 
@@ -25,7 +25,7 @@ public abstract class JobStoreContract
 
         Assert.True(await Save(job));
 
-        Assert.Equal(job with { Version = 1 }, Assert.Single(await Store.FindJobsAsync([job.Name], Cancelled)));
+        Assert.Equal(job with { Version = 1 }, Assert.Single(await Store.FindJobsAsync([job.Name], TestToken)));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public abstract class JobStoreContract
 
         Assert.True(await Save(run));
 
-        Assert.Equal(run with { Version = 1 }, Assert.Single(await Store.FindRunsAsync([run.Id], Cancelled)));
+        Assert.Equal(run with { Version = 1 }, Assert.Single(await Store.FindRunsAsync([run.Id], TestToken)));
     }
 
     [Fact]
@@ -57,11 +57,11 @@ public abstract class JobStoreContract
         Assert.True(await Save(job with { Version = 1, IsPaused = true }));
 
         bool isSaved = await Store.SaveAsync(
-            new() { Jobs = [job with { Version = 1 }], Runs = [run] }, Cancelled);
+            new() { Jobs = [job with { Version = 1 }], Runs = [run] }, TestToken);
 
         Assert.False(isSaved);
-        Assert.True(Assert.Single(await Store.FindJobsAsync(["nightly"], Cancelled)).IsPaused);
-        Assert.Empty(await Store.FindRunsAsync([run.Id], Cancelled));
+        Assert.True(Assert.Single(await Store.FindJobsAsync(["nightly"], TestToken)).IsPaused);
+        Assert.Empty(await Store.FindRunsAsync([run.Id], TestToken));
     }
 
     [Fact]
@@ -71,9 +71,9 @@ public abstract class JobStoreContract
         await Save(run);
 
         Assert.False(await Save(run));
-        Assert.True(await Store.SaveAsync(new() { RemovedRuns = [run with { Version = 1 }] }, Cancelled));
+        Assert.True(await Store.SaveAsync(new() { RemovedRuns = [run with { Version = 1 }] }, TestToken));
         Assert.False(await Save(run with { Version = 1 }));
-        Assert.False(await Store.SaveAsync(new() { RemovedRuns = [run with { Version = 1 }] }, Cancelled));
+        Assert.False(await Store.SaveAsync(new() { RemovedRuns = [run with { Version = 1 }] }, TestToken));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public abstract class JobStoreContract
             CreateJob("later", Noon.AddHours(1)), CreateJob("paused", null), CreateJob("first", Noon.AddHours(-1)),
             CreateJob("second", Noon));
 
-        IReadOnlyList<JobRecord> next = await Store.FindNextJobsAsync(2, Cancelled);
+        IReadOnlyList<JobRecord> next = await Store.FindNextJobsAsync(2, TestToken);
 
         Assert.Equal(["first", "second"], next.Select(job => job.Name));
     }
@@ -92,11 +92,11 @@ public abstract class JobStoreContract
     public async Task The_order_of_due_jobs_changes_when_the_next_run_of_a_job_changes()
     {
         await Save(CreateJob("a", Noon), CreateJob("b", Noon.AddHours(1)));
-        JobRecord a = Assert.Single(await Store.FindJobsAsync(["a"], Cancelled));
+        JobRecord a = Assert.Single(await Store.FindJobsAsync(["a"], TestToken));
 
         await Save(a with { NextRun = Noon.AddHours(2) });
 
-        Assert.Equal(["b", "a"], (await Store.FindNextJobsAsync(10, Cancelled)).Select(job => job.Name));
+        Assert.Equal(["b", "a"], (await Store.FindNextJobsAsync(10, TestToken)).Select(job => job.Name));
     }
 
     [Fact]
@@ -104,8 +104,8 @@ public abstract class JobStoreContract
     {
         await Save(CreateJob("c", Noon), CreateJob("a", Noon), CreateJob("b", null));
 
-        Assert.Equal(["a", "b"], (await Store.ReadJobsAsync(null, 2, Cancelled)).Select(job => job.Name));
-        Assert.Equal(["c"], (await Store.ReadJobsAsync("b", 2, Cancelled)).Select(job => job.Name));
+        Assert.Equal(["a", "b"], (await Store.ReadJobsAsync(null, 2, TestToken)).Select(job => job.Name));
+        Assert.Equal(["c"], (await Store.ReadJobsAsync("b", 2, TestToken)).Select(job => job.Name));
     }
 
     [Fact]
@@ -116,10 +116,10 @@ public abstract class JobStoreContract
         JobRun ended = CreateRun("c", Noon) with { State = JobRunState.Succeeded };
         await Save(late, early, ended);
 
-        IReadOnlyList<JobRun> waiting = await Store.FindRunsAsync(JobRunState.Waiting, 10, Cancelled);
+        IReadOnlyList<JobRun> waiting = await Store.FindRunsAsync(JobRunState.Waiting, 10, TestToken);
 
         Assert.Equal([early.Id, late.Id], waiting.Select(run => run.Id));
-        Assert.Equal(early.Id, Assert.Single(await Store.FindRunsAsync(JobRunState.Waiting, 1, Cancelled)).Id);
+        Assert.Equal(early.Id, Assert.Single(await Store.FindRunsAsync(JobRunState.Waiting, 1, TestToken)).Id);
     }
 
     [Fact]
@@ -128,13 +128,13 @@ public abstract class JobStoreContract
         JobRun[] runs = [.. Enumerable.Range(0, 3).Select(hour => CreateRun("nightly", Noon.AddHours(hour)))];
         await Save([.. runs, CreateRun("nightly2", Noon), CreateRun("", Noon)]);
 
-        IReadOnlyList<JobRun> newest = await Store.ReadHistoryAsync("nightly", 2, cancellationToken: Cancelled);
-        IReadOnlyList<JobRun> older = await Store.ReadHistoryAsync("nightly", 10, until: runs[1].DueAt, Cancelled);
+        IReadOnlyList<JobRun> newest = await Store.ReadHistoryAsync("nightly", 2, cancellationToken: TestToken);
+        IReadOnlyList<JobRun> older = await Store.ReadHistoryAsync("nightly", 10, until: runs[1].DueAt, TestToken);
 
         Assert.Equal([runs[2].Id, runs[1].Id], newest.Select(run => run.Id));
         Assert.Equal([runs[1].Id, runs[0].Id], older.Select(run => run.Id));
-        Assert.Single(await Store.ReadHistoryAsync("", 10, cancellationToken: Cancelled));
-        Assert.Empty(await Store.ReadHistoryAsync("night", 10, cancellationToken: Cancelled));
+        Assert.Single(await Store.ReadHistoryAsync("", 10, cancellationToken: TestToken));
+        Assert.Empty(await Store.ReadHistoryAsync("night", 10, cancellationToken: TestToken));
     }
 
     [Fact]
@@ -142,15 +142,15 @@ public abstract class JobStoreContract
     {
         JobRecord job = CreateJob("nightly", Noon);
         JobRun run = CreateRun("nightly", Noon);
-        await Store.SaveAsync(new() { Jobs = [job], Runs = [run] }, Cancelled);
+        await Store.SaveAsync(new() { Jobs = [job], Runs = [run] }, TestToken);
 
         Assert.True(await Store.SaveAsync(
-            new() { RemovedJobs = [job with { Version = 1 }], RemovedRuns = [run with { Version = 1 }] }, Cancelled));
+            new() { RemovedJobs = [job with { Version = 1 }], RemovedRuns = [run with { Version = 1 }] }, TestToken));
 
-        Assert.Empty(await Store.FindNextJobsAsync(10, Cancelled));
-        Assert.Empty(await Store.ReadJobsAsync(null, 10, Cancelled));
-        Assert.Empty(await Store.FindRunsAsync(JobRunState.Waiting, 10, Cancelled));
-        Assert.Empty(await Store.ReadHistoryAsync("nightly", 10, cancellationToken: Cancelled));
+        Assert.Empty(await Store.FindNextJobsAsync(10, TestToken));
+        Assert.Empty(await Store.ReadJobsAsync(null, 10, TestToken));
+        Assert.Empty(await Store.FindRunsAsync(JobRunState.Waiting, 10, TestToken));
+        Assert.Empty(await Store.ReadHistoryAsync("nightly", 10, cancellationToken: TestToken));
     }
 
     [Fact]
@@ -159,8 +159,8 @@ public abstract class JobStoreContract
         Assert.True(await Save(CreateJob("report", Noon), CreateJob("Report", Noon)));
         Assert.True(await Save(CreateRun("report", Noon), CreateRun("Report", Noon)));
 
-        Assert.Equal("Report", Assert.Single(await Store.FindJobsAsync(["Report"], Cancelled)).Name);
-        Assert.Equal("Report", Assert.Single(await Store.ReadHistoryAsync("Report", 10, cancellationToken: Cancelled)).Job);
+        Assert.Equal("Report", Assert.Single(await Store.FindJobsAsync(["Report"], TestToken)).Name);
+        Assert.Equal("Report", Assert.Single(await Store.ReadHistoryAsync("Report", 10, cancellationToken: TestToken)).Job);
     }
 
     [Fact]
@@ -170,7 +170,7 @@ public abstract class JobStoreContract
         await Save(run);
 
         bool[] results = await Task.WhenAll(Enumerable.Range(0, 8).Select(number =>
-            Store.SaveAsync(new() { Runs = [run with { Version = 1, Node = $"node{number}" }] }, Cancelled).AsTask()));
+            Store.SaveAsync(new() { Runs = [run with { Version = 1, Node = $"node{number}" }] }, TestToken).AsTask()));
 
         Assert.Single(results, isSaved => isSaved);
     }
@@ -195,7 +195,7 @@ public abstract class JobStoreContract
     };
 
     private async Task<bool> Save(params JobRecord[] jobs) =>
-        await Store.SaveAsync(new() { Jobs = jobs }, Cancelled);
+        await Store.SaveAsync(new() { Jobs = jobs }, TestToken);
 
-    private async Task<bool> Save(params JobRun[] runs) => await Store.SaveAsync(new() { Runs = runs }, Cancelled);
+    private async Task<bool> Save(params JobRun[] runs) => await Store.SaveAsync(new() { Runs = runs }, TestToken);
 }

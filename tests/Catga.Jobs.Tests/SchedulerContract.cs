@@ -14,7 +14,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
 
     private protected FakeTimeProvider Clock { get; } = new();
 
-    private protected static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private protected static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private protected IJobScheduler Jobs => _host!.Services.GetRequiredService<IJobScheduler>();
 
@@ -85,7 +85,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         JobRecord job = await Find("often");
         DateTimeOffset due = job.NextRun!.Value;
         JobRun stored = JobPlanner.Create(job, due) with { State = JobRunState.Succeeded, EndedAt = due };
-        Assert.True(await _host!.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [stored] }, Cancelled));
+        Assert.True(await _host!.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [stored] }, TestToken));
 
         Clock.Advance(TimeSpan.FromMinutes(25), jumps: 1);
         Advance(TimeSpan.FromSeconds(1));
@@ -100,15 +100,15 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     public async Task A_cancelled_command_is_never_sent()
     {
         await Start();
-        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow().AddHours(1), cancellationToken: Cancelled)).Value;
+        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow().AddHours(1), cancellationToken: TestToken)).Value;
 
-        Assert.True((await Jobs.CancelAsync(id, Cancelled)).IsSuccess);
-        Assert.True((await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow().AddHours(2), cancellationToken: Cancelled)).IsSuccess);
+        Assert.True((await Jobs.CancelAsync(id, TestToken)).IsSuccess);
+        Assert.True((await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow().AddHours(2), cancellationToken: TestToken)).IsSuccess);
         Advance(TimeSpan.FromHours(2));
         await Until(() => Journal.Count("remind Alan") == 1);
 
         Assert.Equal(0, Journal.Count("remind Grace"));
-        Assert.Equal(CatgaErrorCodes.NotFound, (await Jobs.CancelAsync(Guid.NewGuid(), Cancelled)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.NotFound, (await Jobs.CancelAsync(Guid.NewGuid(), TestToken)).Error?.Code);
     }
 
     [Fact]
@@ -116,14 +116,14 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     {
         await Start();
         DateTimeOffset due = Clock.GetUtcNow().AddSeconds(3);
-        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled)).Value;
-        _ = await Jobs.SendAtAsync(new Remind("Alan"), due, cancellationToken: Cancelled);
+        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: TestToken)).Value;
+        _ = await Jobs.SendAtAsync(new Remind("Alan"), due, cancellationToken: TestToken);
 
         // This node gets no signal, and has probably read the run already.
         IJobStore store = _host!.Services.GetRequiredService<IJobStore>();
-        JobRun run = Assert.Single(await store.FindRunsAsync([id], Cancelled));
+        JobRun run = Assert.Single(await store.FindRunsAsync([id], TestToken));
         JobRun cancelled = run with { State = JobRunState.Cancelled, EndedAt = Clock.GetUtcNow() };
-        Assert.True(await store.SaveAsync(new() { Runs = [cancelled] }, Cancelled));
+        Assert.True(await store.SaveAsync(new() { Runs = [cancelled] }, TestToken));
         await Until(() =>
         {
             Clock.Advance(TimeSpan.FromSeconds(1));
@@ -138,16 +138,16 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     {
         await Start(services => services.AddSchedule(new Remind("Ada"), every: TimeSpan.FromMinutes(1), "minute")
             .AddSchedule(new Remind("Alan"), every: TimeSpan.FromMinutes(1), "other"));
-        Assert.True((await Jobs.PauseAsync("minute", Cancelled)).IsSuccess);
+        Assert.True((await Jobs.PauseAsync("minute", TestToken)).IsSuccess);
 
         Advance(TimeSpan.FromMinutes(1));
         await Until(() => Journal.Count("remind Alan") == 1);
         Assert.Equal(0, Journal.Count("remind Ada"));
 
-        Assert.True((await Jobs.RunNowAsync("minute", Cancelled)).IsSuccess);
+        Assert.True((await Jobs.RunNowAsync("minute", TestToken)).IsSuccess);
         await Until(() => Journal.Count("remind Ada") == 1);
         await Ended("minute", 1);
-        Assert.True((await Jobs.ResumeAsync("minute", Cancelled)).IsSuccess);
+        Assert.True((await Jobs.ResumeAsync("minute", TestToken)).IsSuccess);
         Advance(TimeSpan.FromMinutes(1));
         await Until(() => Journal.Count("remind Ada") == 2);
     }
@@ -163,12 +163,12 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         Assert.Equal(Clock.GetUtcNow().AddHours(1), (await Find("report")).NextRun);
         Assert.Equal(CatgaErrorCodes.Invalid, (await Save(new("0 0 31 2 *"))).Error?.Code);
 
-        Assert.True((await Jobs.RemoveJobAsync("report", Cancelled)).IsSuccess);
-        Assert.Equal(CatgaErrorCodes.NotFound, (await Jobs.PauseAsync("report", Cancelled)).Error?.Code);
-        Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.RemoveJobAsync("shop.close_day", Cancelled)).Error?.Code);
+        Assert.True((await Jobs.RemoveJobAsync("report", TestToken)).IsSuccess);
+        Assert.Equal(CatgaErrorCodes.NotFound, (await Jobs.PauseAsync("report", TestToken)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.RemoveJobAsync("shop.close_day", TestToken)).Error?.Code);
 
         ValueTask<CatgaResult<Unit>> Save(JobSchedule schedule) =>
-            Jobs.SaveJobAsync("report", new Remind("Ada"), schedule, Cancelled);
+            Jobs.SaveJobAsync("report", new Remind("Ada"), schedule, TestToken);
     }
 
     [Theory]
@@ -177,19 +177,19 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     public async Task Resuming_a_job_whose_time_zone_is_missing_fails_and_changes_nothing(bool isPaused)
     {
         await Start();
-        (await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *"), Cancelled)).GetValueOrThrow();
+        (await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *"), TestToken)).GetValueOrThrow();
         if (isPaused)
-            (await Jobs.PauseAsync("report", Cancelled)).GetValueOrThrow();
+            (await Jobs.PauseAsync("report", TestToken)).GetValueOrThrow();
         IJobStore store = _host!.Services.GetRequiredService<IJobStore>();
-        JobRecord job = Assert.Single(await store.FindJobsAsync(["report"], Cancelled)) with { TimeZone = "Europe/Atlantis" };
-        Assert.True(await store.SaveAsync(new() { Jobs = [job] }, Cancelled));
+        JobRecord job = Assert.Single(await store.FindJobsAsync(["report"], TestToken)) with { TimeZone = "Europe/Atlantis" };
+        Assert.True(await store.SaveAsync(new() { Jobs = [job] }, TestToken));
 
-        CatgaError? error = (await Jobs.ResumeAsync("report", Cancelled)).Error;
+        CatgaError? error = (await Jobs.ResumeAsync("report", TestToken)).Error;
 
         Assert.Equal(CatgaErrorCodes.Invalid, error?.Code);
         Assert.Contains("Europe/Atlantis", error!.Message, StringComparison.Ordinal);
         Assert.Equal((isPaused, job.NextRun), ((await Find("report")).IsPaused, (await Find("report")).NextRun));
-        Assert.True((await Jobs.PauseAsync("report", Cancelled)).IsSuccess);
+        Assert.True((await Jobs.PauseAsync("report", TestToken)).IsSuccess);
     }
 
     [Fact]
@@ -198,10 +198,10 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         await Start();
 
         foreach (string zone in (string[])["Asia/Tokyo", "asia/tokyo"])
-            (await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *") { TimeZone = zone }, Cancelled)).GetValueOrThrow();
+            (await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *") { TimeZone = zone }, TestToken)).GetValueOrThrow();
 
         IJobStore store = _host!.Services.GetRequiredService<IJobStore>();
-        Assert.Equal("Asia/Tokyo", Assert.Single(await store.FindJobsAsync(["report"], Cancelled)).TimeZone);
+        Assert.Equal("Asia/Tokyo", Assert.Single(await store.FindJobsAsync(["report"], TestToken)).TimeZone);
     }
 
     [Fact]
@@ -210,7 +210,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         await Start();
 
         CatgaResult<Unit> result =
-            await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *") { TimeZone = "Berlin" }, Cancelled);
+            await Jobs.SaveJobAsync("report", new Remind("Ada"), new("0 12 * * *") { TimeZone = "Berlin" }, TestToken);
 
         Assert.EndsWith("Use an IANA name such as Europe/Berlin.", result.Error?.Message, StringComparison.Ordinal);
     }
@@ -257,10 +257,10 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         builder.Services.AddSingleton<TimeProvider>(Clock).AddSingleton<Journal>().AddJournalHandlers().UseDefaults(defaults).AddJobs();
         configure?.Invoke(builder.Services);
         IHost host = builder.Build();
-        await host.StartAsync(Cancelled);
+        await host.StartAsync(TestToken);
         _host = host;
         await Until(async () =>
-            (await Jobs.ReadJobsAsync(cancellationToken: Cancelled)).Value.Any(job => job.Name == "shop.close_day"));
+            (await Jobs.ReadJobsAsync(cancellationToken: TestToken)).Value.Any(job => job.Name == "shop.close_day"));
     }
 
     private protected static Task Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
@@ -285,10 +285,10 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     }
 
     private protected async Task<IReadOnlyList<JobRun>> History(string job) =>
-        (await Jobs.ReadRunsAsync(job, cancellationToken: Cancelled)).Value;
+        (await Jobs.ReadRunsAsync(job, cancellationToken: TestToken)).Value;
 
     private protected async Task<JobRecord> Find(string name) =>
-        (await Jobs.ReadJobsAsync(cancellationToken: Cancelled)).Value.Single(job => job.Name == name);
+        (await Jobs.ReadJobsAsync(cancellationToken: TestToken)).Value.Single(job => job.Name == name);
 }
 
 public sealed class SchedulerOfVersion2() : SchedulerContract(defaults: 2);

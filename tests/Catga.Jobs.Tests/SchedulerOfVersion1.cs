@@ -7,7 +7,7 @@ public sealed class SchedulerOfVersion1() : SchedulerContract(defaults: 1)
     public async Task A_run_that_fails_is_attempted_three_times_and_can_be_repeated()
     {
         await Start();
-        Guid id = (await Jobs.SendAtAsync(new Print("invoice"), Clock.GetUtcNow(), cancellationToken: Cancelled)).Value;
+        Guid id = (await Jobs.SendAtAsync(new Print("invoice"), Clock.GetUtcNow(), cancellationToken: TestToken)).Value;
 
         for (int attempt = 1; attempt <= 3; attempt++)
         {
@@ -16,11 +16,11 @@ public sealed class SchedulerOfVersion1() : SchedulerContract(defaults: 1)
             Advance(TimeSpan.FromMinutes(1));
         }
 
-        JobRun failed = Assert.Single((await Jobs.ReadFailedRunsAsync(cancellationToken: Cancelled)).Value);
+        JobRun failed = Assert.Single((await Jobs.ReadFailedRunsAsync(cancellationToken: TestToken)).Value);
         Assert.Contains("The tray is empty.", failed.Error, StringComparison.Ordinal);
 
         Journal.HasPaper = true;
-        Assert.True((await Jobs.RetryRunAsync(id, Cancelled)).IsSuccess);
+        Assert.True((await Jobs.RetryRunAsync(id, TestToken)).IsSuccess);
         await Until(async () => (await History("")).Single().State == JobRunState.Succeeded);
     }
 
@@ -29,10 +29,10 @@ public sealed class SchedulerOfVersion1() : SchedulerContract(defaults: 1)
     {
         await Start();
         DateTimeOffset due = Clock.GetUtcNow().AddSeconds(10);
-        _ = await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: Cancelled);
+        _ = await Jobs.SendAtAsync(new Remind("Grace"), due, cancellationToken: TestToken);
         Advance(TimeSpan.FromSeconds(9.9));
         await Until(async () => (await History("")).Single().State == JobRunState.Running);
-        _ = await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow(), cancellationToken: Cancelled);
+        _ = await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow(), cancellationToken: TestToken);
         await Until(() => Journal.Count("remind Alan") == 1);
         Assert.Equal(0, Journal.Count("remind Grace"));
         await Until(() =>
@@ -58,8 +58,8 @@ public sealed class SchedulerOfVersion1() : SchedulerContract(defaults: 1)
     public async Task A_delayed_command_is_sent_at_its_time_and_only_once()
     {
         await Start();
-        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow().AddHours(1), cancellationToken: Cancelled)).Value;
-        Assert.Equal(id, (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow(), id, Cancelled)).Value);
+        Guid id = (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow().AddHours(1), cancellationToken: TestToken)).Value;
+        Assert.Equal(id, (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow(), id, TestToken)).Value);
 
         Advance(TimeSpan.FromMinutes(59));
         Assert.Equal(0, Journal.Count("remind Grace"));
@@ -67,6 +67,6 @@ public sealed class SchedulerOfVersion1() : SchedulerContract(defaults: 1)
 
         Assert.Equal(JobRunState.Succeeded, Assert.Single(await Ended("", 1)).State);
         Assert.Equal(1, Journal.Count("remind Grace"));
-        Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.CancelAsync(id, Cancelled)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.CancelAsync(id, TestToken)).Error?.Code);
     }
 }

@@ -20,7 +20,7 @@ public sealed class RunningServiceTests : IAsyncLifetime
     private readonly List<IHost> _replicas = [];
     private PostgresServer? _server;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Connection => $"{_server!.Connection};Database=orders";
 
@@ -65,9 +65,9 @@ public sealed class RunningServiceTests : IAsyncLifetime
         IHost moved = await StartNewAsync();
         Guid[] requests = [.. Enumerable.Range(0, 100).Select(_ => Guid.NewGuid())];
 
-        await Parallel.ForEachAsync(requests, Cancelled, async (request, _) =>
+        await Parallel.ForEachAsync(requests, TestToken, async (request, _) =>
         {
-            Task<bool> answer = Task.Run(() => PlaceNewAsync(moved, request), Cancelled);
+            Task<bool> answer = Task.Run(() => PlaceNewAsync(moved, request), TestToken);
             try
             {
                 Assert.True(await PlaceOldAsync(old, request));
@@ -106,7 +106,7 @@ public sealed class RunningServiceTests : IAsyncLifetime
     {
         IHost replica = OrderService.Create(Connection, _broker, sendsEvents);
         await using (AsyncServiceScope scope = replica.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<OrdersContext>().Database.EnsureCreatedAsync(Cancelled);
+            await scope.ServiceProvider.GetRequiredService<OrdersContext>().Database.EnsureCreatedAsync(TestToken);
         return await StartAsync(replica);
     }
 
@@ -114,20 +114,20 @@ public sealed class RunningServiceTests : IAsyncLifetime
     {
         IHost replica = MigratedOrders.OrderService.Create(Connection, _broker);
         await using (AsyncServiceScope scope = replica.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<NewContext>().CreateCatgaTablesAsync(Cancelled);
+            await scope.ServiceProvider.GetRequiredService<NewContext>().CreateCatgaTablesAsync(TestToken);
         return await StartAsync(replica);
     }
 
     private async Task<IHost> StartAsync(IHost replica)
     {
         _replicas.Add(replica);
-        await replica.StartAsync(Cancelled);
+        await replica.StartAsync(TestToken);
         return replica;
     }
 
     private async Task StopAsync(IHost replica)
     {
-        await replica.StopAsync(Cancelled);
+        await replica.StopAsync(TestToken);
         replica.Dispose();
         _replicas.Remove(replica);
     }
@@ -136,21 +136,21 @@ public sealed class RunningServiceTests : IAsyncLifetime
     {
         await using AsyncServiceScope scope = replica.Services.CreateAsyncScope();
         return await scope.ServiceProvider.GetRequiredService<MediatR.ISender>()
-            .Send(new PlaceOrder(request, "tea"), Cancelled);
+            .Send(new PlaceOrder(request, "tea"), TestToken);
     }
 
     private static async Task<bool> PlaceNewAsync(IHost replica, Guid request)
     {
         await using AsyncServiceScope scope = replica.Services.CreateAsyncScope();
         CatgaResult<bool> placed = await scope.ServiceProvider.GetRequiredService<ISender>()
-            .SendAsync(new MigratedOrders.PlaceOrder(request, "tea"), Cancelled);
+            .SendAsync(new MigratedOrders.PlaceOrder(request, "tea"), TestToken);
         return placed.Value;
     }
 
     private static async Task<int> CountOrdersAsync(IHost replica)
     {
         await using AsyncServiceScope scope = replica.Services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<NewContext>().Orders.CountAsync(Cancelled);
+        return await scope.ServiceProvider.GetRequiredService<NewContext>().Orders.CountAsync(TestToken);
     }
 
     /// <summary>Stands for RabbitMQ. A repeated event has the same id.</summary>

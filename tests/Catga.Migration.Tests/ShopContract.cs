@@ -12,7 +12,7 @@ public abstract class ShopContract(Func<Task<WebApplication>> create) : IAsyncLi
     private readonly HttpClient _client = new();
     private WebApplication? _app;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
@@ -60,7 +60,7 @@ public abstract class ShopContract(Func<Task<WebApplication>> create) : IAsyncLi
         Assert.Equal(HttpStatusCode.NoContent, await CancelAsync(1));
         Assert.Equal(HttpStatusCode.Conflict, await CancelAsync(2));
 
-        using HttpResponseMessage cancelled = await _client.GetAsync(new Uri("/orders/1", UriKind.Relative), Cancelled);
+        using HttpResponseMessage cancelled = await _client.GetAsync(new Uri("/orders/1", UriKind.Relative), TestToken);
         Assert.Equal(HttpStatusCode.NotFound, cancelled.StatusCode);
         Assert.Equal(200, (await ReadAsync<PlacedOrder>("/orders/2")).Total);
     }
@@ -80,18 +80,18 @@ public abstract class ShopContract(Func<Task<WebApplication>> create) : IAsyncLi
     private async Task<HttpStatusCode> PlaceAsync(int id, string customer, decimal total)
     {
         using HttpResponseMessage response =
-            await _client.PostAsJsonAsync("/orders", new PlacedOrder(id, customer, total), Cancelled);
+            await _client.PostAsJsonAsync("/orders", new PlacedOrder(id, customer, total), TestToken);
         return response.StatusCode;
     }
 
     private async Task<HttpStatusCode> CancelAsync(int id)
     {
         using HttpResponseMessage response =
-            await _client.DeleteAsync(new Uri($"/orders/{id}", UriKind.Relative), Cancelled);
+            await _client.DeleteAsync(new Uri($"/orders/{id}", UriKind.Relative), TestToken);
         return response.StatusCode;
     }
 
-    private async Task<T> ReadAsync<T>(string path) => (await _client.GetFromJsonAsync<T>(path, Cancelled))!;
+    private async Task<T> ReadAsync<T>(string path) => (await _client.GetFromJsonAsync<T>(path, TestToken))!;
 
     private sealed record PlacedOrder(int Id, string Customer, decimal Total);
 }

@@ -21,7 +21,7 @@ public sealed class GrowingTheTemplate(PackedCatga package) : IDisposable
     private readonly ConcurrentQueue<string> _answered = new();
     private volatile bool _isEnding;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Program => Path.Combine(_folder.Path, "built", "Visits.dll");
 
@@ -56,7 +56,7 @@ public sealed class GrowingTheTemplate(PackedCatga package) : IDisposable
 
         foreach (string page in _answered)
         {
-            JsonNode? visits = await _http.GetFromJsonAsync<JsonNode>($"{_addresses[4]}/pages/{page}/visits", Cancelled);
+            JsonNode? visits = await _http.GetFromJsonAsync<JsonNode>($"{_addresses[4]}/pages/{page}/visits", TestToken);
             Assert.Equal((page, 1), (page, (int)visits!["count"]!));
         }
 
@@ -94,7 +94,7 @@ public sealed class GrowingTheTemplate(PackedCatga package) : IDisposable
         _nodes[node] = Process.Start("dotnet", [.. common, .. settings]);
         return Poll.UntilAsync(
             $"node {node} is ready",
-            () => SucceedsAsync(() => _http.GetAsync($"{_addresses[node]}/health/ready", Cancelled)),
+            () => SucceedsAsync(() => _http.GetAsync($"{_addresses[node]}/health/ready", TestToken)),
             TimeSpan.FromMinutes(2));
     }
 
@@ -104,7 +104,7 @@ public sealed class GrowingTheTemplate(PackedCatga package) : IDisposable
         using (process)
         {
             await Command.RunAsync("bash", "-c", $"kill {process.Id}");
-            await process.WaitForExitAsync(Cancelled);
+            await process.WaitForExitAsync(TestToken);
         }
     }
 
@@ -125,11 +125,11 @@ public sealed class GrowingTheTemplate(PackedCatga package) : IDisposable
     private async Task WriteAsync()
     {
         using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(20));
-        for (int write = 0; !_isEnding && await pace.WaitForNextTickAsync(Cancelled); write++)
+        for (int write = 0; !_isEnding && await pace.WaitForNextTickAsync(TestToken); write++)
         {
             int node = write % _addresses.Length;
             string address = $"{_addresses[node]}/pages/page{write}/visits";
-            if (_nodes.ContainsKey(node) && await SucceedsAsync(() => _http.PostAsync(address, content: null, Cancelled)))
+            if (_nodes.ContainsKey(node) && await SucceedsAsync(() => _http.PostAsync(address, content: null, TestToken)))
                 _answered.Enqueue($"page{write}");
         }
     }

@@ -24,7 +24,7 @@ public sealed class KillingTheReplicas(PackedCatga package) : IDisposable
     private volatile bool _isEnding;
     private int _repeats;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
     public async Task Each_confirmed_order_its_event_and_its_reminder_take_effect_once()
@@ -83,7 +83,7 @@ public sealed class KillingTheReplicas(PackedCatga package) : IDisposable
             SELECT (SELECT COUNT(*) FROM "CatgaOutbox")
                 + (SELECT COUNT(*) FROM "CatgaJobRuns" WHERE "State" <> {Succeeded})
             """);
-        return await count.ExecuteScalarAsync(Cancelled) is 0L;
+        return await count.ExecuteScalarAsync(TestToken) is 0L;
     }
 
     private async Task PlaceOrdersAsync(int client)
@@ -94,12 +94,12 @@ public sealed class KillingTheReplicas(PackedCatga package) : IDisposable
             var order = new { MessageId = Guid.NewGuid(), Item = $"{client}-{number}" };
             for (int replica = number % 2; !_confirmed.ContainsKey(order.Item); replica = 1 - replica)
             {
-                await pace.WaitForNextTickAsync(Cancelled);
+                await pace.WaitForNextTickAsync(TestToken);
                 try
                 {
-                    using HttpResponseMessage answer = await _http.PostAsJsonAsync(UrlOf(replica, "orders"), order, Cancelled);
+                    using HttpResponseMessage answer = await _http.PostAsJsonAsync(UrlOf(replica, "orders"), order, TestToken);
                     Assert.True(answer.IsSuccessStatusCode, string.Join('\n', _errors.TakeLast(20)));
-                    _confirmed[order.Item] = await answer.Content.ReadFromJsonAsync<Guid>(Cancelled);
+                    _confirmed[order.Item] = await answer.Content.ReadFromJsonAsync<Guid>(TestToken);
                 }
                 catch (Exception failure) when (failure is HttpRequestException or SocketException)
                 {
@@ -133,7 +133,7 @@ public sealed class KillingTheReplicas(PackedCatga package) : IDisposable
         {
             try
             {
-                using HttpResponseMessage health = await _http.GetAsync(UrlOf(replica, "health/ready"), Cancelled);
+                using HttpResponseMessage health = await _http.GetAsync(UrlOf(replica, "health/ready"), TestToken);
                 return health.IsSuccessStatusCode;
             }
             catch (HttpRequestException)
@@ -150,7 +150,7 @@ public sealed class KillingTheReplicas(PackedCatga package) : IDisposable
         process?.WaitForExit();
     }
 
-    private async Task<Order[]> ReadAsync() => (await _http.GetFromJsonAsync<Order[]>(UrlOf(0, "orders"), Cancelled))!;
+    private async Task<Order[]> ReadAsync() => (await _http.GetFromJsonAsync<Order[]>(UrlOf(0, "orders"), TestToken))!;
 
     private Uri UrlOf(int replica, string path) => new($"http://localhost:{_ports[replica]}/{path}");
 

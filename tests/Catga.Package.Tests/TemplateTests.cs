@@ -13,7 +13,7 @@ public sealed class TemplateTests(PackedCatga package)
     /// </summary>
     private const string DifficultName = "3 Кафе-shop.Web";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_service_with_a_difficult_name_passes_its_tests_and_shows_errors_to_its_developer()
@@ -27,12 +27,12 @@ public sealed class TemplateTests(PackedCatga package)
 
         await TestAsync(created);
         await using CreatedService service = await CreatedService.StartAsync(created, package.Environment);
-        JsonNode? greeting = await service.Http.GetFromJsonAsync<JsonNode>("/hello/Ada", Cancelled);
-        using HttpResponseMessage failure = await service.Http.GetAsync("/till", Cancelled);
+        JsonNode? greeting = await service.Http.GetFromJsonAsync<JsonNode>("/hello/Ada", TestToken);
+        using HttpResponseMessage failure = await service.Http.GetAsync("/till", TestToken);
 
         Assert.Equal("Hello, Ada!", (string?)greeting!["text"]);
         Assert.Equal(HttpStatusCode.InternalServerError, failure.StatusCode);
-        Assert.Contains("The till is open.", await failure.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
+        Assert.Contains("The till is open.", await failure.Content.ReadAsStringAsync(TestToken), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -71,14 +71,14 @@ public sealed class TemplateTests(PackedCatga package)
                     return default;
                 }
             }
-            """, Cancelled);
+            """, TestToken);
 
         await TestAsync(created);
         await using CreatedService service = await CreatedService.StartAsync(created, package.Environment);
         using HttpResponseMessage visit =
-            await service.Http.PostAsync("/pages/home/visits", content: null, Cancelled);
-        JsonNode? visits = await visit.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Cancelled);
-        using HttpResponseMessage baked = await service.Http.PostAsJsonAsync("/bread", new { bread = "rye" }, Cancelled);
+            await service.Http.PostAsync("/pages/home/visits", content: null, TestToken);
+        JsonNode? visits = await visit.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(TestToken);
+        using HttpResponseMessage baked = await service.Http.PostAsJsonAsync("/bread", new { bread = "rye" }, TestToken);
         baked.EnsureSuccessStatusCode();
 
         Assert.Equal(1, (int?)visits!["count"]);

@@ -12,7 +12,7 @@ public sealed class ResilienceTests
     private readonly FakeTimeProvider _clock = new();
     private int _attempts;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_request_is_handled_again_until_it_succeeds()
@@ -24,7 +24,7 @@ public sealed class ResilienceTests
             1 => throw new IOException("The connection was lost."),
             2 => CatgaError.Unavailable("Busy."),
             _ => "paid",
-        }), Cancelled);
+        }), TestToken);
 
         Assert.Equal(("paid", 3), (result.Value, _attempts));
     }
@@ -35,7 +35,7 @@ public sealed class ResilienceTests
         RetryBehavior<Pay, string> behavior = new(WithoutDelay());
 
         CatgaResult<string> result =
-            await behavior.HandleAsync(new Pay(), Next(_ => CatgaError.Conflict("Paid before.")), Cancelled);
+            await behavior.HandleAsync(new Pay(), Next(_ => CatgaError.Conflict("Paid before.")), TestToken);
 
         Assert.Equal(("Paid before.", 1), (result.Error?.Message, _attempts));
     }
@@ -46,7 +46,7 @@ public sealed class ResilienceTests
         RetryBehavior<Pay, string> behavior = new(WithoutDelay());
 
         IOException failure = await Assert.ThrowsAsync<IOException>(
-            async () => await behavior.HandleAsync(new Pay(), Next(attempt => throw new IOException($"{attempt}")), Cancelled));
+            async () => await behavior.HandleAsync(new Pay(), Next(attempt => throw new IOException($"{attempt}")), TestToken));
 
         Assert.Equal("4", failure.Message);
     }
@@ -56,7 +56,7 @@ public sealed class ResilienceTests
     {
         TimeoutBehavior<Pay, string> behavior = new(clock: _clock);
         ValueTask<CatgaResult<string>> running =
-            behavior.HandleAsync(new Pay(), new DelegateNext<Pay, string>(WaitForeverAsync), Cancelled);
+            behavior.HandleAsync(new Pay(), new DelegateNext<Pay, string>(WaitForeverAsync), TestToken);
 
         _clock.Advance(TimeSpan.FromSeconds(30));
         CatgaResult<string> result = await running;
@@ -75,7 +75,7 @@ public sealed class ResilienceTests
             new Pay(),
             new DelegateNext<Pay, string>((request, token) => ofTheHandler.ExecuteAsync(
                 inner => WaitForeverAsync(request, inner), token)),
-            Cancelled);
+            TestToken);
 
         _clock.Advance(TimeSpan.FromSeconds(1));
 
@@ -98,7 +98,7 @@ public sealed class ResilienceTests
             .BuildServiceProvider();
         DateTimeOffset start = _clock.GetUtcNow();
 
-        Task<CatgaResult<int>> running = services.GetRequiredService<ISender>().SendAsync(new Wait(), Cancelled).AsTask();
+        Task<CatgaResult<int>> running = services.GetRequiredService<ISender>().SendAsync(new Wait(), TestToken).AsTask();
         while (!running.IsCompleted)
         {
             _clock.Advance(TimeSpan.FromMilliseconds(10));

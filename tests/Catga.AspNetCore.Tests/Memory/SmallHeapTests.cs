@@ -48,7 +48,7 @@ public sealed class SmallHeapTests
         ("/forms/5", "|numbers=1&|", Fields, 400),
     ];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // The heap limit can only be set for a new process, so the test runs itself in a child process.
     [Fact]
@@ -70,9 +70,9 @@ public sealed class SmallHeapTests
         using Process process = Process.Start(start)!;
         try
         {
-            string output = await process.StandardOutput.ReadToEndAsync(Cancelled)
-                .WaitAsync(TimeSpan.FromMinutes(5), Cancelled);
-            await process.WaitForExitAsync(Cancelled);
+            string output = await process.StandardOutput.ReadToEndAsync(TestToken)
+                .WaitAsync(TimeSpan.FromMinutes(5), TestToken);
+            await process.WaitForExitAsync(TestToken);
 
             Assert.True(process.ExitCode == 0 && output.Contains("Total: 1,", StringComparison.Ordinal), output);
         }

@@ -14,7 +14,7 @@ public sealed class SharingEtcd
 
     private readonly ConcurrentQueue<string> _log = [];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false, 1)]
@@ -28,8 +28,8 @@ public sealed class SharingEtcd
             await etcd.PostAsync("kv/compaction", new { revision = History });
         EtcdLeases leases = Open(etcd, "shop");
 
-        await leases.ReadAsync(Cancelled);
-        await leases.ReadAsync(Cancelled);
+        await leases.ReadAsync(TestToken);
+        await leases.ReadAsync(TestToken);
 
         Assert.Equal(warnings, _log.Count(line => line.Contains("--auto-compaction-retention", StringComparison.Ordinal)));
         await etcd.PostAsync("kv/range", new { key = "other"u8.ToArray(), revision = isCompacted ? History : 2 });
@@ -41,7 +41,7 @@ public sealed class SharingEtcd
         await using EtcdMembers etcd = await EtcdMembers.StartAsync();
         await new Electorate(Open(etcd, "shop/europe")).ElectAsync();
 
-        Assert.Empty(await Open(etcd, "shop").ReadAsync(Cancelled));
+        Assert.Empty(await Open(etcd, "shop").ReadAsync(TestToken));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class SharingEtcd
         await using EtcdMembers etcd = await EtcdMembers.StartAsync();
         await etcd.PutAsync("shop/colour", "red");
 
-        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Open(etcd, "shop").ReadAsync(Cancelled));
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Open(etcd, "shop").ReadAsync(TestToken));
 
         Assert.StartsWith("The etcd key shop/colour is not a Catga lease.", refusal.Message);
     }

@@ -13,7 +13,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// <summary>SqlClient reports a canceled statement as a database error. Without a server, the tests imitate it.</summary>
 public sealed class CanceledStatements(TestServers servers)
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(DatabaseKind.Sqlite)]
@@ -31,9 +31,9 @@ public sealed class CanceledStatements(TestServers servers)
                 .AddRequestHandler<Wait, string, WaitHandler>()
                 .AddPipelineBehavior<Wait, string, ForwardToLeaderBehavior<Wait, string>>(BehaviorOrder.Forward)
                 .AddPipelineBehavior<Wait, string, TransactionalBehavior<Wait, string>>(BehaviorOrder.Transaction),
-            cancellationToken: Canceled);
+            cancellationToken: TestToken);
         TestNode next = cluster.Followers[0];
-        Task<CatgaResult<string>> reply = cluster.Leader.SendAsync(new Wait(), Canceled);
+        Task<CatgaResult<string>> reply = cluster.Leader.SendAsync(new Wait(), TestToken);
         await waiting.Task.InTimeAsync();
 
         cluster.Elect(next);

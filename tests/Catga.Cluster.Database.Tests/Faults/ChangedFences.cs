@@ -10,7 +10,7 @@ public sealed class ChangedFences(TestServers servers)
     private const string Delete = """DELETE FROM "CatgaFences" """;
     private const string Change = """UPDATE "CatgaFences" SET "Token" = "Token" + 1 WHERE "Resource" = 'leader'""";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(DatabaseKind.Postgres, Delete)]
@@ -26,13 +26,13 @@ public sealed class ChangedFences(TestServers servers)
         long term = (await replicas.LeaderAsync()).Status.Term;
         int leader = Replicas.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 0 : 1;
         await database.Database.ExecuteSqlRawAsync(
-            kind == DatabaseKind.MariaDb ? statement.Replace('"', '`') : statement, Cancelled);
+            kind == DatabaseKind.MariaDb ? statement.Replace('"', '`') : statement, TestToken);
 
-        Task<CatgaResult<Unit>> writing = replicas.WriteAsync(leader, "after the change", Cancelled);
+        Task<CatgaResult<Unit>> writing = replicas.WriteAsync(leader, "after the change", TestToken);
         await replicas.UntilAsync("the command has its answer", () => Task.FromResult(writing.IsCompleted));
 
         Assert.Null((await writing).Error);
-        Assert.True((await database.Notes.SingleAsync(Cancelled)).Term > term);
+        Assert.True((await database.Notes.SingleAsync(TestToken)).Term > term);
         Assert.Single(replicas.Log, line => line.Contains("'leader' row in CatgaFences", StringComparison.Ordinal));
     }
 }

@@ -39,7 +39,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
         HandlerWithoutTransaction,
     }
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // Each test also disposes the workers, so that they end before its replicas stop.
     public void Dispose() => _workers.Dispose();
@@ -85,7 +85,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
             database.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
             for (int reading = 0; reading < 20; reading++)
                 AddNote(scope);
-            return database.SaveChangesAsync(Cancelled);
+            return database.SaveChangesAsync(TestToken);
         });
 
         Assert.Equal(20, await CountAsync(DatabaseKind.Postgres, connection));
@@ -116,7 +116,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
             DatabaseKind.Postgres, connection, Form.HostedService, errors: isError ? "CATGA7912" : null);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
-        (await former.Cluster.HandOverAsync(cancellationToken: Cancelled)).GetValueOrThrow();
+        (await former.Cluster.HandOverAsync(cancellationToken: TestToken)).GetValueOrThrow();
         await replicas.UntilAsync("the successor runs", () => Task.FromResult(workers.Started.Count > 1));
 
         Exception? refusal = await Record.ExceptionAsync(() => former.RunAsync(SaveAsync));
@@ -139,7 +139,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
 
         // The other node can lead for a moment before it stops too.
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
-        string[] notes = await database.Notes.Select(note => note.Text).ToArrayAsync(Cancelled);
+        string[] notes = await database.Notes.Select(note => note.Text).ToArrayAsync(TestToken);
         Assert.Equal(notes.Count(text => text is "started"), notes.Count(text => text is "stopped"));
         Assert.DoesNotContain(replicas.Log, IsLateCommit);
     }
@@ -190,7 +190,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
         await using (NoteContext withoutFences = NoteContext.Open(kind, tenants[1]))
         {
             string drop = kind == DatabaseKind.Postgres ? """DROP TABLE "CatgaFences" """ : "DROP TABLE CatgaFences";
-            await withoutFences.Database.ExecuteSqlRawAsync(drop, Cancelled);
+            await withoutFences.Database.ExecuteSqlRawAsync(drop, TestToken);
         }
 
         await using Replicas replicas = await StartAsync(kind, connection, Form.HostedService);
@@ -231,7 +231,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
         Worker leader = await BeginAsync(replicas, Form.HostedService);
 
         Exception? failure = await Record.ExceptionAsync(() => leader.RunAsync(scope => InTransactionAsync(
-            scope, database => database.Database.ExecuteSqlRawAsync("SET TRANSACTION READ ONLY", Cancelled))));
+            scope, database => database.Database.ExecuteSqlRawAsync("SET TRANSACTION READ ONLY", TestToken))));
 
         Assert.Null(failure);
     }
@@ -271,7 +271,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
                 .AddDbContext<NoteContext>(options => NoteContext.Connect(options, DatabaseKind.Sqlite, connection))
                 .AddCatga()
                 .AddCatgaEntityFramework<NoteContext>(),
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
         using Workers workers = _workers;
         await cluster.RunUntilAsync(() => !workers.Started.IsEmpty);
         Worker former = workers.Started.First();
@@ -313,7 +313,7 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
     private static async Task<int> CountAsync(DatabaseKind kind, string connection)
     {
         await using NoteContext database = NoteContext.Open(kind, connection);
-        return await database.Notes.CountAsync(Cancelled);
+        return await database.Notes.CountAsync(TestToken);
     }
 
     private static async Task TakeOverAsync(Replicas replicas, Worker former)
@@ -349,9 +349,9 @@ public sealed class FencedLeaderWork(TestServers servers) : IDisposable
         IClusterCoordinator leader = await replicas.LeaderAsync();
         IServiceProvider services = replicas.Nodes.Single(node => Replicas.CoordinatorOf(node) == leader).Services;
         if (form == Form.HandlerWithoutTransaction)
-            _workers.Call = services.GetRequiredService<IMediator>().SendAsync(new WorkOnLeader(), Cancelled).AsTask();
+            _workers.Call = services.GetRequiredService<IMediator>().SendAsync(new WorkOnLeader(), TestToken).AsTask();
         if (form == Form.ExecuteIfLeader)
-            _workers.Call = leader.ExecuteIfLeaderAsync((_, _) => _workers.RunAsync(services), Cancelled).AsTask();
+            _workers.Call = leader.ExecuteIfLeaderAsync((_, _) => _workers.RunAsync(services), TestToken).AsTask();
         await replicas.UntilAsync("the work runs", () => Task.FromResult(!_workers.Started.IsEmpty));
         return _workers.Started.First();
     }

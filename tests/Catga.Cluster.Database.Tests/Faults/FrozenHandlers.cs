@@ -27,7 +27,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
 
     public static MatrixTheoryData<Route, string> Leases => new([Route.Postgres, Route.MariaDb], ["outbox", "jobs"]);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [MemberData(nameof(Routes))]
@@ -44,7 +44,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
         Assert.True((await waiting).IsSuccess);
         pause.End();
         await Assert.ThrowsAnyAsync<Exception>(async () => _ = (await frozen).Value);
-        Assert.Equal("next", await ReadAsync(database => database.Notes.Select(note => note.Text).SingleAsync(Cancelled)));
+        Assert.Equal("next", await ReadAsync(database => database.Notes.Select(note => note.Text).SingleAsync(TestToken)));
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
 
         await PassAsync(RoundsOfALease, 1);
 
-        Assert.Single(await ReadAsync(database => database.Set<FenceRow>().ToArrayAsync(Cancelled)));
+        Assert.Single(await ReadAsync(database => database.Set<FenceRow>().ToArrayAsync(TestToken)));
     }
 
     [Theory]
@@ -78,15 +78,15 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     public async Task A_lease_is_free_as_soon_as_its_process_is_known_to_have_ended(Route route, string work)
     {
         await StartAsync(route);
-        Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(Cancelled));
+        Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(TestToken));
         await PassAsync(1, 0);
-        Assert.Null(await LeaseOf(1, work).TryTakeAsync(Cancelled));
-        Task<HeldLease?> waiting = LeaseOf(1, work).TakeOrWaitAsync(Round, Cancelled).AsTask();
+        Assert.Null(await LeaseOf(1, work).TryTakeAsync(TestToken));
+        Task<HeldLease?> waiting = LeaseOf(1, work).TakeOrWaitAsync(Round, TestToken).AsTask();
 
         NoteEnd(of: 0, to: 1);
 
         await Poll.UntilAsync("the wait ends", () => waiting.IsCompleted);
-        await using HeldLease? taken = await waiting ?? await LeaseOf(1, work).TakeOrWaitAsync(TimeSpan.Zero, Cancelled);
+        await using HeldLease? taken = await waiting ?? await LeaseOf(1, work).TakeOrWaitAsync(TimeSpan.Zero, TestToken);
         Assert.NotNull(taken);
     }
 
@@ -95,15 +95,15 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     public async Task The_end_of_a_former_holder_does_not_free_a_lease(Route route, string work)
     {
         await StartAsync(route);
-        await LeaseOf(0, work).ReleaseAsync((await LeaseOf(0, work).TryTakeAsync(Cancelled))!.Value, Cancelled);
-        Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(Cancelled));
+        await LeaseOf(0, work).ReleaseAsync((await LeaseOf(0, work).TryTakeAsync(TestToken))!.Value, TestToken);
+        Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(TestToken));
         await PassAsync(1, 0);
 
         NoteEnd(of: 0, to: 1);
 
         await Poll.UntilAsync("its rows are removed", () => ReadAsync(async database =>
-            !await database.Set<FenceRow>().AnyAsync(row => row.Resource.StartsWith(RowsOf(0)), Cancelled)));
-        Assert.Null(await LeaseOf(0, work).TryTakeAsync(Cancelled));
+            !await database.Set<FenceRow>().AnyAsync(row => row.Resource.StartsWith(RowsOf(0)), TestToken)));
+        Assert.Null(await LeaseOf(0, work).TryTakeAsync(TestToken));
     }
 
     [Theory]
@@ -111,11 +111,11 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     public async Task A_process_that_requests_an_expired_lease_does_not_wait_for_another_lease_period(Route route, string work)
     {
         await StartAsync(route);
-        Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(Cancelled));
+        Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(TestToken));
 
         await PassAsync(RoundsOfALease + 1, 1);
 
-        Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(Cancelled));
+        Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(TestToken));
     }
 
     [Theory]
@@ -124,14 +124,14 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
     public async Task A_lease_that_is_renewed_stays_with_its_process(Route route, string work)
     {
         await StartAsync(route);
-        await using HeldLease held = (await LeaseOf(0, work).TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        await using HeldLease held = (await LeaseOf(0, work).TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
         await Poll.UntilAsync("a beat names the lease at once", () => ReadAsync(database => database.Set<FenceRow>()
-            .AnyAsync(row => row.Resource.StartsWith(RowsOf(0)) && row.Token > 0, Cancelled)));
+            .AnyAsync(row => row.Resource.StartsWith(RowsOf(0)) && row.Token > 0, TestToken)));
 
         await PassAsync(RoundsOfALease * 2, 0, 1);
 
         Assert.False(held.Ending.IsCancellationRequested);
-        Assert.Null(await LeaseOf(1, work).TryTakeAsync(Cancelled));
+        Assert.Null(await LeaseOf(1, work).TryTakeAsync(TestToken));
     }
 
     public async ValueTask DisposeAsync()
@@ -163,14 +163,14 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
 
             // As in a host, the leases are created before the services start.
             _ = (services.GetRequiredService<IJobStore>(), services.GetRequiredService<WorkLease>());
-            await services.GetRequiredService<ProcessHeartbeat>().StartAsync(Cancelled);
+            await services.GetRequiredService<ProcessHeartbeat>().StartAsync(TestToken);
             await PassAsync(0, process);
         }
 
         await ReadAsync(database =>
         {
             database.Notes.Add(new Note { Text = "", Term = 0 });
-            return database.SaveChangesAsync(Cancelled);
+            return database.SaveChangesAsync(TestToken);
         });
     }
 
@@ -208,7 +208,7 @@ public sealed class FrozenHandlers(TestServers servers) : IAsyncDisposable
                 return CatgaResult.Success();
             },
             scope.ServiceProvider.GetRequiredService<NoteContext>(),
-            Cancelled);
+            TestToken);
     }
 
     private async Task<T> ReadAsync<T>(Func<NoteContext, Task<T>> read)

@@ -19,7 +19,7 @@ public sealed class FrozenLocks(TestServers servers)
 {
     private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(2);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(DatabaseKind.Postgres)]
@@ -30,11 +30,11 @@ public sealed class FrozenLocks(TestServers servers)
         Freeze freeze = new();
         await using ServiceProvider frozen = StaleLeaders.Build(kind, connection, freeze, ShortLease);
         await using ServiceProvider next = StaleLeaders.Build(kind, connection);
-        Task stuck = frozen.GetRequiredService<IOutboxStore>().ClaimAsync(new(1), max: 1, Cancelled).AsTask();
+        Task stuck = frozen.GetRequiredService<IOutboxStore>().ClaimAsync(new(1), max: 1, TestToken).AsTask();
         await freeze.Pause.Begun;
 
         CatgaResult<IReadOnlyList<OutboxMessage>> claimed =
-            await next.GetRequiredService<IOutboxStore>().ClaimAsync(new(2), max: 1, Cancelled);
+            await next.GetRequiredService<IOutboxStore>().ClaimAsync(new(2), max: 1, TestToken);
 
         Assert.True(claimed.IsSuccess);
         Assert.False(stuck.IsCompleted);
@@ -62,7 +62,7 @@ public sealed class FrozenLocks(TestServers servers)
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await late).Error?.Code);
         await using NoteContext database = NoteContext.Open(kind, connection);
-        Assert.Empty(await database.Notes.ToArrayAsync(Cancelled));
+        Assert.Empty(await database.Notes.ToArrayAsync(TestToken));
     }
 
     [Theory]
@@ -80,8 +80,8 @@ public sealed class FrozenLocks(TestServers servers)
         await freeze.Pause.Begun;
         IOutboxStore outbox = next.GetRequiredService<IOutboxStore>();
 
-        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(new(1), max: 10, Cancelled)).Value;
-        CatgaResult<Unit> completed = await outbox.CompleteAsync(new(1), [.. claimed.Select(each => each.Id)], Cancelled);
+        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(new(1), max: 10, TestToken)).Value;
+        CatgaResult<Unit> completed = await outbox.CompleteAsync(new(1), [.. claimed.Select(each => each.Id)], TestToken);
 
         Assert.Equal((5, true), (claimed.Count, completed.IsSuccess));
         freeze.Pause.End();
@@ -95,11 +95,11 @@ public sealed class FrozenLocks(TestServers servers)
         await using ServiceProvider services =
             StaleLeaders.Build(DatabaseKind.MariaDb, $"{connection};Connection Reset=false;Maximum Pool Size=1");
 
-        await services.GetRequiredService<IOutboxStore>().ClaimAsync(new(1), max: 1, Cancelled);
+        await services.GetRequiredService<IOutboxStore>().ClaimAsync(new(1), max: 1, TestToken);
 
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         int[] areEqual = await scope.ServiceProvider.GetRequiredService<NoteContext>().Database
-            .SqlQueryRaw<int>("SELECT @@session.wait_timeout = @@global.wait_timeout").ToArrayAsync(Cancelled);
+            .SqlQueryRaw<int>("SELECT @@session.wait_timeout = @@global.wait_timeout").ToArrayAsync(TestToken);
         Assert.Equal([1], areEqual);
     }
 
@@ -114,7 +114,7 @@ public sealed class FrozenLocks(TestServers servers)
         int follower = Replicas.CoordinatorOf(replicas.Nodes[0]) == leader ? 1 : 0;
         await using NoteContext frozen = NoteContext.Open(DatabaseKind.Sqlite, connection);
 
-        await using (IDbContextTransaction writing = await frozen.Database.BeginTransactionAsync(Cancelled))
+        await using (IDbContextTransaction writing = await frozen.Database.BeginTransactionAsync(TestToken))
         {
             await Poll.UntilAsync("the health check names the lock", async () =>
                 await replicas.CheckHealthAsync(follower) is { Status: HealthStatus.Unhealthy, Description: { } text }
@@ -127,7 +127,7 @@ public sealed class FrozenLocks(TestServers servers)
     private static async Task AnnounceAsync(ServiceProvider services)
     {
         await using AsyncServiceScope scope = services.CreateAsyncScope();
-        Assert.True((await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new SendNotice(1), Cancelled)).IsSuccess);
+        Assert.True((await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new SendNotice(1), TestToken)).IsSuccess);
     }
 
     private sealed class Freeze : DbTransactionInterceptor

@@ -14,7 +14,7 @@ public sealed class JobsOfKilledLeaders(TestServers servers)
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(Rounds.Of(brief: 0, extended: 8, soak: 120));
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static TheoryData<string> Engines => Rounds.IsLong ? ["database", "raft", "dotnext"] : ["database"];
 
@@ -26,7 +26,7 @@ public sealed class JobsOfKilledLeaders(TestServers servers)
         if (database is not null)
         {
             await using LedgerContext context = LedgerContext.Open(database);
-            await context.Database.EnsureCreatedAsync(Cancelled);
+            await context.Database.EnsureCreatedAsync(TestToken);
         }
 
         await using LedgerCluster cluster = await LedgerCluster.StartAsync(3, engine, database, hasJobs: true);

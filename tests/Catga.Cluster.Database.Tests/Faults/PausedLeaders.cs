@@ -16,7 +16,7 @@ public sealed class PausedLeaders(TestServers servers)
 {
     private const int Clients = 4;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
     public async Task The_database_refuses_every_transaction_that_was_open_when_another_node_took_over()
@@ -42,7 +42,7 @@ public sealed class PausedLeaders(TestServers servers)
     {
         string connection = $"{servers.Postgres};Database=paused_{Guid.NewGuid():N}";
         LedgerContext database = LedgerContext.Open(connection);
-        await database.Database.EnsureCreatedAsync(Cancelled);
+        await database.Database.EnsureCreatedAsync(TestToken);
         return (await LedgerCluster.StartAsync(2, "database", connection, hasJobs: false), database);
     }
 
@@ -65,7 +65,7 @@ public sealed class PausedLeaders(TestServers servers)
 
             leader.Pause();
             DateTime pausedAt = await database.Database
-                .SqlQuery<DateTime>($"""SELECT clock_timestamp() AS "Value" """).SingleAsync(Cancelled);
+                .SqlQuery<DateTime>($"""SELECT clock_timestamp() AS "Value" """).SingleAsync(TestToken);
             await cluster.LeaderAsync(except: leader);
             string[] open = await FindOpenAsync(database, pausedAt);
             leader.Continue();
@@ -77,7 +77,7 @@ public sealed class PausedLeaders(TestServers servers)
 
         await finished.CancelAsync();
         await Task.WhenAll(clients);
-        string[] entries = await database.Entries.Select(entry => entry.Text).ToArrayAsync(Cancelled);
+        string[] entries = await database.Entries.Select(entry => entry.Text).ToArrayAsync(TestToken);
         Assert.Equal(entries.Length, entries.Distinct().Count());
         Assert.Empty(confirmed.Except(entries));
         return refused;
@@ -101,7 +101,7 @@ public sealed class PausedLeaders(TestServers servers)
             SELECT backend_xid::text AS "Value" FROM pg_stat_activity
             WHERE datname = current_database() AND backend_xid IS NOT NULL AND xact_start < {pausedAt}
             """)
-        .ToArrayAsync(Cancelled);
+        .ToArrayAsync(TestToken);
 
     /// <summary>Returns the outcomes of the transactions; null while one of them is still open.</summary>
     private static async Task<string[]?> FindEndsAsync(LedgerContext database, string[] transactions)
@@ -109,7 +109,7 @@ public sealed class PausedLeaders(TestServers servers)
         string[] ends = await database.Database
             .SqlQuery<string>(
                 $"""SELECT pg_xact_status(id::xid8) AS "Value" FROM unnest({transactions}::text[]) AS open(id)""")
-            .ToArrayAsync(Cancelled);
+            .ToArrayAsync(TestToken);
         return ends.Contains("in progress") ? null : ends;
     }
 }

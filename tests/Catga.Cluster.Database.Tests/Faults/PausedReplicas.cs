@@ -18,7 +18,7 @@ public sealed class PausedReplicas(TestServers servers)
 {
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory(Explicit = true)]
     [InlineData(Setup.Service)]
@@ -64,7 +64,7 @@ public sealed class PausedReplicas(TestServers servers)
     }
 
     private static Task<int> CountAsync(SaleReplicas replicas, long term) =>
-        replicas.ReadAsync(database => database.Sales.CountAsync(sale => sale.Term == term, Cancelled));
+        replicas.ReadAsync(database => database.Sales.CountAsync(sale => sale.Term == term, TestToken));
 
     private async Task PauseAsync(Setup setup, Route route)
     {

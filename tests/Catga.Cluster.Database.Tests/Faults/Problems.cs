@@ -12,7 +12,7 @@ public sealed class Problems(TestServers servers)
 {
     private static readonly TimeSpan PatienceOfProbe = TimeSpan.FromSeconds(8);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -22,11 +22,11 @@ public sealed class Problems(TestServers servers)
         string connection = await NoteContext.CreateAsync(servers, kind);
         await using NoteContext database = NoteContext.Open(kind, connection);
         await database.Database.ExecuteSqlRawAsync(
-            kind == DatabaseKind.MariaDb ? "DROP TABLE `CatgaLeases`" : "DROP TABLE \"CatgaLeases\"", Cancelled);
+            kind == DatabaseKind.MariaDb ? "DROP TABLE `CatgaLeases`" : "DROP TABLE \"CatgaLeases\"", TestToken);
 
         await RecoverAsync(
             kind, connection, "The database does not have the CatgaLeases table.",
-            () => database.CreateCatgaTablesAsync(Cancelled));
+            () => database.CreateCatgaTablesAsync(TestToken));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class Problems(TestServers servers)
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
 
         await RecoverAsync(
-            DatabaseKind.Postgres, connection, "does not exist", () => database.Database.EnsureCreatedAsync(Cancelled));
+            DatabaseKind.Postgres, connection, "does not exist", () => database.Database.EnsureCreatedAsync(TestToken));
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class Problems(TestServers servers)
         await using Replicas replica = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count: 1);
 
         await replica.UntilAsync("the node has renewed its lease", () => database.Database
-            .SqlQuery<long>($"""SELECT "Version" AS "Value" FROM "CatgaLeases" """).AnyAsync(version => version > 5, Cancelled));
+            .SqlQuery<long>($"""SELECT "Version" AS "Value" FROM "CatgaLeases" """).AnyAsync(version => version > 5, TestToken));
 
         Assert.Single(replica.Log, line => line.Contains("update the cluster leases", StringComparison.Ordinal));
     }
@@ -94,7 +94,7 @@ public sealed class Problems(TestServers servers)
             && replicas.Nodes.Count(node => Replicas.CoordinatorOf(node).IsLeader) == 1));
 
         int second = Replicas.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 1 : 0;
-        HealthReportEntry health = await replicas.CheckHealthAsync(second).WaitAsync(PatienceOfProbe, Cancelled);
+        HealthReportEntry health = await replicas.CheckHealthAsync(second).WaitAsync(PatienceOfProbe, TestToken);
         Assert.Equal(
             (HealthStatus.Unhealthy, "Another process has the same name as this node. See the log for details."),
             (health.Status, health.Description));
@@ -106,7 +106,7 @@ public sealed class Problems(TestServers servers)
         await using Replicas replica = await Replicas.StartAsync(kind, connection, count: 1);
         string[] Reports() => [.. replica.Log.Where(line => line.Contains("cannot read or update", StringComparison.Ordinal))];
         await replica.UntilAsync("the problem is in the log", () => Task.FromResult(Reports().Length > 0));
-        HealthReportEntry health = await replica.CheckHealthAsync(0).WaitAsync(PatienceOfProbe, Cancelled);
+        HealthReportEntry health = await replica.CheckHealthAsync(0).WaitAsync(PatienceOfProbe, TestToken);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.StartsWith("This node cannot reach the cluster leases", health.Description, StringComparison.Ordinal);
 
@@ -118,5 +118,5 @@ public sealed class Problems(TestServers servers)
     }
 
     private static async Task RunAsync(NoteContext database, string statement) =>
-        await database.Database.ExecuteSqlRawAsync(statement, Cancelled);
+        await database.Database.ExecuteSqlRawAsync(statement, TestToken);
 }

@@ -11,7 +11,7 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
 {
     private const int Rows = 300;
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task No_node_reads_a_context_that_the_handler_does_not_inject()
@@ -49,11 +49,11 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
             .AddPipelineBehavior<SaveNotes, int, ForwardToLeaderBehavior<SaveNotes, int>>(BehaviorOrder.Forward));
         await using AsyncServiceScope scope = replicas.Nodes[0].Services.CreateAsyncScope();
         NoteContext database = scope.ServiceProvider.GetRequiredService<NoteContext>();
-        await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") VALUES ('', 1)""", Canceled);
-        database.Remove(await database.Notes.FirstAsync(Canceled));
+        await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") VALUES ('', 1)""", TestToken);
+        database.Remove(await database.Notes.FirstAsync(TestToken));
 
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
-            async () => await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new SaveNotes(), Canceled));
+            async () => await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new SaveNotes(), TestToken));
 
         Assert.StartsWith("CATGA7908", refusal.Message, StringComparison.Ordinal);
     }
@@ -103,7 +103,7 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
         await using AsyncServiceScope scope = node.Services.CreateAsyncScope();
         NoteContext database = scope.ServiceProvider.GetRequiredService<NoteContext>();
         Task<int>? early = sendsFirst ? CountAsync(scope) : null;
-        Task<List<Note>> notes = database.Notes.ToListAsync(Canceled);
+        Task<List<Note>> notes = database.Notes.ToListAsync(TestToken);
         Task<int> count = early ?? CountAsync(scope);
         await Task.WhenAll(notes, count);
         Assert.Equal((Rows, Rows), ((await notes).Count, await count));
@@ -120,7 +120,7 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
             isRead = true;
             throw new FormatException();
         };
-        await using IAsyncEnumerator<Note> rows = database.Notes.AsAsyncEnumerable().GetAsyncEnumerator(Canceled);
+        await using IAsyncEnumerator<Note> rows = database.Notes.AsAsyncEnumerable().GetAsyncEnumerator(TestToken);
         if (isBusy)
             await rows.MoveNextAsync();
 
@@ -129,14 +129,14 @@ public sealed class QueriesBesideForwardedOnes(TestServers servers)
     }
 
     private static async Task<int> CountAsync(AsyncServiceScope scope) =>
-        (await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new CountNotes(), Canceled)).GetValueOrThrow();
+        (await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new CountNotes(), TestToken)).GetValueOrThrow();
 
     private async Task<Replicas> StartAsync<THandler>(int count = 2, string noWarn = "", string errors = "", bool hasLevel = false)
         where THandler : class, IRequestHandler<CountNotes, int>
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
-        await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") SELECT '', generate_series(1, {Rows})""", Canceled);
+        await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") SELECT '', generate_series(1, {Rows})""", TestToken);
         Replicas replicas = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count, services => (hasLevel ? services.WithSafetyLevel(1) : services)
             .Configure<CatgaOptions>(options => options.NoWarn.Add(noWarn))
             .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(errors))

@@ -31,7 +31,7 @@ public sealed class QuickTakeovers(TestServers servers) : IAsyncDisposable
 
     public static TheoryData<Route> Routes => Pooler.Routes;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private Voter Leader => _nodes.Voters[0];
 
@@ -189,7 +189,7 @@ public sealed class QuickTakeovers(TestServers servers) : IAsyncDisposable
     {
         _processes[0].Store.Dispose();
         return Poll.UntilAsync(
-            "the server notices it", () => _processes[1].Store.IsFreeAsync(_processes[0].Store.Own!.Value, Cancelled));
+            "the server notices it", () => _processes[1].Store.IsFreeAsync(_processes[0].Store.Own!.Value, TestToken));
     }
 
     private async Task EndAllSessionsAsync(Route route)
@@ -198,14 +198,14 @@ public sealed class QuickTakeovers(TestServers servers) : IAsyncDisposable
         long[] sessions = await database.Database.SqlQueryRaw<long>(route == Route.MariaDb
             ? "SELECT ID FROM information_schema.PROCESSLIST WHERE DB = DATABASE() AND ID <> CONNECTION_ID()"
             : "SELECT pid::bigint FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
-            .ToArrayAsync(Cancelled);
+            .ToArrayAsync(TestToken);
         Assert.NotEmpty(sessions);
         foreach (long session in sessions)
         {
             string end = route == Route.MariaDb
                 ? $"BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1094 BEGIN END; KILL CONNECTION {session}; END"
                 : $"SELECT pg_terminate_backend({session}, 60000)";
-            await database.Database.ExecuteSqlRawAsync(end, Cancelled);
+            await database.Database.ExecuteSqlRawAsync(end, TestToken);
         }
     }
 }

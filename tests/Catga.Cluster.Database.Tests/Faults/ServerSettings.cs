@@ -18,7 +18,7 @@ public sealed class ServerSettings(TestServers servers)
     private const string Multiplexing = ";Pooling=true;Multiplexing=true";
     private const string Serializable = ";Options=-c default_transaction_isolation=serializable";
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(DatabaseKind.Postgres, Multiplexing)]
@@ -49,17 +49,17 @@ public sealed class ServerSettings(TestServers servers)
                 AS $$ SELECT source = 'session' FROM pg_settings WHERE name = 'tcp_user_timeout' $$;
             ALTER TABLE "CatgaFences" ADD "IsSet" bool DEFAULT is_set();
             """;
-        await database.Database.ExecuteSqlRawAsync(script, Canceled);
+        await database.Database.ExecuteSqlRawAsync(script, TestToken);
 
         // With a real clock, the startup would skip its checks if it had to wait for the connection.
         await using Replicas replicas = await Replicas.StartAsync(
             DatabaseKind.Postgres, connection, count: 1, services => services.AddSingleton<TimeProvider>(new FakeTimeProvider()));
         await replicas.LeaderAsync();
 
-        (await replicas.Nodes[0].Services.GetRequiredService<IOutboxStore>().ClaimAsync(new(1), max: 1, Canceled)).GetValueOrThrow();
+        (await replicas.Nodes[0].Services.GetRequiredService<IOutboxStore>().ClaimAsync(new(1), max: 1, TestToken)).GetValueOrThrow();
 
         Assert.Equal(isSet, await database.Database
-            .SqlQuery<bool>($"""SELECT "IsSet" AS "Value" FROM "CatgaFences" WHERE "Resource" = 'outbox'""").SingleAsync(Canceled));
+            .SqlQuery<bool>($"""SELECT "IsSet" AS "Value" FROM "CatgaFences" WHERE "Resource" = 'outbox'""").SingleAsync(TestToken));
     }
 
     // A serializable statement can always be aborted, so that level keeps the retries of NoteContext.
@@ -76,14 +76,14 @@ public sealed class ServerSettings(TestServers servers)
         await using AsyncServiceScope scope = node.Services.CreateAsyncScope();
         IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
         for (int number = 0; number < commands; number++)
-            (await jobs.EnqueueAsync(new AddNote($"{Guid.NewGuid()}"), cancellationToken: Canceled)).GetValueOrThrow();
+            (await jobs.EnqueueAsync(new AddNote($"{Guid.NewGuid()}"), cancellationToken: TestToken)).GetValueOrThrow();
     }
 
     // The second node takes each key from the first one.
     private static async Task MoveKeyAsync(Replicas replicas, string key)
     {
         foreach (WebApplication node in replicas.Nodes)
-            Assert.Null((await node.Services.GetRequiredService<IKeyClaims<string>>().ClaimAsync(key, key, Canceled)).EndReason);
+            Assert.Null((await node.Services.GetRequiredService<IKeyClaims<string>>().ClaimAsync(key, key, TestToken)).EndReason);
     }
 
     private async Task RunAsync(DatabaseKind kind, string setting, int commands, int claims)
@@ -100,14 +100,14 @@ public sealed class ServerSettings(TestServers servers)
         await replicas.LeaderAsync();
         int expected = 2 * (commands + 1);
 
-        Assert.Null((await replicas.WriteAsync(0, "first", Canceled)).Error);
-        Assert.Null((await replicas.WriteAsync(1, "second", Canceled)).Error);
+        Assert.Null((await replicas.WriteAsync(0, "first", TestToken)).Error);
+        Assert.Null((await replicas.WriteAsync(1, "second", TestToken)).Error);
         await Task.WhenAll(replicas.Nodes.Select(node => EnqueueAsync(node, commands))
             .Concat(Enumerable.Range(0, claims).Select(key => MoveKeyAsync(replicas, $"{key}"))));
-        await Poll.UntilAsync("the runs have ended", async () => await database.Notes.CountAsync(Canceled) >= expected, describe: Problems);
+        await Poll.UntilAsync("the runs have ended", async () => await database.Notes.CountAsync(TestToken) >= expected, describe: Problems);
 
-        Assert.Equal(expected, await database.Notes.Select(note => note.Text).Distinct().CountAsync(Canceled));
-        Assert.Equal(expected, await database.Notes.CountAsync(Canceled));
+        Assert.Equal(expected, await database.Notes.Select(note => note.Text).Distinct().CountAsync(TestToken));
+        Assert.Equal(expected, await database.Notes.CountAsync(TestToken));
         TestContext.Current.TestOutputHelper?.WriteLine(Problems());
 
         string Problems() => string.Join('\n', replicas.Log

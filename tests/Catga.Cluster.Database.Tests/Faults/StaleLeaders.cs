@@ -17,7 +17,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// <summary>A leader whose process is paused in a transaction for longer than its lease.</summary>
 public sealed class StaleLeaders(TestServers servers)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // SQLite allows one writer at a time, so there nobody can take over before the transaction has ended.
     [Theory]
@@ -50,7 +50,7 @@ public sealed class StaleLeaders(TestServers servers)
         await using NoteContext database = NoteContext.Open(kind, connection);
         Assert.Equal(
             Enumerable.Range(0, rounds).Select(round => $"new {round}"),
-            await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(Cancelled));
+            await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(TestToken));
     }
 
     internal static async Task<CatgaResult<Unit>> WriteAsync(
@@ -64,7 +64,7 @@ public sealed class StaleLeaders(TestServers servers)
             typeof(WriteNote),
             static (state, token) => state.Handler.HandleAsync(new WriteNote(state.Text), token),
             (Handler: new WriteNoteHandler(database, services.GetRequiredService<LeadershipScope>(), pause), Text: text),
-            Cancelled);
+            TestToken);
     }
 
     internal static ServiceProvider Build(

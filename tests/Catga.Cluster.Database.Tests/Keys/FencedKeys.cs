@@ -40,7 +40,7 @@ public sealed class FencedKeys(TestServers servers)
     private bool _hasRelay = true;
     private int _defaults = 1;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -66,7 +66,7 @@ public sealed class FencedKeys(TestServers servers)
         foreach (string key in keys.Keys)
             await _writers.Last(key).RunAsync(WaysToCommit[0]);
         await using NoteContext database = NoteContext.Open(kind, connection);
-        Assert.Equal(WaysToCommit.Length + 4, await database.Notes.CountAsync(Cancelled));
+        Assert.Equal(WaysToCommit.Length + 4, await database.Notes.CountAsync(TestToken));
     }
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class FencedKeys(TestServers servers)
         await using (TestCluster first = await StartAsync(kind, connection, "acme"))
         {
             await first.SpreadKeysAsync<Writer>();
-            (await ControlOf(first).PauseKeyAsync(nameof(Writer), "acme", Cancelled)).GetValueOrThrow();
+            (await ControlOf(first).PauseKeyAsync(nameof(Writer), "acme", TestToken)).GetValueOrThrow();
         }
 
         Writer paused = _writers.Last("acme");
@@ -86,7 +86,7 @@ public sealed class FencedKeys(TestServers servers)
         await cluster.SpreadKeysAsync<Writer>();
         Assert.Same(paused, _writers.Last("acme"));
 
-        (await ControlOf(cluster).ResumeKeyAsync(nameof(Writer), "acme", Cancelled)).GetValueOrThrow();
+        (await ControlOf(cluster).ResumeKeyAsync(nameof(Writer), "acme", TestToken)).GetValueOrThrow();
         await Poll.UntilAsync("the key runs", () => _writers.Last("acme") != paused);
         await _writers.Last("acme").RunAsync(WaysToCommit[0]);
 
@@ -102,11 +102,11 @@ public sealed class FencedKeys(TestServers servers)
         await writer.RunAsync(ForwardAsync);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, connection);
 
-        await Fences(database).ExecuteUpdateAsync(row => row.SetProperty(each => each.Token, each => each.Token + 1), Cancelled);
+        await Fences(database).ExecuteUpdateAsync(row => row.SetProperty(each => each.Token, each => each.Token + 1), TestToken);
         CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => writer.RunAsync(ForwardAsync));
 
         Assert.Equal(CatgaErrorCodes.Fenced, refusal.Error.Code);
-        Assert.Equal(1, await database.Notes.CountAsync(Cancelled));
+        Assert.Equal(1, await database.Notes.CountAsync(TestToken));
 
         static async Task ForwardAsync(IServiceProvider scope) =>
             (await scope.GetRequiredService<IMediator>().SendAsync(new WriteNote("milk"))).GetValueOrThrow();
@@ -123,7 +123,7 @@ public sealed class FencedKeys(TestServers servers)
         await cluster.SpreadKeysAsync<Writer>();
 
         await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, connection);
-        Assert.Equal(1, await Fences(database).CountAsync(Cancelled));
+        Assert.Equal(1, await Fences(database).CountAsync(TestToken));
         await Assert.ThrowsAsync<CatgaException>(() => _writers.Last("removed").RunAsync(WaysToCommit[0]));
     }
 
@@ -172,7 +172,7 @@ public sealed class FencedKeys(TestServers servers)
         async Task<int> CountAsync(string connection)
         {
             await using NoteContext database = NoteContext.Open(kind, connection);
-            return await database.Notes.CountAsync(Cancelled);
+            return await database.Notes.CountAsync(TestToken);
         }
     }
 
@@ -181,7 +181,7 @@ public sealed class FencedKeys(TestServers servers)
         string connection = await NoteContext.CreateAsync(servers, kind);
         await using NoteContext database = NoteContext.Open(kind, connection);
         string drop = kind == DatabaseKind.Postgres ? """DROP TABLE "CatgaFences" """ : "DROP TABLE CatgaFences";
-        await database.Database.ExecuteSqlRawAsync(drop, Cancelled);
+        await database.Database.ExecuteSqlRawAsync(drop, TestToken);
         return connection;
     }
 
@@ -208,7 +208,7 @@ public sealed class FencedKeys(TestServers servers)
                     services.AddOutboxProcessor();
                 services.UseDefaults(_defaults).AddSingleton(_writers).AddSingletonTasks<Writer, Writers>();
             },
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
     }
 
     private sealed class Writers : IKeySource

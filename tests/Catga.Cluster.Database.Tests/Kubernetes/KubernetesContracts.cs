@@ -24,7 +24,7 @@ public sealed class KubernetesContracts(SharedKubernetes shared) : IClassFixture
 
     public static TheoryData<string> RulesOfLeases => [.. TestsOf(typeof(LeaseContract))];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory(Explicit = true)]
     [MemberData(nameof(RulesOfEngines))]
@@ -87,7 +87,7 @@ public sealed class KubernetesContracts(SharedKubernetes shared) : IClassFixture
 
         await server.KubectlAsync("delete", "lease", _cluster);
 
-        Assert.Null(await leader.Node.ProveAsync(needsVersion: true, Cancelled));
+        Assert.Null(await leader.Node.ProveAsync(needsVersion: true, TestToken));
     }
 
     private static IEnumerable<string> TestsOf(Type contract) =>

@@ -12,7 +12,7 @@ public abstract class LeaseContract
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Another_node_takes_over_after_one_lease_of_silence_and_not_earlier()
@@ -57,7 +57,7 @@ public abstract class LeaseContract
         Electorate nodes = await StartAsync(2);
         Voter leader = await nodes.ElectAsync();
         TaskCompletionSource arrival = leader.Store.DelayNextChange();
-        Task<(EngineLeadership, long)?> renewal = leader.Node.ProveAsync(needsVersion: true, Cancelled);
+        Task<(EngineLeadership, long)?> renewal = leader.Node.ProveAsync(needsVersion: true, TestToken);
         nodes.Clock.Advance(Electorate.Lease / 2);
         await Assert.ThrowsAsync<TimeoutException>(() => renewal);
 
@@ -129,15 +129,15 @@ public abstract class LeaseContract
         Electorate nodes = await StartAsync(2);
         Voter former = await nodes.ElectAsync();
         ILeaseStore copy = await OpenAsync();
-        IReadOnlyList<LeaseRecord> old = await copy.ReadAsync(Cancelled);
+        IReadOnlyList<LeaseRecord> old = await copy.ReadAsync(TestToken);
         Voter leader = await nodes.ElectAsync(except: former);
         long term = leader.Leadership!.Value.Term;
 
         // A stale copy replaces the server. The former leader runs again.
-        foreach (LeaseRecord current in await copy.ReadAsync(Cancelled))
+        foreach (LeaseRecord current in await copy.ReadAsync(TestToken))
         {
             Assert.True(await copy.TryChangeAsync(
-                current, old.SingleOrDefault(record => record.Name == current.Name), Cancelled));
+                current, old.SingleOrDefault(record => record.Name == current.Name), TestToken));
         }
 
         await nodes.PassAsync(Minute);
@@ -154,12 +154,12 @@ public abstract class LeaseContract
         Voter leader = await nodes.ElectAsync();
         long term = leader.Leadership!.Value.Term;
         ILeaseStore other = await OpenAsync();
-        LeaseRecord lease = (await other.ReadAsync(Cancelled)).Single(record => record.Name == LeaseRecord.Leader);
+        LeaseRecord lease = (await other.ReadAsync(TestToken)).Single(record => record.Name == LeaseRecord.Leader);
 
-        Assert.True(await other.TryChangeAsync(lease, next: null, Cancelled));
+        Assert.True(await other.TryChangeAsync(lease, next: null, TestToken));
         await nodes.PassAsync(TimeSpan.FromSeconds(3), except: leader);
 
-        Assert.Null(await leader.Node.ProveAsync(needsVersion: true, Cancelled));
+        Assert.Null(await leader.Node.ProveAsync(needsVersion: true, TestToken));
         Assert.True((await nodes.ElectAsync()).Leadership!.Value.Term > term);
     }
 
@@ -186,7 +186,7 @@ public abstract class LeaseContract
         for (int race = 0; race < Races; race++)
         {
             Voter leader = await nodes.ElectAsync();
-            Assert.Null(await leader.Node.StepDownAsync(null, Cancelled));
+            Assert.Null(await leader.Node.StepDownAsync(null, TestToken));
             nodes.Clock.Advance(TimeSpan.FromSeconds(1));
 
             await Task.WhenAll(nodes.Voters.Select(voter => Task.Run(voter.PollAsync)));
@@ -203,8 +203,8 @@ public abstract class LeaseContract
         await nodes.PassAsync(TimeSpan.FromSeconds(2));
         Voter successor = nodes.Voters.Last(voter => voter != leader);
 
-        Assert.NotNull(await leader.Node.StepDownAsync("nobody", Cancelled));
-        Assert.Null(await leader.Node.StepDownAsync(successor.Name, Cancelled));
+        Assert.NotNull(await leader.Node.StepDownAsync("nobody", TestToken));
+        Assert.Null(await leader.Node.StepDownAsync(successor.Name, TestToken));
 
         Assert.Equal(successor, await nodes.ElectAsync());
     }
@@ -217,7 +217,7 @@ public abstract class LeaseContract
         Voter[] others = [.. nodes.Voters.Where(voter => voter != leader)];
         await nodes.PassAsync(TimeSpan.FromSeconds(2));
 
-        Assert.True(await leader.Node.RemoveAsync(others[0].Name, Cancelled));
+        Assert.True(await leader.Node.RemoveAsync(others[0].Name, TestToken));
         await nodes.PassAsync(Minute * 2, except: others[1]);
         Assert.Equal([leader.Name], leader.Node.Status.Members.Select(member => member.NodeId!));
         await nodes.PassAsync(Minute);

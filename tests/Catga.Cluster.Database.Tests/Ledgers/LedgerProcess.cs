@@ -23,7 +23,7 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
     /// <summary>A command that prepares something, and then replaces itself with the command after it.</summary>
     public string[] Wrapper { get; init; } = [];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Start()
     {
@@ -52,8 +52,8 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
     {
         try
         {
-            using HttpResponseMessage answer = await _http.GetAsync(new Uri(path, UriKind.Relative), Cancelled);
-            return answer.IsSuccessStatusCode ? await answer.Content.ReadAsStringAsync(Cancelled) : null;
+            using HttpResponseMessage answer = await _http.GetAsync(new Uri(path, UriKind.Relative), TestToken);
+            return answer.IsSuccessStatusCode ? await answer.Content.ReadAsStringAsync(TestToken) : null;
         }
         catch (HttpRequestException)
         {
@@ -68,7 +68,7 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
         try
         {
             using HttpResponseMessage answer =
-                await _http.PostAsync(new Uri(path, UriKind.Relative), content: null, Cancelled);
+                await _http.PostAsync(new Uri(path, UriKind.Relative), content: null, TestToken);
             return answer.StatusCode == HttpStatusCode.OK;
         }
         catch (HttpRequestException)
@@ -85,7 +85,7 @@ internal sealed class LedgerProcess(string endpoint, string log, IReadOnlyDictio
     public Task TerminateAsync()
     {
         Signal.SendTerminate(_process!.Id);
-        return _process.WaitForExitAsync(Cancelled);
+        return _process.WaitForExitAsync(TestToken);
     }
 
     /// <summary>Ends the process immediately, as a power failure does.</summary>

@@ -25,7 +25,7 @@ internal sealed class BusyReplicas : IAsyncDisposable
         _clients = [.. Enumerable.Range(0, Clients).Select(WriteAsync)];
     }
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>Whether one of the nodes leads.</summary>
     public bool HasLeader => _replicas.Nodes.Any(node => Replicas.CoordinatorOf(node).IsLeader);
@@ -35,7 +35,7 @@ internal sealed class BusyReplicas : IAsyncDisposable
         string connection =
             $"{server.Connection};Database=notes_{Guid.NewGuid():N};Timeout=5;Command Timeout=5";
         await using (NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection))
-            await database.Database.EnsureCreatedAsync(Cancelled);
+            await database.Database.EnsureCreatedAsync(TestToken);
         return new BusyReplicas(
             connection, await Replicas.StartAsync(DatabaseKind.Postgres, connection, usesRealTime: true));
     }
@@ -54,7 +54,7 @@ internal sealed class BusyReplicas : IAsyncDisposable
         await _finished.CancelAsync();
         await Task.WhenAll(_clients);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, _connection);
-        Note[] notes = await database.Notes.OrderBy(note => note.Id).ToArrayAsync(Cancelled);
+        Note[] notes = await database.Notes.OrderBy(note => note.Id).ToArrayAsync(TestToken);
         TestContext.Current.SendDiagnosticMessage(
             "{0} notes confirmed, {1} saved, {2} terms, {3} answers with an error",
             _confirmed.Count, notes.Length, notes.DistinctBy(note => note.Term).Count(), _errors);
@@ -81,12 +81,12 @@ internal sealed class BusyReplicas : IAsyncDisposable
             string text = string.Create(CultureInfo.InvariantCulture, $"{client}-{number}");
             try
             {
-                if ((await _replicas.WriteAsync((client + number) % 2, text, Cancelled)).IsSuccess)
+                if ((await _replicas.WriteAsync((client + number) % 2, text, TestToken)).IsSuccess)
                     _confirmed.Enqueue(text);
                 else
                     Interlocked.Increment(ref _errors);
             }
-            catch (Exception) when (!Cancelled.IsCancellationRequested)
+            catch (Exception) when (!TestToken.IsCancellationRequested)
             {
                 Interlocked.Increment(ref _errors);
             }

@@ -14,7 +14,7 @@ public sealed class WakingTheLeader(TestServers servers)
 {
     private const int Messages = 3;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -48,6 +48,6 @@ public sealed class WakingTheLeader(TestServers servers)
     private static async Task<CatgaResult<Unit>> SendAsync(WebApplication node, SendNotice command)
     {
         await using AsyncServiceScope scope = node.Services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(command, Cancelled);
+        return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(command, TestToken);
     }
 }

@@ -23,7 +23,7 @@ public sealed class CountersWithLoadedState(TestServers servers)
     private int _failed;
     private volatile bool _isDone;
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     [Trait("Kind", "RealTime")]
@@ -60,14 +60,14 @@ public sealed class CountersWithLoadedState(TestServers servers)
         string connection = await CreateDatabaseAsync(servers);
         await using NoteContext database = Open(connection);
         Counter counter = new(database);
-        await counter.LoadAsync("contoso", new FencingToken(1), Canceled);
+        await counter.LoadAsync("contoso", new FencingToken(1), TestToken);
         database.SavingChanges += Reject;
-        await Assert.ThrowsAsync<IOException>(() => counter.IncrementAsync(Canceled));
+        await Assert.ThrowsAsync<IOException>(() => counter.IncrementAsync(TestToken));
         database.SavingChanges -= Reject;
 
-        await counter.IncrementAsync(Canceled);
+        await counter.IncrementAsync(TestToken);
 
-        Assert.Equal(1, await database.Set<CounterRow>().Select(row => row.Value).SingleAsync(Canceled));
+        Assert.Equal(1, await database.Set<CounterRow>().Select(row => row.Value).SingleAsync(TestToken));
 
         static void Reject(object? sender, SavingChangesEventArgs saving) => throw new IOException("The database is down.");
     }
@@ -81,7 +81,7 @@ public sealed class CountersWithLoadedState(TestServers servers)
                 .AddDbContext<NoteContext>(options => NoteContext.Connect(options, DatabaseKind.Postgres, connection))
                 .ConfigureDbContext<NoteContext>(UseSampleTables)
                 .AddCatga().AddCatgaEntityFramework<NoteContext>().AddViewCounters(),
-            cancellationToken: Canceled);
+            cancellationToken: TestToken);
         await cluster.SpreadKeysAsync<ViewCounter>();
         Task clients = StartClients(cluster.Nodes.Select(node => node.Services));
 
@@ -112,7 +112,7 @@ public sealed class CountersWithLoadedState(TestServers servers)
     {
         _nodes = [.. nodes];
         return Task.WhenAll(Tenants.SelectMany(tenant => Enumerable.Range(0, ClientsPerTenant)
-            .Select(client => Task.Run(() => IncrementUntilDoneAsync(tenant, client), Canceled))));
+            .Select(client => Task.Run(() => IncrementUntilDoneAsync(tenant, client), TestToken))));
     }
 
     private async Task IncrementUntilDoneAsync(string tenant, int client)
@@ -130,7 +130,7 @@ public sealed class CountersWithLoadedState(TestServers servers)
             await using (AsyncServiceScope scope = node.CreateAsyncScope())
             {
                 IMediator mediator = scope.ServiceProvider.GetRequiredService<IMediator>();
-                if (await mediator.SendAsync(new Increment(tenant), Canceled) is { IsSuccess: true, Value: var value })
+                if (await mediator.SendAsync(new Increment(tenant), TestToken) is { IsSuccess: true, Value: var value })
                     _acknowledged.Enqueue((tenant, value));
                 else
                     Interlocked.Increment(ref _failed);
@@ -156,10 +156,10 @@ public sealed class CountersWithLoadedState(TestServers servers)
         {
             string owner = NameOf(await Poll.UntilAsync(
                 "the key has an owner", () => Task.FromResult(Array.Find(_nodes, node => Owns(node, tenant)))));
-            await ChangeAsync("the node is drained", () => control.DrainNodeAsync(owner, Canceled));
+            await ChangeAsync("the node is drained", () => control.DrainNodeAsync(owner, TestToken));
             await WaitForIncrementsAsync();
-            await ChangeAsync("the node is resumed", () => control.ResumeNodeAsync(owner, Canceled));
-            await ChangeAsync("the key has moved", () => control.MoveKeyAsync(task, tenant, owner, Canceled));
+            await ChangeAsync("the node is resumed", () => control.ResumeNodeAsync(owner, TestToken));
+            await ChangeAsync("the key has moved", () => control.MoveKeyAsync(task, tenant, owner, TestToken));
             await WaitForIncrementsAsync();
         }
     }
@@ -180,7 +180,7 @@ public sealed class CountersWithLoadedState(TestServers servers)
         foreach (string tenant in Tenants)
         {
             long[] values = [.. _acknowledged.Where(each => each.Tenant == tenant).Select(each => each.Value)];
-            CounterRow row = await database.Set<CounterRow>().SingleAsync(each => each.Id == tenant, Canceled);
+            CounterRow row = await database.Set<CounterRow>().SingleAsync(each => each.Id == tenant, TestToken);
             Assert.InRange(row.Value, values.Max(), values.Length + _failed);
         }
     }

@@ -21,7 +21,7 @@ public sealed class DevicesOnProcesses(TestServers servers)
 
     private readonly Random _random = new(1);
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Commands_follow_thirty_devices_when_they_reconnect_and_the_leader_restarts()
@@ -153,7 +153,7 @@ public sealed class DevicesOnProcesses(TestServers servers)
             long start = Stopwatch.GetTimestamp();
             await Parallel.ForEachAsync(
                 devices.SelectMany(_ => cluster.Nodes, (device, node) => (device.Device, Node: node)),
-                new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = Canceled },
+                new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = TestToken },
                 async (each, _) => Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(new(each.Device), each.Node)));
             lookups.Add(await cluster.CountRequestsAsync(FindHolder));
             Report($"Wave {wave}: {devices.Length * cluster.Nodes.Count} commands take "
@@ -196,10 +196,10 @@ public sealed class DevicesOnProcesses(TestServers servers)
 
         long start = Stopwatch.GetTimestamp();
         DeviceConnection moved = fleet.Open(old.Device, Choose(cluster.Except(old.Node)));
-        Assert.True(await moved.Ready.WaitAsync(Canceled));
+        Assert.True(await moved.Ready.WaitAsync(TestToken));
         Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
 
-        await Task.WhenAll([.. commands, old.Closed]).WaitAsync(TimeSpan.FromMinutes(1), Canceled);
+        await Task.WhenAll([.. commands, old.Closed]).WaitAsync(TimeSpan.FromMinutes(1), TestToken);
         return (moved, Stopwatch.GetElapsedTime(start, moved.Received.First().At).TotalSeconds);
     }
 
@@ -234,7 +234,7 @@ public sealed class DevicesOnProcesses(TestServers servers)
             // A caller repeats a command whose outcome is unknown, and every device is reachable again.
             await Parallel.ForEachAsync(
                 fleet.Unknown.Concat(devices.Select(device => new DeviceCommand(device.Device))),
-                new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = Canceled },
+                new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = TestToken },
                 async (command, _) => Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(command, Choose(cluster.Nodes))));
         }
         finally

@@ -25,7 +25,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
     private DatabaseKind _kind;
     private string _connection = "";
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _log.Dispose();
 
@@ -38,8 +38,8 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
 
         await database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
-            await using IDbContextTransaction transaction = await database.BeginTransactionAsync(Canceled);
-            _ = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new Bill("unknown"), Canceled);
+            await using IDbContextTransaction transaction = await database.BeginTransactionAsync(TestToken);
+            _ = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new Bill("unknown"), TestToken);
         });
 
         Assert.Single(_log.Lines, line => line.Contains("CATGA7905: A transaction sends Bill", StringComparison.Ordinal));
@@ -51,7 +51,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
     public async Task Warnings_report_the_write_lock_of_SQLite_and_a_command_that_a_transaction_sends(DatabaseKind kind)
     {
         await using TestCluster cluster = await StartAsync(kind);
-        await cluster.Leader.SendAsync(new Bill("unknown"), Canceled);
+        await cluster.Leader.SendAsync(new Bill("unknown"), TestToken);
         Assert.DoesNotContain(_log.Lines, line => line.Contains("CATGA7905", StringComparison.Ordinal));
 
         await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
@@ -59,7 +59,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
             typeof(FencedOwners),
             static (mediator, token) => mediator.SendAsync(new Bill("unknown"), token),
             scope.ServiceProvider.GetRequiredService<IMediator>(),
-            Canceled);
+            TestToken);
 
         Assert.Single(_log.Lines, line => line.Contains("CATGA7905: A transaction sends Bill", StringComparison.Ordinal));
         Assert.Equal(kind == DatabaseKind.Sqlite, _log.Lines.Any(line => line.Contains("CATGA7416", StringComparison.Ordinal)));
@@ -75,7 +75,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         TestNode sender = cluster.Nodes.First(node => node != owner);
         cluster.KillOwnerBeforeReplyTo<Bill>();
 
-        Task<CatgaResult<string>> reply = sender.SendAsync(new Bill("a"), Canceled);
+        Task<CatgaResult<string>> reply = sender.SendAsync(new Bill("a"), TestToken);
         await Poll.UntilAsync("the owner is killed", () => !owner.IsRunning);
         await cluster.SpreadKeysAsync<Tenant>();
 
@@ -96,7 +96,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
 
         foreach (string key in owners.Keys)
         {
-            Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: Canceled)).GetValueOrThrow();
+            Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: TestToken)).GetValueOrThrow();
             Assert.Equal(JobRunState.Succeeded, await EndOfAsync(jobs, id));
         }
 
@@ -114,10 +114,10 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
         IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
         _journal.AfterNextTransaction = () => throw new IOException("The audit log is down.");
-        Guid id = (await jobs.EnqueueAsync(new Bill("a"), cancellationToken: Canceled)).GetValueOrThrow();
+        Guid id = (await jobs.EnqueueAsync(new Bill("a"), cancellationToken: TestToken)).GetValueOrThrow();
         Assert.Equal(JobRunState.Failed, await EndOfAsync(jobs, id));
 
-        Assert.Equal(1, (await jobs.RetryRunsAsync(new(), Canceled)).Value);
+        Assert.Equal(1, (await jobs.RetryRunsAsync(new(), TestToken)).Value);
 
         Assert.Equal(JobRunState.Succeeded, await EndOfAsync(jobs, id));
         Assert.Single(await ReadNotesAsync());
@@ -135,14 +135,14 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
         _journal.Refusal = CatgaError.Conflict("The month is closed.");
         _journal.AfterNextTransaction = () => cluster.Kill(owner);
-        Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: Canceled)).GetValueOrThrow();
+        Guid id = (await jobs.EnqueueAsync(new Bill(key), cancellationToken: TestToken)).GetValueOrThrow();
         await Poll.UntilAsync("the owner is killed", () => !owner.IsRunning);
         await cluster.SpreadKeysAsync<Tenant>();
         Assert.Equal(JobRunState.Failed, await EndOfAsync(jobs, id));
         Assert.Equal(2, _journal.Handled.Count);
         _journal.Refusal = null;
 
-        Assert.Equal(1, (await jobs.RetryRunsAsync(new(), Canceled)).Value);
+        Assert.Equal(1, (await jobs.RetryRunsAsync(new(), TestToken)).Value);
 
         Assert.Equal(JobRunState.Succeeded, await EndOfAsync(jobs, id));
         Assert.Single(await ReadNotesAsync());
@@ -160,7 +160,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
 
         // A killed node could not send anything, so the key moves instead.
         IClusterControl control = cluster.Leader.Services.GetRequiredService<IClusterControl>();
-        (await control.MoveKeyAsync(nameof(Tenant), "a", NameOf(owners["c"]), Canceled)).GetValueOrThrow();
+        (await control.MoveKeyAsync(nameof(Tenant), "a", NameOf(owners["c"]), TestToken)).GetValueOrThrow();
         await Poll.UntilAsync("the key has moved", async () => (await cluster.SpreadKeysAsync<Tenant>())["a"] != owners["a"]);
         CatgaResult<string> late = await former.SendAsync(new Bill("b"));
 
@@ -189,7 +189,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         Assert.Equal([NameOf(first), NameOf(second)], await ReadNotesAsync());
 
         Task<KeyClaim> ClaimAsync(TestNode node) =>
-            node.Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, Canceled);
+            node.Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, TestToken);
     }
 
     [Theory]
@@ -201,9 +201,9 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
             kind, configure: services => services.Configure<KeyedTaskOptions>(options => options.EndsFencedClaims = ends));
         TestNode owner = cluster.Followers[0];
         IKeyClaims<Journal> claims = owner.Services.GetRequiredService<IKeyClaims<Journal>>();
-        await using KeyClaim claim = await claims.ClaimAsync("printer", _journal, Canceled);
+        await using KeyClaim claim = await claims.ClaimAsync("printer", _journal, TestToken);
         await using (NoteContext database = NoteContext.Open(kind, _connection))
-            await database.Database.ExecuteSqlRawAsync("""DELETE FROM "CatgaFences" WHERE "Resource" LIKE 'task/%'""", Canceled);
+            await database.Database.ExecuteSqlRawAsync("""DELETE FROM "CatgaFences" WHERE "Resource" LIKE 'task/%'""", TestToken);
 
         CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(owner, claim));
 
@@ -212,7 +212,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         Assert.Equal(ends ? 0 : 1, _log.Lines.Count(line => line.Contains("CATGA7919", StringComparison.Ordinal)));
 
         await claim.DisposeAsync();
-        await using KeyClaim next = await claims.ClaimAsync("printer", _journal, Canceled);
+        await using KeyClaim next = await claims.ClaimAsync("printer", _journal, TestToken);
         await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(owner, claim));
         await SaveAsync(owner, next);
         Assert.Null(next.EndReason);
@@ -225,10 +225,10 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
             .AddRequestHandler<Print, string, PrintHandler>()
             .AddPipelineBehavior<Print, string, ForwardToOwnerBehavior<Print, string>>(BehaviorOrder.ForwardToOwner)
             .AddPipelineBehavior<Print, string, TransactionalBehavior<Print, string>>(BehaviorOrder.Transaction));
-        await cluster.Followers[0].Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, Canceled);
+        await cluster.Followers[0].Services.GetRequiredService<IKeyClaims<Journal>>().ClaimAsync("printer", _journal, TestToken);
         cluster.KillOwnerBeforeReplyTo<Print>();
 
-        CatgaError? error = (await cluster.Leader.SendAsync(new Print("printer"), Canceled)).Error;
+        CatgaError? error = (await cluster.Leader.SendAsync(new Print("printer"), TestToken)).Error;
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, error?.Code);
         Assert.EndsWith("The last failure was: No node has claimed the key 'printer' of Journal.", error?.Message);
@@ -241,10 +241,10 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         (TestNode sender, TestNode owner) = (cluster.Nodes[1], cluster.Nodes[2]);
         cluster.Clock.Advance(TimeSpan.FromMinutes(1)); // A node that has just started repeats nothing anyway.
         string key = (await cluster.SpreadKeysAsync<Tenant>()).Single(each => each.Value == owner).Key;
-        Assert.True((await sender.Services.GetRequiredService<IClusterControl>().DrainNodeAsync(sender.Name, Canceled)).IsSuccess);
+        Assert.True((await sender.Services.GetRequiredService<IClusterControl>().DrainNodeAsync(sender.Name, TestToken)).IsSuccess);
         cluster.KillOwnerBeforeReplyTo<Bill>();
 
-        CatgaResult<string> result = await sender.SendAsync(new Bill(key), Canceled);
+        CatgaResult<string> result = await sender.SendAsync(new Bill(key), TestToken);
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, result.Error?.Code);
         Assert.Contains("does not record replies", result.Error?.Message);
@@ -255,7 +255,7 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
 
     private static async Task<JobRunState> EndOfAsync(IJobScheduler jobs, Guid id) =>
         (await Poll.UntilAsync("the run has ended", async () =>
-            (await jobs.FindRunAsync(id, Canceled)).Value is { State: JobRunState.Succeeded or JobRunState.Failed } ended
+            (await jobs.FindRunAsync(id, TestToken)).Value is { State: JobRunState.Succeeded or JobRunState.Failed } ended
                 ? ended
                 : null)).State;
 
@@ -265,13 +265,13 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         NoteContext database = scope.ServiceProvider.GetRequiredService<NoteContext>();
         database.Notes.Add(new Note { Text = NameOf(node), Term = 0 });
         using (claim.BeginFencedScope())
-            await database.SaveChangesAsync(Canceled);
+            await database.SaveChangesAsync(TestToken);
     }
 
     private async Task<string[]> ReadNotesAsync()
     {
         await using NoteContext database = NoteContext.Open(_kind, _connection);
-        return await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(Canceled);
+        return await database.Notes.OrderBy(note => note.Id).Select(note => note.Text).ToArrayAsync(TestToken);
     }
 
     private async Task<TestCluster> StartAsync(
@@ -282,8 +282,8 @@ public sealed class FencedOwners(TestServers servers) : IDisposable
         DbContextOptionsBuilder<NoteContext> options = new();
         Connect(options);
         await using (NoteContext database = new(options.Options))
-            await database.Database.EnsureCreatedAsync(Canceled);
-        return await TestCluster.StartAsync(Configure, cancellationToken: Canceled);
+            await database.Database.EnsureCreatedAsync(TestToken);
+        return await TestCluster.StartAsync(Configure, cancellationToken: TestToken);
 
         void Configure(IServiceCollection services)
         {

@@ -21,7 +21,7 @@ internal sealed class Fleet(HubCluster cluster) : IDisposable
     /// <summary>The commands that may have taken effect, although nobody has confirmed it.</summary>
     public DeviceCommand[] Unknown => [.. _outcomes.Where(each => IsUnknown(each.Value)).Select(each => each.Key)];
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static string Summarize(IEnumerable<string> outcomes) => string.Join(", ", outcomes
         .CountBy(outcome => outcome).OrderByDescending(each => each.Value).Select(each => $"{each.Value} {each.Key}"));
@@ -39,7 +39,7 @@ internal sealed class Fleet(HubCluster cluster) : IDisposable
     public async Task<DeviceConnection> ConnectAsync(string device, LedgerProcess node)
     {
         DeviceConnection connection = Open(device, node);
-        Assert.True(await connection.Ready.WaitAsync(Canceled), $"{node.Endpoint} has not claimed {device}.");
+        Assert.True(await connection.Ready.WaitAsync(TestToken), $"{node.Endpoint} has not claimed {device}.");
         return connection;
     }
 
@@ -97,10 +97,10 @@ internal sealed class Fleet(HubCluster cluster) : IDisposable
         };
         try
         {
-            using HttpResponseMessage response = await _http.SendAsync(request, Canceled);
+            using HttpResponseMessage response = await _http.SendAsync(request, TestToken);
             if (response.IsSuccessStatusCode)
                 return Acknowledged;
-            JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(Canceled);
+            JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(TestToken);
             return $"{(int)response.StatusCode} {(problem.TryGetProperty("code", out JsonElement code) ? code : problem)}";
         }
         catch (HttpRequestException failure)

@@ -17,7 +17,7 @@ public sealed class InterruptedCommands(TestServers servers)
     private readonly Caller _caller = new();
     private string _connection = "";
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_duplicate_gets_its_stored_reply_while_the_device_is_offline()
@@ -26,12 +26,12 @@ public sealed class InterruptedCommands(TestServers servers)
         await UnlockAndDisconnectAsync(cluster);
         TestNode sender = cluster.Followers[1];
 
-        CatgaResult<Unit> duplicate = await sender.SendAsync(_command, Canceled);
+        CatgaResult<Unit> duplicate = await sender.SendAsync(_command, TestToken);
         CatgaResult<Unit> inTransaction = await SendInTransactionAsync(sender);
-        CatgaResult<Unit> changed = await sender.SendAsync(_command with { ChargerId = "c2" }, Canceled);
-        CatgaResult<Unit> fresh = await sender.SendAsync(_command with { MessageId = Guid.NewGuid() }, Canceled);
+        CatgaResult<Unit> changed = await sender.SendAsync(_command with { ChargerId = "c2" }, TestToken);
+        CatgaResult<Unit> fresh = await sender.SendAsync(_command with { MessageId = Guid.NewGuid() }, TestToken);
         _caller.Name = "fabrikam";
-        CatgaResult<Unit> ofOtherTenant = await sender.SendAsync(_command, Canceled);
+        CatgaResult<Unit> ofOtherTenant = await sender.SendAsync(_command, TestToken);
 
         Assert.Equal(
             [null, null, ClusterErrorCodes.IdReused, ClusterErrorCodes.NoOwner, ClusterErrorCodes.NoOwner],
@@ -48,7 +48,7 @@ public sealed class InterruptedCommands(TestServers servers)
         await using TestCluster cluster = await StartAsync(services => services.AddPipelineBehavior<Unlock, Unit, Passing>(order));
         await UnlockAndDisconnectAsync(cluster);
 
-        Assert.Equal(code, (await cluster.Followers[1].SendAsync(_command, Canceled)).Error?.Code);
+        Assert.Equal(code, (await cluster.Followers[1].SendAsync(_command, TestToken)).Error?.Code);
     }
 
     [Fact]
@@ -62,8 +62,8 @@ public sealed class InterruptedCommands(TestServers servers)
             throw new WebSocketException();
         });
 
-        Task<CatgaResult<Unit>> interrupted = cluster.Followers[1].SendAsync(_command, Canceled);
-        await failed.Task.WaitAsync(Canceled);
+        Task<CatgaResult<Unit>> interrupted = cluster.Followers[1].SendAsync(_command, TestToken);
+        await failed.Task.WaitAsync(TestToken);
         await claim.DisposeAsync();
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await interrupted).Error?.Code);
@@ -82,15 +82,15 @@ public sealed class InterruptedCommands(TestServers servers)
             await resumed.Task;
             throw new Npgsql.NpgsqlException("The connection was terminated.");
         });
-        Task<CatgaResult<Unit>> interrupted = cluster.Followers[1].SendAsync(_command, Canceled);
-        await frozen.Task.WaitAsync(Canceled);
+        Task<CatgaResult<Unit>> interrupted = cluster.Followers[1].SendAsync(_command, TestToken);
+        await frozen.Task.WaitAsync(TestToken);
 
         await using (NoteContext database = Open(_connection))
         {
             await database.Database.ExecuteSqlRawAsync(
                 "SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
                 + "WHERE datname = current_database() AND state = 'idle in transaction'",
-                Canceled);
+                TestToken);
         }
 
         await ClaimAsync(cluster.Leader, static _ => Task.CompletedTask);
@@ -101,12 +101,12 @@ public sealed class InterruptedCommands(TestServers servers)
     }
 
     private static Task<KeyClaim> ClaimAsync(TestNode node, Func<CancellationToken, Task> unlock) =>
-        node.Services.GetRequiredService<IKeyClaims<Charger>>().ClaimAsync("c1", new(unlock), Canceled);
+        node.Services.GetRequiredService<IKeyClaims<Charger>>().ClaimAsync("c1", new(unlock), TestToken);
 
     private async Task UnlockAndDisconnectAsync(TestCluster cluster)
     {
         await using KeyClaim claim = await ClaimAsync(cluster.Followers[0], static _ => Task.CompletedTask);
-        (await cluster.Leader.SendAsync(_command, Canceled)).GetValueOrThrow();
+        (await cluster.Leader.SendAsync(_command, TestToken)).GetValueOrThrow();
     }
 
     private async Task<CatgaResult<Unit>> SendInTransactionAsync(TestNode node)
@@ -116,13 +116,13 @@ public sealed class InterruptedCommands(TestServers servers)
             typeof(InterruptedCommands),
             (mediator, token) => mediator.SendAsync(_command, token),
             scope.ServiceProvider.GetRequiredService<IMediator>(),
-            Canceled);
+            TestToken);
     }
 
     private async Task<int> CountUnlocksAsync()
     {
         await using NoteContext database = Open(_connection);
-        return await database.Set<UnlockRecord>().CountAsync(Canceled);
+        return await database.Set<UnlockRecord>().CountAsync(TestToken);
     }
 
     private async Task<TestCluster> StartAsync(Action<IServiceCollection>? configure = null)
@@ -138,7 +138,7 @@ public sealed class InterruptedCommands(TestServers servers)
                     .AddCatga().AddCatgaEntityFramework<NoteContext>().AddChargers();
                 configure?.Invoke(services);
             },
-            cancellationToken: Canceled);
+            cancellationToken: TestToken);
     }
 
     private sealed class Caller : IInboxCaller

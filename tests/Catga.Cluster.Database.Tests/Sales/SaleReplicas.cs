@@ -53,7 +53,7 @@ internal sealed class SaleReplicas : IAsyncDisposable
 
     public int Confirmed => _confirmed.Count;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static string NewDatabase(TestServers servers, Route route) =>
         $"{(route == Route.MariaDb ? servers.MariaDb : servers.Postgres)};Database=sales_{Guid.NewGuid():N}";
@@ -61,7 +61,7 @@ internal sealed class SaleReplicas : IAsyncDisposable
     /// <summary>Creates the database, and starts the replicas and their clients.</summary>
     public async Task StartAsync()
     {
-        await ReadAsync(database => database.Database.EnsureCreatedAsync(Cancelled));
+        await ReadAsync(database => database.Database.EnsureCreatedAsync(TestToken));
         await Task.WhenAll(Nodes.Select(ReturnAsync));
         _clients = [.. Nodes.Concat(Nodes).Select(SellAsync)];
     }
@@ -119,7 +119,7 @@ internal sealed class SaleReplicas : IAsyncDisposable
         return await read(database);
     }
 
-    public Task<string> ReadLogAsync(LedgerProcess node) => File.ReadAllTextAsync(LogOf(node.Endpoint), Cancelled);
+    public Task<string> ReadLogAsync(LedgerProcess node) => File.ReadAllTextAsync(LogOf(node.Endpoint), TestToken);
 
     /// <summary>
     /// Stops the load, and checks that each confirmed sale exists once and no singleton tasks overlapped.
@@ -129,7 +129,7 @@ internal sealed class SaleReplicas : IAsyncDisposable
     {
         await _finished.CancelAsync();
         await Task.WhenAll(_clients);
-        string[] sales = await ReadAsync(database => database.Sales.Select(sale => sale.Text).ToArrayAsync(Cancelled));
+        string[] sales = await ReadAsync(database => database.Sales.Select(sale => sale.Text).ToArrayAsync(TestToken));
         Assert.Equal(sales.Length, sales.Distinct().Count());
         Assert.Empty(_confirmed.Except(sales));
 

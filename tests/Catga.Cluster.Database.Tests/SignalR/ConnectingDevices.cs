@@ -21,7 +21,7 @@ namespace Catga.Cluster.Database.Tests.SignalR;
 /// <summary>The hub of the example, with one more step after it has claimed the key.</summary>
 public sealed class ConnectingDevices(TestServers servers)
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(HttpTransportType.WebSockets)]
@@ -29,7 +29,7 @@ public sealed class ConnectingDevices(TestServers servers)
     public async Task The_claim_is_disposed_if_a_later_step_throws(HttpTransportType transport)
     {
         await using TestCluster cluster =
-            await TestCluster.StartAsync(services => services.AddKeyClaims<Device>(), cancellationToken: Canceled);
+            await TestCluster.StartAsync(services => services.AddKeyClaims<Device>(), cancellationToken: TestToken);
         TaskCompletionSource connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
         KeyClaim? claim = null;
         await using WebApplication server = await StartServerAsync(cluster.Followers[0], async connection =>
@@ -40,7 +40,7 @@ public sealed class ConnectingDevices(TestServers servers)
         });
         await using HubConnection device = CreateDevice(server, transport);
 
-        await device.StartAsync(Canceled);
+        await device.StartAsync(TestToken);
         connected.SetResult();
 
         await Poll.UntilAsync(() => claim?.EndReason is not null);
@@ -53,7 +53,7 @@ public sealed class ConnectingDevices(TestServers servers)
         string file = await WithQueues.CreateAsync(servers, DatabaseKind.Sqlite);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, file);
         database.Notes.AddRange(new Note { Id = 1, Text = "open", Term = 0 }, new Note { Id = 2, Text = "close", Term = 0 });
-        await database.SaveChangesAsync(Canceled);
+        await database.SaveChangesAsync(TestToken);
         IHubContext<DeviceHub>? hub = null;
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => services.AddDbContext<NoteContext>(options => WithQueues.Apply(options.UseSqlite(file)))
@@ -64,7 +64,7 @@ public sealed class ConnectingDevices(TestServers servers)
                 .AddRequestHandler<DeliverMailbox, Unit, MailboxHandler>()
                 .AddPipelineBehavior<DeliverMailbox, Unit, ForwardToOwnerBehavior<DeliverMailbox, Unit>>(BehaviorOrder.ForwardToOwner)
                 .AddJobs(),
-            cancellationToken: Canceled);
+            cancellationToken: TestToken);
         await using WebApplication server = await StartServerAsync(cluster.Followers[0], async connection =>
         {
             await using AsyncServiceScope scope = cluster.Followers[0].Services.CreateAsyncScope();
@@ -80,9 +80,9 @@ public sealed class ConnectingDevices(TestServers servers)
             return true;
         });
 
-        await device.StartAsync(Canceled);
+        await device.StartAsync(TestToken);
 
-        await Poll.UntilAsync("the mailbox is empty", async () => !await database.Notes.AnyAsync(Canceled));
+        await Poll.UntilAsync("the mailbox is empty", async () => !await database.Notes.AnyAsync(TestToken));
         Assert.Equal(["open", "close"], received);
     }
 
@@ -110,7 +110,7 @@ public sealed class ConnectingDevices(TestServers servers)
             });
         WebApplication server = builder.Build();
         server.MapHub<DeviceHub>("/devices").AllowAnonymous();
-        await server.StartAsync(Canceled);
+        await server.StartAsync(TestToken);
         return server;
     }
 

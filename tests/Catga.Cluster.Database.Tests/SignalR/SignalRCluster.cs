@@ -49,7 +49,7 @@ internal sealed class SignalRCluster : IAsyncDisposable
 
     public List<SignalRClient> Clients { get; } = [];
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static async Task<bool> AcceptsConnectionsAsync(LedgerProcess node) =>
         await node.GetAsync("/health/connections/ready") is not null;
@@ -74,7 +74,7 @@ internal sealed class SignalRCluster : IAsyncDisposable
     public async Task<SignalRClient> ConnectAsync(SignalRClient client)
     {
         Clients.Add(client);
-        await client.Connection.StartAsync(Canceled);
+        await client.Connection.StartAsync(TestToken);
         return client;
     }
 
@@ -83,10 +83,10 @@ internal sealed class SignalRCluster : IAsyncDisposable
     public async Task<string> PostAsync(LedgerProcess node, string path, string login = "acme/ada")
     {
         using HttpRequestMessage request = new(HttpMethod.Post, node.Endpoint + path) { Headers = { { "X-Demo-Login", login } } };
-        using HttpResponseMessage response = await _http.SendAsync(request, Canceled);
+        using HttpResponseMessage response = await _http.SendAsync(request, TestToken);
         return response.IsSuccessStatusCode
-            ? (await response.Content.ReadAsStringAsync(Canceled)).Trim('"')
-            : (await response.Content.ReadFromJsonAsync<JsonElement>(Canceled)).GetProperty("code").GetString()!;
+            ? (await response.Content.ReadAsStringAsync(TestToken)).Trim('"')
+            : (await response.Content.ReadFromJsonAsync<JsonElement>(TestToken)).GetProperty("code").GetString()!;
     }
 
     public Task<string> UnlockAsync(LedgerProcess sender, SignalRClient device) =>

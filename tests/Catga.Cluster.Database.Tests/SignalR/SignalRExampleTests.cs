@@ -16,7 +16,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
     private readonly SignalRCluster _cluster = processes.Cluster;
     private readonly string _tenant = $"{Guid.NewGuid():N}";
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private LedgerProcess[] Nodes => _cluster.Nodes;
 
@@ -34,7 +34,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
             {
                 SignalRClient tab = await _cluster.ConnectAsync(new("users", $"{door.Tenant}/bob", node, transport));
 
-                string reply = await tab.Connection.InvokeAsync<string>("UnlockAsync", "door", Canceled);
+                string reply = await tab.Connection.InvokeAsync<string>("UnlockAsync", "door", TestToken);
 
                 Assert.Equal(door.ReplyTo($"{door.Tenant}/bob"), reply);
             }
@@ -52,7 +52,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
             foreach (LedgerProcess node in Nodes)
             {
                 tabs.Add(await _cluster.ConnectAsync(new("users", login, node, transport)));
-                await tabs[^1].Connection.InvokeAsync("JoinAsync", "staff", Canceled);
+                await tabs[^1].Connection.InvokeAsync("JoinAsync", "staff", TestToken);
             }
         }
 
@@ -93,9 +93,9 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
         TaskCompletionSource reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
         door.BeforeReply = () => reached.TrySetResult() ? reply.Task : Task.CompletedTask;
         Task<string> unlocking = _cluster.UnlockAsync(Nodes[0], door);
-        await reached.Task.WaitAsync(Canceled);
+        await reached.Task.WaitAsync(TestToken);
 
-        Task stopping = door.Connection.StopAsync(Canceled);
+        Task stopping = door.Connection.StopAsync(TestToken);
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, await unlocking);
         reply.SetResult();

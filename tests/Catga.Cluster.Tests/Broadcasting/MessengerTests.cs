@@ -10,7 +10,7 @@ namespace Catga.Cluster.Tests.Broadcasting;
 [Trait("Kind", "Elections")]
 public sealed class MessengerTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = 120_000)]
     public async Task A_request_reaches_one_node_the_leader_or_all_nodes_and_each_returns_its_own_response()
@@ -22,9 +22,9 @@ public sealed class MessengerTests
         foreach (WebApplication node in cluster.Nodes)
         {
             IClusterMessenger messenger = MessengerOf(node);
-            NodeAnswer<string> one = await messenger.SendToNodeAsync(names[1], NewKnock(), Cancelled);
-            NodeAnswer<string> leading = await messenger.SendToLeaderAsync(NewKnock(), Cancelled);
-            IReadOnlyList<NodeAnswer<string>> all = await messenger.SendToAllAsync(NewKnock(), Cancelled);
+            NodeAnswer<string> one = await messenger.SendToNodeAsync(names[1], NewKnock(), TestToken);
+            NodeAnswer<string> leading = await messenger.SendToLeaderAsync(NewKnock(), TestToken);
+            IReadOnlyList<NodeAnswer<string>> all = await messenger.SendToAllAsync(NewKnock(), TestToken);
 
             Assert.Equal((names[1], MessageOutcome.Executed, names[1]), (one.NodeId, one.Outcome, one.Result.Value));
             Assert.Equal((leader, leader), (leading.NodeId, leading.Result.Value));
@@ -40,9 +40,9 @@ public sealed class MessengerTests
         WebApplication follower = cluster.Nodes.First(node => node != leader);
         IClusterMessenger messenger = MessengerOf(follower);
 
-        await messenger.PublishToNodeAsync(NameOf(follower), new Rang("one"), Cancelled);
-        await messenger.PublishToLeaderAsync(new Rang("leader"), Cancelled);
-        IReadOnlyList<NodeAnswer<Unit>> all = await messenger.PublishToAllAsync(new Rang("all"), Cancelled);
+        await messenger.PublishToNodeAsync(NameOf(follower), new Rang("one"), TestToken);
+        await messenger.PublishToLeaderAsync(new Rang("leader"), TestToken);
+        IReadOnlyList<NodeAnswer<Unit>> all = await messenger.PublishToAllAsync(new Rang("all"), TestToken);
 
         Assert.All(all, answer => Assert.True(answer.Result.IsSuccess, answer.ToString()));
         Assert.Equal(["one", "all"], RealCluster.JournalOf(follower).Lines);
@@ -60,10 +60,10 @@ public sealed class MessengerTests
         foreach (WebApplication node in cluster.Nodes)
         {
             Assert.All(
-                await MessengerOf(node).SendToAllAsync(knock, Cancelled),
+                await MessengerOf(node).SendToAllAsync(knock, TestToken),
                 answer => Assert.Equal(answer.NodeId, answer.Result.Value));
             Assert.All(
-                await MessengerOf(node).PublishToAllAsync(rang, Cancelled),
+                await MessengerOf(node).PublishToAllAsync(rang, TestToken),
                 answer => Assert.True(answer.Result.IsSuccess, answer.ToString()));
         }
 
@@ -78,8 +78,8 @@ public sealed class MessengerTests
         WebApplication leader = await ConnectedAsync(cluster);
         IClusterMessenger messenger = MessengerOf(cluster.Nodes.First(node => node != leader));
 
-        IReadOnlyList<NodeAnswer<string>> orders = await messenger.SendToAllAsync(new PlaceOrder("tea"), Cancelled);
-        NodeAnswer<string> nobody = await messenger.SendToNodeAsync("nobody", new PlaceOrder("tea"), Cancelled);
+        IReadOnlyList<NodeAnswer<string>> orders = await messenger.SendToAllAsync(new PlaceOrder("tea"), TestToken);
+        NodeAnswer<string> nobody = await messenger.SendToNodeAsync("nobody", new PlaceOrder("tea"), TestToken);
 
         Assert.All(orders, answer => Assert.Equal(
             answer.NodeId == NameOf(leader)
@@ -133,11 +133,11 @@ public sealed class MessengerTests
         while (!enough.IsCancellationRequested)
         {
             Knock toAll = NewKnock();
-            foreach (NodeAnswer<string> answer in await messenger.SendToAllAsync(toAll, Cancelled))
+            foreach (NodeAnswer<string> answer in await messenger.SendToAllAsync(toAll, TestToken))
                 sent.Enqueue(new SentMessage(toAll.MessageId, answer.NodeId, answer.Outcome));
 
             Knock toLeader = NewKnock();
-            NodeAnswer<string> leading = await messenger.SendToLeaderAsync(toLeader, Cancelled);
+            NodeAnswer<string> leading = await messenger.SendToLeaderAsync(toLeader, TestToken);
             sent.Enqueue(new SentMessage(toLeader.MessageId, Node: null, leading.Outcome));
         }
     }

@@ -7,7 +7,7 @@ namespace Catga.Cluster.Tests.Forwarding;
 /// <summary>A custom forwarder that uses <see cref="IForwardingProtocol"/> on both sides.</summary>
 public sealed class CustomForwarderTests
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_command_whose_reply_is_lost_is_sent_again_and_runs_once()
@@ -69,7 +69,7 @@ public sealed class CustomForwarderTests
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         IForwardingProtocol leader = ProtocolOf(nodes.Leader);
-        List<ReadOnlyMemory<byte>> replies = [await leader.ReceiveAsync("nonsense"u8.ToArray(), Canceled)];
+        List<ReadOnlyMemory<byte>> replies = [await leader.ReceiveAsync("nonsense"u8.ToArray(), TestToken)];
 
         CatgaResult<string> result = await SendAsync(nodes, async (_, message, cancellationToken) =>
         {
@@ -109,6 +109,6 @@ public sealed class CustomForwarderTests
 
     private static Task<CatgaResult<string>> SendAsync(TwoNodes nodes, ForwardingCall transport) =>
         ProtocolOf(nodes.Follower)
-            .SendAsync<PlaceOrder, string>(new("tea"), nodes.LeaderEndpoint, context: null, transport, Canceled)
+            .SendAsync<PlaceOrder, string>(new("tea"), nodes.LeaderEndpoint, context: null, transport, TestToken)
             .InTimeAsync();
 }

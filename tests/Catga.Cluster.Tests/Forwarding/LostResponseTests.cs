@@ -17,7 +17,7 @@ public sealed class LostResponseTests
         FormerLeader,
     }
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(Successor.Sender)]
@@ -104,7 +104,7 @@ public sealed class LostResponseTests
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending =
-            (isSentOnLeader ? nodes.Leader : nodes.Follower).Mediator.SendAsync(new AskName(), Canceled).AsTask();
+            (isSentOnLeader ? nodes.Leader : nodes.Follower).Mediator.SendAsync(new AskName(), TestToken).AsTask();
         await nodes.Leader.Parking.Arrived.InTimeAsync();
 
         nodes.Leader.Host.Follows(nodes.Follower.Endpoint, TwoNodes.Term + 1);
@@ -146,7 +146,7 @@ public sealed class LostResponseTests
             leader.Host.Loses();
             return new(RefusalReason.Busy, null, new(TwoNodes.Term));
         };
-        Task<CatgaResult<Unit>> handingOver = CoordinatorOf(leader).HandOverAsync(cancellationToken: Canceled).AsTask();
+        Task<CatgaResult<Unit>> handingOver = CoordinatorOf(leader).HandOverAsync(cancellationToken: TestToken).AsTask();
         leader.Parking.Open();
         _ = await handingOver.InTimeAsync();
     }

@@ -18,7 +18,7 @@ public sealed class ClaimEndTests : IDisposable
 {
     private readonly LogLines _log = new();
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("dispose", KeyClaimEndReason.Disposed)]
@@ -46,7 +46,7 @@ public sealed class ClaimEndTests : IDisposable
             _ => Task.CompletedTask,
         });
 
-        Assert.Equal(expected, await seen.Task.WaitAsync(Canceled));
+        Assert.Equal(expected, await seen.Task.WaitAsync(TestToken));
         await claim.DisposeAsync();
         Assert.Equal(expected, claim.EndReason);
     }
@@ -59,10 +59,10 @@ public sealed class ClaimEndTests : IDisposable
         LocksWithLateTimers locks = new();
         using ClaimHost host = ActivatorUtilities.CreateInstance<ClaimHost>(
             services, ActivatorUtilities.CreateInstance<KeyedTaskServices>(services, locks));
-        KeyClaim claim = await host.ClaimAsync("Charger", "a", new Charger("a"), Canceled);
+        KeyClaim claim = await host.ClaimAsync("Charger", "a", new Charger("a"), TestToken);
 
         locks.Clock.Advance(TimeSpan.FromMinutes(1));
-        await host.HandleAsync(new YieldKey(ClaimsOfNode.LockOf("Charger", "a"), Guid.NewGuid(), TimeSpan.Zero), Canceled);
+        await host.HandleAsync(new YieldKey(ClaimsOfNode.LockOf("Charger", "a"), Guid.NewGuid(), TimeSpan.Zero), TestToken);
 
         Assert.Equal(KeyClaimEndReason.Expired, claim.EndReason);
     }
@@ -89,13 +89,13 @@ public sealed class ClaimEndTests : IDisposable
             nodes: 1, services => services.AddSingleton(delay).AddPipelineBehavior<YieldKey, bool, DelayingBehavior>());
         KeyClaim oldest = await cluster.Leader.ClaimAsync("a", new("oldest"));
         Task<KeyClaim> late = cluster.Leader.ClaimAsync("a", new("late"));
-        await delay.Arrived.Task.WaitAsync(Canceled);
+        await delay.Arrived.Task.WaitAsync(TestToken);
         KeyClaim newest = await cluster.Leader.ClaimAsync("a", new("newest"));
 
         // The request's age omits this time in transit.
         cluster.Clock.Advance(TimeSpan.FromMilliseconds(100));
         delay.Released.SetResult();
-        await delay.Handled.Task.WaitAsync(Canceled);
+        await delay.Handled.Task.WaitAsync(TestToken);
 
         Assert.Equal(
             [KeyClaimEndReason.Replaced, KeyClaimEndReason.Replaced, null],
@@ -111,8 +111,8 @@ public sealed class ClaimEndTests : IDisposable
         string tags = $"{ClusterTelemetry.Node}={cluster.Leader.Name}, {ClusterTelemetry.ClaimName}=Counted";
 
         foreach (string key in (string[])["a", "a", "b"])
-            await claims.ClaimAsync(key, new(), Canceled);
-        await (await claims.ClaimAsync("c", new(), Canceled)).DisposeAsync();
+            await claims.ClaimAsync(key, new(), TestToken);
+        await (await claims.ClaimAsync("c", new(), TestToken)).DisposeAsync();
         active.Observe();
 
         Assert.Equal(2, Assert.Single(active.Taken, each => each.Tags == tags).Value);
@@ -173,9 +173,9 @@ public sealed class ClaimEndTests : IDisposable
         KeyClaim[] claims = await Task.WhenAll(Enumerable.Range(0, 40).Select(number => node.ClaimAsync($"{number}", new("a"))));
         DateTimeOffset start = cluster.Clock.GetUtcNow();
 
-        Assert.True((await Control(cluster).DrainNodeAsync(node.Name, Canceled)).IsSuccess);
+        Assert.True((await Control(cluster).DrainNodeAsync(node.Name, TestToken)).IsSuccess);
         await cluster.RunUntilAsync(() => claims.Count(claim => claim.Lost.IsCancellationRequested) >= 4);
-        Assert.True((await Control(cluster).ResumeNodeAsync(node.Name, Canceled)).IsSuccess);
+        Assert.True((await Control(cluster).ResumeNodeAsync(node.Name, TestToken)).IsSuccess);
 
         Assert.All(claims, claim => Assert.True(claim.EndReason is null or KeyClaimEndReason.NodeDrained));
         Assert.InRange(
@@ -188,7 +188,7 @@ public sealed class ClaimEndTests : IDisposable
     {
         await using TestCluster cluster = await StartAsync(options => options.ClaimDrainRate = 1);
         KeyClaim existing = await cluster.Nodes[2].ClaimAsync("a", new("a"));
-        Assert.True((await Control(cluster).DrainNodeAsync(cluster.Nodes[1].Name, Canceled)).IsSuccess);
+        Assert.True((await Control(cluster).DrainNodeAsync(cluster.Nodes[1].Name, TestToken)).IsSuccess);
 
         KeyClaim refused = await cluster.Nodes[1].ClaimAsync("a", new("refused"));
 
@@ -204,7 +204,7 @@ public sealed class ClaimEndTests : IDisposable
         TestNode node = cluster.Nodes[1];
         KeyClaim claim = await node.ClaimAsync("a", new("a"));
 
-        Assert.True((await Control(cluster).DrainNodeAsync(node.Name, Canceled)).IsSuccess);
+        Assert.True((await Control(cluster).DrainNodeAsync(node.Name, TestToken)).IsSuccess);
         await cluster.RunUntilAsync(() => Warnings("CATGA7932").Length > 0);
 
         Assert.Null(claim.EndReason);
@@ -217,7 +217,7 @@ public sealed class ClaimEndTests : IDisposable
     private static IClusterControl Control(TestCluster cluster) => cluster.Leader.Services.GetRequiredService<IClusterControl>();
 
     private static async Task<HealthStatus> CheckAsync(TestNode node) =>
-        (await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == "catga-claims", Canceled))
+        (await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == "catga-claims", TestToken))
         .Entries["catga-claims"].Status;
 
     private Task<TestCluster> StartAsync(Action<KeyedTaskOptions> configure) => Chargers.StartAsync(configure: services =>

@@ -12,14 +12,14 @@ public sealed class ClaimLockBatcherTests
 
     public ClaimLockBatcherTests() => _locks = new(_leader, TimeSpan.FromSeconds(5), new FakeTimeProvider());
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Claims_that_wait_at_the_same_time_share_requests_to_the_leader()
     {
         string[] keys = [.. Enumerable.Range(0, KeyedTaskCoordinator.MaxLocksPerAcquire + 2).Select(index => $"device-{index}")];
 
-        Task[] claims = [.. keys.Select(key => _locks.TryTakeAsync(key, Canceled))];
+        Task[] claims = [.. keys.Select(key => _locks.TryTakeAsync(key, TestToken))];
         _leader.FirstResponse.SetResult();
         await Task.WhenAll(claims);
 
@@ -30,7 +30,7 @@ public sealed class ClaimLockBatcherTests
     [Fact]
     public async Task A_failed_request_does_not_fail_the_claims_that_wait_behind_it()
     {
-        (Task first, Task second) = (_locks.TryTakeAsync("a", Canceled), _locks.TryTakeAsync("b", Canceled));
+        (Task first, Task second) = (_locks.TryTakeAsync("a", TestToken), _locks.TryTakeAsync("b", TestToken));
 
         _leader.FirstResponse.SetException(new IOException());
 
@@ -42,7 +42,7 @@ public sealed class ClaimLockBatcherTests
     public async Task The_lock_of_a_claim_that_is_canceled_while_it_waits_is_not_requested()
     {
         using CancellationTokenSource leaving = new();
-        Task[] claims = [_locks.TryTakeAsync("a", Canceled), _locks.TryTakeAsync("b", leaving.Token), _locks.TryTakeAsync("c", Canceled)];
+        Task[] claims = [_locks.TryTakeAsync("a", TestToken), _locks.TryTakeAsync("b", leaving.Token), _locks.TryTakeAsync("c", TestToken)];
 
         await leaving.CancelAsync();
         _leader.FirstResponse.SetResult();

@@ -9,7 +9,7 @@ namespace Catga.Cluster.Tests.Owners;
 
 public sealed class ClaimTests
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(1)]
@@ -26,9 +26,9 @@ public sealed class ClaimTests
         foreach (TestNode node in cluster.Nodes)
         {
             HandlingTrace trace = node.Services.GetRequiredService<HandlingNodes>().Watch();
-            Assert.Equal("first", (await node.SendAsync(new Unlock("a/1"), Canceled)).Value);
+            Assert.Equal("first", (await node.SendAsync(new Unlock("a/1"), TestToken)).Value);
             Assert.Equal(cluster.Nodes[^1].Name, trace.NodeId);
-            Assert.Equal("second", (await node.SendAsync(new Unlock("A/1"), Canceled)).Value);
+            Assert.Equal("second", (await node.SendAsync(new Unlock("A/1"), TestToken)).Value);
         }
 
         Assert.Equal(Enumerable.Repeat("ada", nodes), first.Users);
@@ -39,14 +39,14 @@ public sealed class ClaimTests
     {
         await using TestCluster cluster = await Chargers.StartAsync();
         TestNode sender = cluster.Nodes[1];
-        CatgaError? before = (await sender.SendAsync(new Unlock("a"), Canceled)).Error;
+        CatgaError? before = (await sender.SendAsync(new Unlock("a"), TestToken)).Error;
         KeyClaim claim = await cluster.Nodes[2].ClaimAsync("a", new("charger"));
-        Assert.True((await sender.SendAsync(new Unlock("a"), Canceled)).IsSuccess);
+        Assert.True((await sender.SendAsync(new Unlock("a"), TestToken)).IsSuccess);
 
         await claim.DisposeAsync();
 
         Assert.Equal(new(ClusterErrorCodes.NoOwner, "No node has claimed the key 'a' of Charger. The handler did not run."), before);
-        Assert.Equal(before, (await sender.SendAsync(new Unlock("a"), Canceled)).Error);
+        Assert.Equal(before, (await sender.SendAsync(new Unlock("a"), TestToken)).Error);
         Assert.True(claim.Lost.IsCancellationRequested);
     }
 
@@ -58,8 +58,8 @@ public sealed class ClaimTests
         await using TestCluster cluster = await Chargers.StartAsync();
         Charger silent = new("old", (_, token) => new TaskCompletionSource<CatgaResult<string>>().Task.WaitAsync(token));
         KeyClaim older = await cluster.Nodes[1].ClaimAsync("a", silent);
-        Task<CatgaResult<string>> hanging = cluster.Leader.SendAsync(new Unlock("a"), Canceled);
-        await silent.Reached.Task.WaitAsync(Canceled);
+        Task<CatgaResult<string>> hanging = cluster.Leader.SendAsync(new Unlock("a"), TestToken);
+        await silent.Reached.Task.WaitAsync(TestToken);
 
         Charger reconnected = new("new");
         KeyClaim newer = await cluster.Nodes[newNode].ClaimAsync("a", reconnected);
@@ -68,7 +68,7 @@ public sealed class ClaimTests
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await hanging).Error?.Code);
         Assert.Empty(reconnected.Users);
-        Assert.Equal("new", (await cluster.Leader.SendAsync(new Unlock("a"), Canceled)).Value);
+        Assert.Equal("new", (await cluster.Leader.SendAsync(new Unlock("a"), TestToken)).Value);
         Assert.True(newer.FencingToken > older.FencingToken);
     }
 
@@ -83,15 +83,15 @@ public sealed class ClaimTests
             return await Charger.CountAsync(mediator);
         });
         await cluster.Nodes[1].ClaimAsync("a", stubborn);
-        Task<CatgaResult<string>> late = cluster.Nodes[2].SendAsync(new Unlock("a"), Canceled);
-        await stubborn.Reached.Task.WaitAsync(Canceled);
+        Task<CatgaResult<string>> late = cluster.Nodes[2].SendAsync(new Unlock("a"), TestToken);
+        await stubborn.Reached.Task.WaitAsync(TestToken);
 
         await cluster.Nodes[2].ClaimAsync("a", new("new", (mediator, _) => Charger.CountAsync(mediator)));
         moved.SetResult();
 
         Assert.Equal(CatgaErrorCodes.Fenced, (await late).Error?.Code);
         Assert.Contains("the claim of Charger no longer owns the key 'a'", (await late).Error?.Message);
-        Assert.Equal("1", (await cluster.Nodes[1].SendAsync(new Unlock("a"), Canceled)).Value);
+        Assert.Equal("1", (await cluster.Nodes[1].SendAsync(new Unlock("a"), TestToken)).Value);
     }
 
     [Fact]
@@ -103,14 +103,14 @@ public sealed class ClaimTests
         await cluster.Nodes[2].ClaimAsync("b", new("b", (mediator, _) => Charger.CountAsync(mediator)));
         using (claim.BeginFencedScope())
         {
-            Assert.Equal("1", (await node.SendAsync(new Unlock("b"), Canceled)).Value);
+            Assert.Equal("1", (await node.SendAsync(new Unlock("b"), TestToken)).Value);
             await node.ClaimAsync("a", new("newer"));
 
-            Assert.Equal(CatgaErrorCodes.Fenced, (await node.SendAsync(new CountQuote(Guid.NewGuid()), Canceled)).Error?.Code);
-            Assert.Equal(CatgaErrorCodes.Fenced, (await node.SendAsync(new Unlock("b"), Canceled)).Error?.Code);
+            Assert.Equal(CatgaErrorCodes.Fenced, (await node.SendAsync(new CountQuote(Guid.NewGuid()), TestToken)).Error?.Code);
+            Assert.Equal(CatgaErrorCodes.Fenced, (await node.SendAsync(new Unlock("b"), TestToken)).Error?.Code);
         }
 
-        Assert.Equal(2, (await node.SendAsync(new CountQuote(Guid.NewGuid()), Canceled)).Value);
+        Assert.Equal(2, (await node.SendAsync(new CountQuote(Guid.NewGuid()), TestToken)).Value);
     }
 
     [Fact]
@@ -122,8 +122,8 @@ public sealed class ClaimTests
         Charger busy = new("busy", async (mediator, token) =>
             (await reply.Task.WaitAsync(token)).IsSuccess ? await Charger.CountAsync(mediator) : "");
         (KeyClaim claim, KeyClaim idle) = (await owner.ClaimAsync("a", busy), await owner.ClaimAsync("b", new("idle")));
-        Task<CatgaResult<string>> running = cluster.Nodes[1].SendAsync(new Unlock("a"), Canceled);
-        await busy.Reached.Task.WaitAsync(Canceled);
+        Task<CatgaResult<string>> running = cluster.Nodes[1].SendAsync(new Unlock("a"), TestToken);
+        await busy.Reached.Task.WaitAsync(TestToken);
 
         Task stopping = cluster.StopAsync(owner);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new TaskCompletionSource().Task.WaitAsync(idle.Lost));
@@ -145,7 +145,7 @@ public sealed class ClaimTests
         KeyClaim claim = await cluster.Nodes[2].ClaimAsync("a", first);
         cluster.KillOwnerBeforeReplyTo<Unlock>();
 
-        Task<CatgaResult<string>> lost = sender.SendAsync(new Unlock("a"), Canceled);
+        Task<CatgaResult<string>> lost = sender.SendAsync(new Unlock("a"), TestToken);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new TaskCompletionSource().Task.WaitAsync(claim.Lost));
         await next.ClaimAsync("a", second);
 
@@ -162,7 +162,7 @@ public sealed class ClaimTests
         Unlock command = new("a", Guid.NewGuid());
 
         foreach (TestNode node in cluster.Nodes)
-            Assert.Equal("a", (await node.SendAsync(command, Canceled)).Value);
+            Assert.Equal("a", (await node.SendAsync(command, TestToken)).Value);
 
         Assert.Single(charger.Users);
     }
@@ -176,7 +176,7 @@ public sealed class ClaimTests
         await cluster.Nodes[1].ClaimAsync(
             "a", new("a", async (mediator, token) => ++depth < 3 ? await mediator.SendAsync(new Unlock("a"), token) : "innermost"));
 
-        Assert.Equal("innermost", (await cluster.Nodes[2].SendAsync(new Unlock("a"), Canceled)).Value);
+        Assert.Equal("innermost", (await cluster.Nodes[2].SendAsync(new Unlock("a"), TestToken)).Value);
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class ClaimTests
         await cluster.Nodes[1].ClaimAsync("a", new("a", (_, _) => throw new IOException("The socket is closed.")));
 
         foreach (TestNode node in cluster.Nodes)
-            Assert.Equal(CatgaErrorCodes.HandlerFailed, (await node.SendAsync(new Unlock("a"), Canceled)).Error?.Code);
+            Assert.Equal(CatgaErrorCodes.HandlerFailed, (await node.SendAsync(new Unlock("a"), TestToken)).Error?.Code);
     }
 
     [Theory]
@@ -198,7 +198,7 @@ public sealed class ClaimTests
         await using TestCluster cluster = await Chargers.StartAsync(nodes: 1);
         string? key = length < 0 ? null : new('k', length);
 
-        CatgaError? error = (await cluster.Leader.SendAsync(new Unlock(key), Canceled)).Error;
+        CatgaError? error = (await cluster.Leader.SendAsync(new Unlock(key), TestToken)).Error;
 
         Assert.Equal(CatgaErrorCodes.Invalid, error?.Code);
         Assert.Contains("its ChargerId is not a valid key", error?.Message);

@@ -17,7 +17,7 @@ public sealed class FenceWriterTests : IDisposable
 
     public FenceWriterTests() => _writer = new(_store, _slots, RemovalTimeout, _clock);
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _slots.Dispose();
 
@@ -26,7 +26,7 @@ public sealed class FenceWriterTests : IDisposable
     {
         _slots.Release();
 
-        Assert.Null(await RaiseAsync("a", Canceled).InTimeAsync());
+        Assert.Null(await RaiseAsync("a", TestToken).InTimeAsync());
 
         Assert.Equal([1], _store.Calls);
     }
@@ -34,7 +34,7 @@ public sealed class FenceWriterTests : IDisposable
     [Fact]
     public async Task Fences_that_wait_at_the_same_time_share_calls()
     {
-        Task[] raising = [.. Enumerable.Range(0, FenceWriter.MaxPerBatch + 2).Select(key => RaiseAsync($"{key}", Canceled))];
+        Task[] raising = [.. Enumerable.Range(0, FenceWriter.MaxPerBatch + 2).Select(key => RaiseAsync($"{key}", TestToken))];
 
         _slots.Release();
         await Task.WhenAll(raising).InTimeAsync();
@@ -45,12 +45,12 @@ public sealed class FenceWriterTests : IDisposable
     [Fact]
     public async Task A_locked_fence_delays_neither_its_batch_nor_the_next_one()
     {
-        (Task<CatgaError?> locked, Task<CatgaError?> free) = (RaiseAsync(ScriptedFences.Locked, Canceled), RaiseAsync("a", Canceled));
+        (Task<CatgaError?> locked, Task<CatgaError?> free) = (RaiseAsync(ScriptedFences.Locked, TestToken), RaiseAsync("a", TestToken));
 
         _slots.Release(2);
 
         Assert.Null(await free.InTimeAsync());
-        Assert.Null(await RaiseAsync("b", Canceled).InTimeAsync());
+        Assert.Null(await RaiseAsync("b", TestToken).InTimeAsync());
         Assert.False(locked.IsCompleted);
         _store.Unlocked.SetResult();
         Assert.Null(await locked.InTimeAsync());
@@ -62,7 +62,7 @@ public sealed class FenceWriterTests : IDisposable
         using CancellationTokenSource leaving = new();
         TaskCompletionSource response = new();
         _store.BeforeBatch = (_, token) => response.Task.WaitAsync(token);
-        (Task canceled, Task<CatgaError?> other) = (RaiseAsync("a", leaving.Token), RaiseAsync("b", Canceled));
+        (Task canceled, Task<CatgaError?> other) = (RaiseAsync("a", leaving.Token), RaiseAsync("b", TestToken));
         _slots.Release();
         await Poll.UntilAsync("the batch has begun", () => !_store.Calls.IsEmpty);
 
@@ -86,7 +86,7 @@ public sealed class FenceWriterTests : IDisposable
         await leaving.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled.InTimeAsync());
-        Assert.Null(await RaiseAsync("c", Canceled).InTimeAsync());
+        Assert.Null(await RaiseAsync("c", TestToken).InTimeAsync());
     }
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class ManyClaimsTests
 
     private readonly Requests _requests = new();
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false)]
@@ -31,13 +31,13 @@ public sealed class ManyClaimsTests
         await using Node node = StartLeader();
         IBatchedLockClient locks = node.Services.GetRequiredService<IBatchedLockClient>();
         ClaimLockBatcher batcher = new(locks, TimeToLive, node.Clock);
-        DistributedLock held = (await batcher.TryTakeAsync(Keys[^1], Canceled).InTimeAsync())!;
-        Task<CatgaResult<KeyHolder>>[] lookups = [.. Keys.Select(key => batcher.FindWantedAsync(key, Canceled))];
+        DistributedLock held = (await batcher.TryTakeAsync(Keys[^1], TestToken).InTimeAsync())!;
+        Task<CatgaResult<KeyHolder>>[] lookups = [.. Keys.Select(key => batcher.FindWantedAsync(key, TestToken))];
         await Poll.UntilAsync("the first lookup has arrived", () => _requests.Count<FindHolder>() > 0);
 
         node.Clock.Advance(TimeToLive * 0.3);
         Assert.True(held.IsOverdue);
-        await locks.RenewAsync(prefix: "", Canceled).InTimeAsync();
+        await locks.RenewAsync(prefix: "", TestToken).InTimeAsync();
 
         Assert.False(held.IsOverdue);
         Assert.Equal((1, 0), (_requests.Count<FindHolder>(), _requests.Count<FindHolders>()));
@@ -52,7 +52,7 @@ public sealed class ManyClaimsTests
     {
         await using Node node = StartLeader();
         DistributedLock?[] held = await node.Services.GetRequiredService<IBatchedLockClient>()
-            .TryTakeAsync([.. Enumerable.Range(0, 2_500).Select(index => $"{index}")], Canceled);
+            .TryTakeAsync([.. Enumerable.Range(0, 2_500).Select(index => $"{index}")], TestToken);
         node.Clock.Advance(TimeToLive / 2);
         List<int> sizes = [];
 
@@ -82,7 +82,7 @@ public sealed class ManyClaimsTests
         Task<bool?>[] asking = [.. Keys.Select(key => yields.AskAsync(
             cluster.Nodes[1].Name,
             () => new(ClaimsOfNode.LockOf(nameof(Charger), key), Guid.NewGuid(), TimeSpan.FromHours(key == Keys[^1] ? 1 : 0)),
-            Canceled))];
+            TestToken))];
         _requests.Gate.SetResult();
 
         Assert.Equal(Keys.Select(key => (bool?)(key != Keys[^1])), await Task.WhenAll(asking).InTimeAsync());
@@ -109,7 +109,7 @@ public sealed class ManyClaimsTests
             throw new IOException("One of the keys is refused.");
         };
 
-        Task<KeyClaim[]> claiming = Task.WhenAll(Keys.Select(key => host.ClaimAsync(nameof(Charger), key, new Charger(key), Canceled)));
+        Task<KeyClaim[]> claiming = Task.WhenAll(Keys.Select(key => host.ClaimAsync(nameof(Charger), key, new Charger(key), TestToken)));
         foreach ((int failures, TaskCompletionSource attempt) in attempts.Index())
         {
             await Poll.UntilAsync(
@@ -129,18 +129,18 @@ public sealed class ManyClaimsTests
     {
         await using TestCluster cluster = await Chargers.StartAsync();
         IKeyFences fences = cluster.Followers[0].Services.GetRequiredService<IKeyFences>();
-        await fences.TryRaiseAllAsync([Fence("older", 1), Fence("newer", 9)], Canceled);
+        await fences.TryRaiseAllAsync([Fence("older", 1), Fence("newer", 9)], TestToken);
         KeyFence[] all = [Fence("older", 5), Fence("newer", 5), Fence("new", 6)];
 
-        Assert.Equal((bool[])[true, false, true], await fences.TryRaiseAllAsync(all, Canceled));
+        Assert.Equal((bool[])[true, false, true], await fences.TryRaiseAllAsync(all, TestToken));
         Assert.Equal((bool[])[false, false, false], await AcceptsFirstTokenAsync());
-        Assert.Equal((bool[])[true, true, true], await fences.TryRemoveAllAsync(all, Canceled));
+        Assert.Equal((bool[])[true, true, true], await fences.TryRemoveAllAsync(all, TestToken));
         Assert.Equal((bool[])[true, false, true], await AcceptsFirstTokenAsync());
 
         static KeyFence Fence(string key, long token) => new("task", key, token);
 
         Task<bool[]> AcceptsFirstTokenAsync() =>
-            Task.WhenAll(all.Select(async fence => await fences.RaiseAsync(fence with { Token = 1 }, Canceled) is null));
+            Task.WhenAll(all.Select(async fence => await fences.RaiseAsync(fence with { Token = 1 }, TestToken) is null));
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class ManyClaimsTests
         await using TestCluster cluster = await Chargers.StartAsync(configure: services => Watch<ChangeKeyFences, bool[]>(services));
         IKeyFences fences = cluster.Followers[0].Services.GetRequiredService<IKeyFences>();
 
-        Assert.Equal((bool[])[false, false], await fences.TryRaiseAllAsync([new("task", "a", 1), new("task", "b", 1)], Canceled));
+        Assert.Equal((bool[])[false, false], await fences.TryRaiseAllAsync([new("task", "a", 1), new("task", "b", 1)], TestToken));
     }
 
     private static Task<KeyClaim[]> ClaimAllAsync(TestNode node, string[] keys) =>

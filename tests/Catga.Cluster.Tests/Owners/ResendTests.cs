@@ -11,7 +11,7 @@ public sealed class ResendTests
 {
     private readonly Unlock _command = new("a", Guid.NewGuid());
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private CommandContext FromFile => new() { CommandId = _command.MessageId, Origin = "file", Timeout = TimeSpan.FromMinutes(1) };
 
@@ -24,8 +24,8 @@ public sealed class ResendTests
         TestNode home = cluster.Nodes[^1];
         Charger silent = Silent();
         await home.ClaimAsync("a", silent);
-        Task<CatgaResult<string>> interrupted = cluster.Leader.SendAsync(_command, Canceled);
-        await silent.Reached.Task.WaitAsync(Canceled);
+        Task<CatgaResult<string>> interrupted = cluster.Leader.SendAsync(_command, TestToken);
+        await silent.Reached.Task.WaitAsync(TestToken);
         await cluster.Leader.ClaimAsync("a", new("away"));
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await interrupted).Error?.Code);
 
@@ -33,7 +33,7 @@ public sealed class ResendTests
         await home.ClaimAsync("a", returned);
 
         foreach (TestNode node in cluster.Nodes)
-            Assert.Equal("returned", (await node.SendAsync(_command, Canceled)).Value);
+            Assert.Equal("returned", (await node.SendAsync(_command, TestToken)).Value);
         Assert.Single(returned.Users);
     }
 
@@ -50,8 +50,8 @@ public sealed class ResendTests
         Charger charger = new("a", (_, _) => Task.FromResult<CatgaResult<string>>(new CatgaError(code, "It has failed.")));
         await cluster.Nodes[1].ClaimAsync("a", charger);
 
-        Assert.Equal(code, (await cluster.Nodes[0].SendAsync(_command, Canceled)).Error?.Code);
-        Assert.Equal(code, (await cluster.Nodes[2].SendAsync(_command, Canceled)).Error?.Code);
+        Assert.Equal(code, (await cluster.Nodes[0].SendAsync(_command, TestToken)).Error?.Code);
+        Assert.Equal(code, (await cluster.Nodes[2].SendAsync(_command, TestToken)).Error?.Code);
 
         Assert.Equal(runs, charger.Users.Count);
     }
@@ -61,11 +61,11 @@ public sealed class ResendTests
     {
         await using TestCluster cluster = await Chargers.StartAsync();
         await cluster.Nodes[1].ClaimAsync("a", Broken());
-        Assert.Equal(CatgaErrorCodes.HandlerFailed, (await cluster.Leader.SendAsync(_command, Canceled)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.HandlerFailed, (await cluster.Leader.SendAsync(_command, TestToken)).Error?.Code);
 
         await cluster.Nodes[1].ClaimAsync("a", new("new"));
 
-        Assert.Equal("new", (await cluster.Leader.SendAsync(_command, Canceled)).Value);
+        Assert.Equal("new", (await cluster.Leader.SendAsync(_command, TestToken)).Value);
     }
 
     [Theory]
@@ -84,8 +84,8 @@ public sealed class ResendTests
             throw new IOException("The socket is closed.");
         });
         KeyClaim claim = await cluster.Leader.ClaimAsync("a", leaving);
-        Task<CatgaResult<string>> interrupted = cluster.Followers[0].SendAsync(_command, Canceled);
-        await leaving.Reached.Task.WaitAsync(Canceled);
+        Task<CatgaResult<string>> interrupted = cluster.Followers[0].SendAsync(_command, TestToken);
+        await leaving.Reached.Task.WaitAsync(TestToken);
 
         await claim.DisposeAsync();
 
@@ -94,7 +94,7 @@ public sealed class ResendTests
         else
             Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await interrupted).Error?.Code);
         await cluster.Leader.ClaimAsync("a", new("returned"));
-        Assert.Equal("returned", (await cluster.Followers[0].SendAsync(_command, Canceled)).Value);
+        Assert.Equal("returned", (await cluster.Followers[0].SendAsync(_command, TestToken)).Value);
     }
 
     [Fact]
@@ -108,13 +108,13 @@ public sealed class ResendTests
             return await Charger.CountAsync(mediator);
         });
         await cluster.Nodes[1].ClaimAsync("a", stubborn);
-        Task<CatgaResult<string>> late = cluster.Leader.SendAsync(_command, Canceled);
-        await stubborn.Reached.Task.WaitAsync(Canceled);
+        Task<CatgaResult<string>> late = cluster.Leader.SendAsync(_command, TestToken);
+        await stubborn.Reached.Task.WaitAsync(TestToken);
         await cluster.Nodes[1].ClaimAsync("a", new("new", (mediator, _) => Charger.CountAsync(mediator)));
         moved.SetResult();
         Assert.Equal(CatgaErrorCodes.Fenced, (await late).Error?.Code);
 
-        Assert.Equal("1", (await cluster.Leader.SendAsync(_command, Canceled)).Value);
+        Assert.Equal("1", (await cluster.Leader.SendAsync(_command, TestToken)).Value);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class ResendTests
         Probe probe = new("a", Guid.NewGuid());
 
         foreach (int expected in (int[])[1, 2, 2])
-            Assert.Equal(new Reading(expected), (await cluster.Leader.SendAsync(probe, Canceled)).Value);
+            Assert.Equal(new Reading(expected), (await cluster.Leader.SendAsync(probe, TestToken)).Value);
     }
 
     [Fact]
@@ -136,11 +136,11 @@ public sealed class ResendTests
     {
         await using TestCluster cluster = await Chargers.StartAsync();
         ICommandReceiver receiver = cluster.Nodes[1].Services.GetRequiredService<ICommandReceiver>();
-        Assert.Equal(ClusterErrorCodes.NoOwner, (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Error?.Code);
+        Assert.Equal(ClusterErrorCodes.NoOwner, (await receiver.ReceiveAsync(_command, FromFile, TestToken)).Error?.Code);
 
         await cluster.Nodes[2].ClaimAsync("a", new("connected"));
 
-        Assert.Equal("connected", (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Value);
+        Assert.Equal("connected", (await receiver.ReceiveAsync(_command, FromFile, TestToken)).Value);
     }
 
     [Fact]
@@ -149,11 +149,11 @@ public sealed class ResendTests
         await using TestCluster cluster = await Chargers.StartAsync();
         ICommandReceiver receiver = cluster.Nodes[1].Services.GetRequiredService<ICommandReceiver>();
         await cluster.Nodes[2].ClaimAsync("a", Broken());
-        Assert.Equal(CatgaErrorCodes.HandlerFailed, (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.HandlerFailed, (await receiver.ReceiveAsync(_command, FromFile, TestToken)).Error?.Code);
 
         await cluster.Nodes[2].ClaimAsync("a", new("new"));
 
-        Assert.Equal("new", (await receiver.ReceiveAsync(_command, FromFile, Canceled)).Value);
+        Assert.Equal("new", (await receiver.ReceiveAsync(_command, FromFile, TestToken)).Value);
     }
 
     [Fact]
@@ -164,23 +164,23 @@ public sealed class ResendTests
         await cluster.Leader.ClaimAsync("a", charger);
         await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
         IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
-        Guid id = (await jobs.EnqueueAsync(_command, cancellationToken: Canceled)).GetValueOrThrow();
+        Guid id = (await jobs.EnqueueAsync(_command, cancellationToken: TestToken)).GetValueOrThrow();
 
         // Three attempts without a response would mark the command as one that crashes its process.
         const int Interruptions = 4;
         for (int attempt = 1; attempt <= Interruptions; attempt++)
         {
-            await charger.Reached.Task.WaitAsync(Canceled);
+            await charger.Reached.Task.WaitAsync(TestToken);
             await cluster.Leader.ClaimAsync("a", charger = attempt < Interruptions ? Silent() : new("working"));
             JobRun waiting = await EndOfAttemptAsync(attempt);
             Assert.Equal((JobRunState.Waiting, attempt), (waiting.State, waiting.Failures));
-            Assert.Equal(1, (await jobs.RetryRunsAsync(new() { IsRetried = true }, Canceled)).Value);
+            Assert.Equal(1, (await jobs.RetryRunsAsync(new() { IsRetried = true }, TestToken)).Value);
         }
 
         Assert.Equal(JobRunState.Succeeded, (await EndOfAttemptAsync(Interruptions + 1)).State);
 
         Task<JobRun> EndOfAttemptAsync(int attempt) => Poll.UntilAsync($"attempt {attempt} has ended", async () =>
-            (await jobs.FindRunAsync(id, Canceled)).Value is { State: not JobRunState.Running } run && run.Starts == attempt
+            (await jobs.FindRunAsync(id, TestToken)).Value is { State: not JobRunState.Running } run && run.Starts == attempt
                 ? run
                 : null);
     }

@@ -22,7 +22,7 @@ public sealed class StatefulTaskTests : IDisposable
     private Func<Account, Task> _onStop = static _ => Task.CompletedTask;
     private string? _warningAsError;
 
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _log.Dispose();
 
@@ -33,10 +33,10 @@ public sealed class StatefulTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync();
         (TestNode owner, TestNode other) = Find(cluster);
 
-        Task<CatgaResult<string>> early = owner.SendAsync(new ReadAccount(Key), Canceled);
+        Task<CatgaResult<string>> early = owner.SendAsync(new ReadAccount(Key), TestToken);
         await cluster.RunUntilAsync(() => early.IsCompleted && _log.Lines.Any(IsSlowLoad), TimeSpan.FromMilliseconds(500));
-        HealthReport health = await owner.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Canceled);
-        Task<CatgaResult<string>> waiting = other.SendAsync(new ReadAccount(Key), Canceled);
+        HealthReport health = await owner.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken);
+        Task<CatgaResult<string>> waiting = other.SendAsync(new ReadAccount(Key), TestToken);
         _gate.SetResult();
 
         Assert.Equal(ClusterErrorCodes.NoOwner, (await early).Error?.Code);
@@ -63,7 +63,7 @@ public sealed class StatefulTaskTests : IDisposable
 
         await cluster.RunUntilAsync(() => _accounts.Any(account => account.HasRun), TimeSpan.FromSeconds(10));
 
-        Assert.Equal($"loaded on {other.Name}", (await owner.SendAsync(new ReadAccount(Key), Canceled)).Value);
+        Assert.Equal($"loaded on {other.Name}", (await owner.SendAsync(new ReadAccount(Key), TestToken)).Value);
         Assert.Equal(other.Name, Assert.Single(_accounts, account => account.HasRun).Node);
     }
 
@@ -80,9 +80,9 @@ public sealed class StatefulTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync();
         (TestNode owner, TestNode other) = Find(cluster);
 
-        (await other.Control().DrainNodeAsync(owner.Name, Canceled)).GetValueOrThrow();
+        (await other.Control().DrainNodeAsync(owner.Name, TestToken)).GetValueOrThrow();
 
-        Assert.Equal($"loaded on {other.Name}", (await owner.SendAsync(new ReadAccount(Key), Canceled)).Value);
+        Assert.Equal($"loaded on {other.Name}", (await owner.SendAsync(new ReadAccount(Key), TestToken)).Value);
         Assert.False(_accounts.First().HasRun);
     }
 
@@ -122,7 +122,7 @@ public sealed class StatefulTaskTests : IDisposable
         await cluster.SpreadKeysAsync<Account>();
         (TestNode owner, TestNode other) = Find(cluster);
 
-        Task draining = other.Control().DrainNodeAsync(owner.Name, Canceled).AsTask();
+        Task draining = other.Control().DrainNodeAsync(owner.Name, TestToken).AsTask();
         await cluster.RunUntilAsync(() => draining.IsCompleted && sending is { IsCompleted: true });
 
         string report = isError
@@ -140,7 +140,7 @@ public sealed class StatefulTaskTests : IDisposable
         await using TestCluster cluster = await StartAsync();
         await cluster.SpreadKeysAsync<Account>();
         (TestNode owner, TestNode other) = Find(cluster);
-        (await other.Control().DrainNodeAsync(owner.Name, Canceled)).GetValueOrThrow();
+        (await other.Control().DrainNodeAsync(owner.Name, TestToken)).GetValueOrThrow();
         await cluster.SpreadKeysAsync<Account>();
 
         _gate.SetResult();
@@ -205,7 +205,7 @@ public sealed class StatefulTaskTests : IDisposable
                 })
                 .AddHealthChecks(),
             nodes: 2,
-            Canceled);
+            TestToken);
         await cluster.RunUntilAsync(() => !_accounts.IsEmpty);
         return cluster;
     }

@@ -8,7 +8,7 @@ namespace Catga.Cluster.Tests.Owners;
 
 public sealed class TaskOwnerTests
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(true)]
@@ -32,12 +32,12 @@ public sealed class TaskOwnerTests
     {
         await using TestCluster cluster = await Chargers.StartAsync();
         TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
-        Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
+        Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", TestToken)).IsSuccess);
 
-        Task<CatgaResult<string>> refused = owner.SendAsync(new ReadMeter("north"), Canceled);
+        Task<CatgaResult<string>> refused = owner.SendAsync(new ReadMeter("north"), TestToken);
         await cluster.RunUntilAsync(() => refused.IsCompleted);
-        Task<CatgaResult<string>> waiting = cluster.Nodes.First(node => node != owner).SendAsync(new ReadMeter("north"), Canceled);
-        Assert.True((await owner.Control().ResumeKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
+        Task<CatgaResult<string>> waiting = cluster.Nodes.First(node => node != owner).SendAsync(new ReadMeter("north"), TestToken);
+        Assert.True((await owner.Control().ResumeKeyAsync(nameof(Meter), "north", TestToken)).IsSuccess);
 
         Assert.Equal(ClusterErrorCodes.NoOwner, (await refused).Error?.Code);
         Assert.Equal($"north on {owner.Name}", (await waiting).Value);
@@ -53,18 +53,18 @@ public sealed class TaskOwnerTests
             .Configure<KeyedTaskOptions>(options => options.RejectsCommandsWhilePaused = rejects)
             .AddLogging(logging => logging.AddProvider(log)));
         TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
-        Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
+        Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", TestToken)).IsSuccess);
 
         // A waiting command is sent on the owner, because another node's last attempt could be in transit at the deadline.
         TestNode sender = rejects ? cluster.Nodes.First(node => node != owner) : owner;
         long start = cluster.Clock.GetTimestamp();
-        Task<CatgaResult<string>> refused = sender.SendAsync(new ReadMeter("north"), Canceled);
+        Task<CatgaResult<string>> refused = sender.SendAsync(new ReadMeter("north"), TestToken);
         await cluster.RunUntilAsync(() => refused.IsCompleted);
 
         Assert.Equal(rejects, cluster.Clock.GetElapsedTime(start) < TimeSpan.FromSeconds(10));
         Assert.Equal(ClusterErrors.NoOwner("An operator has paused the key 'north' of Meter."), (await refused).Error);
         Assert.Equal(!rejects, log.Lines.Any(line => line.Contains("CATGA7940", StringComparison.Ordinal)));
-        Assert.True((await owner.Control().ResumeKeyAsync(nameof(Meter), "north", Canceled)).IsSuccess);
+        Assert.True((await owner.Control().ResumeKeyAsync(nameof(Meter), "north", TestToken)).IsSuccess);
         await AssertOwnerAsync(cluster, owner);
     }
 
@@ -73,7 +73,7 @@ public sealed class TaskOwnerTests
     {
         await using TestCluster cluster = await Chargers.StartAsync();
 
-        CatgaError? error = (await cluster.Nodes[1].SendAsync(new ReadMeter("west"), Canceled)).Error;
+        CatgaError? error = (await cluster.Nodes[1].SendAsync(new ReadMeter("west"), TestToken)).Error;
 
         Assert.Equal(ClusterErrorCodes.NoOwner, error?.Code);
         Assert.StartsWith("No node runs the key 'west' of Meter, and AddSingletonTasks does not list it.", error?.Message);
@@ -82,6 +82,6 @@ public sealed class TaskOwnerTests
     private static async Task AssertOwnerAsync(TestCluster cluster, TestNode owner)
     {
         foreach (TestNode node in cluster.Nodes)
-            Assert.Equal($"north on {owner.Name}", (await node.SendAsync(new ReadMeter("north"), Canceled)).Value);
+            Assert.Equal($"north on {owner.Name}", (await node.SendAsync(new ReadMeter("north"), TestToken)).Value);
     }
 }

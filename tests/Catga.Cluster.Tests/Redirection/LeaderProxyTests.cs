@@ -19,7 +19,7 @@ public sealed class LeaderProxyTests : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _http.Dispose();
 
@@ -37,13 +37,13 @@ public sealed class LeaderProxyTests : IDisposable
                 Content = new StringContent("2"),
                 Headers = { { "Cookie", "user=ann" }, { "Authorization", "Bearer token" } },
             };
-            using HttpResponseMessage response = await _http.SendAsync(request, Cancelled);
+            using HttpResponseMessage response = await _http.SendAsync(request, TestToken);
 
             Assert.Equal(HttpStatusCode.UnprocessableEntity, response.StatusCode);
             Assert.Equal(["last=2; path=/"], response.Headers.GetValues("Set-Cookie"));
             Assert.Equal(
                 $"{RealCluster.CoordinatorOf(leader).NodeId}: ann with Bearer token orders 2 tea pot, ?size=large",
-                await response.Content.ReadAsStringAsync(Cancelled));
+                await response.Content.ReadAsStringAsync(TestToken));
         }
     }
 
@@ -62,7 +62,7 @@ public sealed class LeaderProxyTests : IDisposable
             Map);
         follower.Host.Follows($"http://{frozen.LocalEndpoint}", term: 1);
 
-        using HttpResponseMessage response = await _http.GetAsync($"{follower.Endpoint}/orders/lines", Cancelled);
+        using HttpResponseMessage response = await _http.GetAsync($"{follower.Endpoint}/orders/lines", TestToken);
 
         Assert.Equal(HttpStatusCode.GatewayTimeout, response.StatusCode);
     }
@@ -79,12 +79,12 @@ public sealed class LeaderProxyTests : IDisposable
         using HttpResponseMessage response = await _http.GetAsync(
             $"http://{RealCluster.CoordinatorOf(follower).NodeId}/orders/lines",
             HttpCompletionOption.ResponseHeadersRead,
-            Cancelled);
-        using StreamReader lines = new(await response.Content.ReadAsStreamAsync(Cancelled));
+            TestToken);
+        using StreamReader lines = new(await response.Content.ReadAsStreamAsync(TestToken));
 
-        Assert.Equal("first", await lines.ReadLineAsync(Cancelled));
+        Assert.Equal("first", await lines.ReadLineAsync(TestToken));
         parking.Open();
-        Assert.Equal("second", await lines.ReadLineAsync(Cancelled));
+        Assert.Equal("second", await lines.ReadLineAsync(TestToken));
     }
 
     [Theory(Timeout = 120_000)]
@@ -102,9 +102,9 @@ public sealed class LeaderProxyTests : IDisposable
             using HttpRequestMessage request = new(HttpMethod.Get, node.Endpoint + path);
             if (prefix is not null)
                 request.Headers.Add("X-Forwarded-Prefix", prefix);
-            using HttpResponseMessage response = await _http.SendAsync(request, Cancelled);
+            using HttpResponseMessage response = await _http.SendAsync(request, TestToken);
 
-            Assert.Equal(expected, await response.Content.ReadAsStringAsync(Cancelled));
+            Assert.Equal(expected, await response.Content.ReadAsStringAsync(TestToken));
             Assert.Equal(["DENY"], response.Headers.GetValues("X-Frame-Options"));
         }
     }
@@ -117,11 +117,11 @@ public sealed class LeaderProxyTests : IDisposable
         using FormUrlEncodedContent form = new([new("item", "tea")]);
 
         using HttpResponseMessage buffered =
-            await _http.PostAsync($"{follower.Endpoint}/orders/form?buffers", form, Cancelled);
-        using HttpResponseMessage read = await _http.PostAsync($"{follower.Endpoint}/orders/form", form, Cancelled);
+            await _http.PostAsync($"{follower.Endpoint}/orders/form?buffers", form, TestToken);
+        using HttpResponseMessage read = await _http.PostAsync($"{follower.Endpoint}/orders/form", form, TestToken);
 
-        Assert.Equal("tea", await buffered.Content.ReadAsStringAsync(Cancelled));
-        Assert.Contains("Call UseLeaderProxy before", await read.Content.ReadAsStringAsync(Cancelled));
+        Assert.Equal("tea", await buffered.Content.ReadAsStringAsync(TestToken));
+        Assert.Contains("Call UseLeaderProxy before", await read.Content.ReadAsStringAsync(TestToken));
     }
 
     [Fact(Timeout = 120_000)]
@@ -131,13 +131,13 @@ public sealed class LeaderProxyTests : IDisposable
         await using HttpNode follower = await StartFollowerAsync(leader);
         using ClientWebSocket socket = new();
         await socket.ConnectAsync(
-            new UriBuilder($"{follower.Endpoint}/orders/socket") { Scheme = "ws" }.Uri, Cancelled);
-        Assert.Equal(1, (await socket.ReceiveAsync(new byte[1].AsMemory(), Cancelled)).Count);
+            new UriBuilder($"{follower.Endpoint}/orders/socket") { Scheme = "ws" }.Uri, TestToken);
+        Assert.Equal(1, (await socket.ReceiveAsync(new byte[1].AsMemory(), TestToken)).Count);
 
         await follower.StopAsync();
 
         await Assert.ThrowsAsync<WebSocketException>(
-            async () => await socket.ReceiveAsync(new byte[1].AsMemory(), Cancelled));
+            async () => await socket.ReceiveAsync(new byte[1].AsMemory(), TestToken));
     }
 
     [Fact]
@@ -175,11 +175,11 @@ public sealed class LeaderProxyTests : IDisposable
     private async Task IsRefusedAsync(HttpNode node)
     {
         using HttpResponseMessage response =
-            await _http.PostAsync($"{node.Endpoint}/orders/tea", new StringContent("2"), Cancelled);
+            await _http.PostAsync($"{node.Endpoint}/orders/tea", new StringContent("2"), TestToken);
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
         Assert.NotNull(response.Headers.RetryAfter);
-        Assert.Contains(ClusterErrorCodes.NoLeader, await response.Content.ReadAsStringAsync(Cancelled));
+        Assert.Contains(ClusterErrorCodes.NoLeader, await response.Content.ReadAsStringAsync(TestToken));
     }
 
     private static async Task<HttpNode> StartLeaderAsync()
@@ -251,7 +251,7 @@ public sealed class LeaderProxyTests : IDisposable
         {
             await response.WriteAsync("first\n");
             await response.Body.FlushAsync();
-            await parking.StopAsync(Cancelled);
+            await parking.StopAsync(TestToken);
             await response.WriteAsync("second\n");
         });
     }

@@ -15,7 +15,7 @@ public sealed class LeaderRedirectTests : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false });
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _http.Dispose();
 
@@ -46,12 +46,12 @@ public sealed class LeaderRedirectTests : IDisposable
         await Poll.UntilAsync("the end of the leadership", () => last.LeaderEndpoint is null);
 
         using HttpResponseMessage response =
-            await _http.PostAsync($"http://{last.NodeId}/orders/tea", new StringContent("2"), Cancelled);
+            await _http.PostAsync($"http://{last.NodeId}/orders/tea", new StringContent("2"), TestToken);
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
         Assert.Equal(TimeSpan.FromSeconds(1), response.Headers.RetryAfter?.Delta);
         Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
-        JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(Cancelled);
+        JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(TestToken);
         Assert.Equal(ClusterErrorCodes.NoLeader, problem.GetProperty("code").GetString());
         Assert.Empty(RealCluster.JournalOf(cluster.Nodes[0]).Lines);
     }
@@ -65,7 +65,7 @@ public sealed class LeaderRedirectTests : IDisposable
         await using HttpNode follower = await FollowerAsync(app => app.UseLeaderRedirect(path, options =>
             options.PublicAddress = leader => $"https://{new Uri(leader.Endpoint).Host}.example.com:8443/"));
 
-        using HttpResponseMessage response = await _http.GetAsync(follower.Endpoint + requested, Cancelled);
+        using HttpResponseMessage response = await _http.GetAsync(follower.Endpoint + requested, TestToken);
 
         Assert.Equal(HttpStatusCode.TemporaryRedirect, response.StatusCode);
         Assert.Equal($"https://node1.example.com:8443{requested}", response.Headers.Location?.AbsoluteUri);
@@ -79,16 +79,16 @@ public sealed class LeaderRedirectTests : IDisposable
             app.UseLeaderRedirect("/orders", options => options.Answer = (context, url) =>
             {
                 context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
-                return context.Response.WriteAsync($"Ask {url}", Cancelled);
+                return context.Response.WriteAsync($"Ask {url}", TestToken);
             });
             app.MapGet("/ordersheet", () => "here");
         });
 
-        using HttpResponseMessage response = await _http.GetAsync($"{follower.Endpoint}/orders/7", Cancelled);
+        using HttpResponseMessage response = await _http.GetAsync($"{follower.Endpoint}/orders/7", TestToken);
 
         Assert.Equal(HttpStatusCode.MisdirectedRequest, response.StatusCode);
-        Assert.Equal($"Ask {FakeRaftHost.There}/orders/7", await response.Content.ReadAsStringAsync(Cancelled));
-        Assert.Equal("here", await _http.GetStringAsync($"{follower.Endpoint}/ordersheet", Cancelled));
+        Assert.Equal($"Ask {FakeRaftHost.There}/orders/7", await response.Content.ReadAsStringAsync(TestToken));
+        Assert.Equal("here", await _http.GetStringAsync($"{follower.Endpoint}/ordersheet", TestToken));
     }
 
     private static void Map(WebApplication app)
@@ -114,7 +114,7 @@ public sealed class LeaderRedirectTests : IDisposable
     {
         using HttpClient following = new();
         using StringContent content = new(body);
-        using HttpResponseMessage response = await following.PostAsync(url, content, Cancelled);
-        return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Cancelled);
+        using HttpResponseMessage response = await following.PostAsync(url, content, TestToken);
+        return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(TestToken);
     }
 }

@@ -22,7 +22,7 @@ namespace Catga.Cluster.Tests.Store;
 [Trait("Kind", "Elections")]
 public sealed class BroadcastTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = 120_000)]
     public async Task A_message_is_handled_on_every_node_and_then_leaves_the_outbox()
@@ -87,10 +87,10 @@ public sealed class BroadcastTests
         request.Headers.TryAddWithoutValidation(
             RequestSigner.Header, new RequestSigner("another secret").SignRequest("0", "[]"u8));
 
-        using HttpResponseMessage response = await http.SendAsync(request, Cancelled);
+        using HttpResponseMessage response = await http.SendAsync(request, TestToken);
 
         Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
-        Assert.Empty(await response.Content.ReadAsByteArrayAsync(Cancelled));
+        Assert.Empty(await response.Content.ReadAsByteArrayAsync(TestToken));
     }
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class BroadcastTests
     private static async Task BuyAsync(WebApplication node, string sku)
     {
         CatgaResult<string> bought =
-            await RealCluster.MediatorOf(node).SendAsync(new Buy(Guid.NewGuid(), sku), Cancelled).InTimeAsync();
+            await RealCluster.MediatorOf(node).SendAsync(new Buy(Guid.NewGuid(), sku), TestToken).InTimeAsync();
         Assert.True(bought.IsSuccess, bought.Error?.Message);
     }
 

@@ -18,9 +18,9 @@ public sealed class BusyKeyTests : IDisposable
     private readonly string _root = Directory.CreateTempSubdirectory("catga-busy-").FullName;
     private readonly TaskCompletionSource _killing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<string> _replies = new();
-    private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
+    private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(TestToken);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose()
     {
@@ -52,7 +52,7 @@ public sealed class BusyKeyTests : IDisposable
         WebApplication leader = await cluster.LeaderAsync();
         WebApplication survivor = cluster.Nodes.First(node => node != leader);
         await using IAsyncEnumerator<IReadOnlyList<StoreChange<int>>> mirror = survivor.Services
-            .GetRequiredService<IReplicatedStore>().MirrorAsync<int>("tea", Cancelled).GetAsyncEnumerator(Cancelled);
+            .GetRequiredService<IReplicatedStore>().MirrorAsync<int>("tea", TestToken).GetAsyncEnumerator(TestToken);
         await mirror.MoveNextAsync();
         long start = Stopwatch.GetTimestamp();
 

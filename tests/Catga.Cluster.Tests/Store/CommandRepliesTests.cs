@@ -13,7 +13,7 @@ public sealed class CommandRepliesTests : IDisposable
     private readonly TestStore _store = Open();
     private readonly Guid _id = Guid.NewGuid();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -219,7 +219,7 @@ public sealed class CommandRepliesTests : IDisposable
     [Fact]
     public async Task The_reply_of_a_command_that_was_not_forwarded_is_not_recorded()
     {
-        _ = await _store.Get<IMediator>().SendAsync(new Sell("tea"), Cancelled);
+        _ = await _store.Get<IMediator>().SendAsync(new Sell("tea"), TestToken);
 
         Assert.Equal(0, _store.Machine.State[StoreTable.CommandReplies].Count);
     }
@@ -244,7 +244,7 @@ public sealed class CommandRepliesTests : IDisposable
         CommandContext context = new() { CommandId = recording.Key.MessageId, Timeout = TimeSpan.FromSeconds(10) };
         RunningCommand running = new(context, typeof(Sell), leadership: null, recording);
         CommandOutcome<string> outcome = await store.Get<CommandExecutor>().RunAsync(
-            running, (request, token) => store.Get<IMediator>().SendAsync(request, token), command, Cancelled);
+            running, (request, token) => store.Get<IMediator>().SendAsync(request, token), command, TestToken);
         return (outcome.Result, running);
     }
 }

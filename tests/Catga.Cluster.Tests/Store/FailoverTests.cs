@@ -14,7 +14,7 @@ namespace Catga.Cluster.Tests.Store;
 [Trait("Kind", "Elections")]
 public sealed class FailoverTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // Both followers send a command. One of them becomes the next leader, and the other one must find it.
     [Fact(Timeout = 120_000)]
@@ -110,7 +110,7 @@ public sealed class FailoverTests
         parking.HeedsCancellation = false;
         parking.Close();
         Task<CatgaResult<string>> sending =
-            RealCluster.MediatorOf(follower).SendAsync(new PlaceOrder("tea"), Cancelled).AsTask();
+            RealCluster.MediatorOf(follower).SendAsync(new PlaceOrder("tea"), TestToken).AsTask();
         await parking.Arrived.InTimeAsync();
 
         await cluster.CrashAsync(leader);
@@ -139,7 +139,7 @@ public sealed class FailoverTests
     {
         IClusterCoordinator coordinator = RealCluster.CoordinatorOf(leader);
         while (coordinator.IsLeader)
-            await leader.Services.GetRequiredService<IRaftHost>().TransferLeadershipAsync(target: null, Cancelled);
+            await leader.Services.GetRequiredService<IRaftHost>().TransferLeadershipAsync(target: null, TestToken);
     }
 
     /// <summary>Forwards a command from a follower. Only the replies of forwarded commands are recorded.</summary>
@@ -148,7 +148,7 @@ public sealed class FailoverTests
         WebApplication leader = await cluster.LeaderAsync();
         WebApplication follower = cluster.Nodes.First(node => node != leader);
         return await follower.Services.GetRequiredService<IClusterForwarder>()
-            .ForwardAsync<Refund, string>(refund, RealCluster.CoordinatorOf(follower).LeaderEndpoint!, Cancelled)
+            .ForwardAsync<Refund, string>(refund, RealCluster.CoordinatorOf(follower).LeaderEndpoint!, TestToken)
             .InTimeAsync();
     }
 
@@ -176,7 +176,7 @@ public sealed class FailoverTests
     private static Parking ParkingOf(WebApplication node) => node.Services.GetRequiredService<Parking>();
 
     private static Task<CatgaResult<string>> SendAsync(WebApplication node, Sell command) =>
-        RealCluster.MediatorOf(node).SendAsync(command, Cancelled).AsTask();
+        RealCluster.MediatorOf(node).SendAsync(command, TestToken).AsTask();
 
     private static async Task CommittedAsync(WebApplication node, string key)
     {
@@ -188,7 +188,7 @@ public sealed class FailoverTests
     private static async Task<string?> ReadAsync(WebApplication node, string key)
     {
         CatgaResult<IStoreReader> reader = await node.Services.GetRequiredService<IReplicatedStore>()
-            .ReadAsync(ReadConsistency.Linearizable, Cancelled);
+            .ReadAsync(ReadConsistency.Linearizable, TestToken);
         return reader.IsSuccess && reader.Value.TryGet(key, out string? value) ? value : null;
     }
 

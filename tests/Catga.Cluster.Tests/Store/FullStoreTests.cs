@@ -68,9 +68,9 @@ public sealed class FullStoreTests
         using TestStore store = Open(services => services.AddLogging().AddHealthChecks());
         HealthCheckService health = store.Get<HealthCheckService>();
 
-        HealthReport empty = await health.CheckHealthAsync(TestStore.Cancelled);
+        HealthReport empty = await health.CheckHealthAsync(TestStore.TestToken);
         await FillAsync(store);
-        HealthReport full = await health.CheckHealthAsync(TestStore.Cancelled);
+        HealthReport full = await health.CheckHealthAsync(TestStore.TestToken);
 
         Assert.Equal(HealthStatus.Healthy, empty.Status);
         Assert.Equal(HealthStatus.Degraded, full.Status);
@@ -113,15 +113,15 @@ public sealed class FullStoreTests
     private static async Task<bool> TryRecordAsync(IInboxStore inbox)
     {
         InboxKey key = new("shop.pay", Guid.NewGuid());
-        await inbox.BeginAsync<string>(key, TestStore.Cancelled);
+        await inbox.BeginAsync<string>(key, TestStore.TestToken);
         try
         {
-            await inbox.RecordAsync<string>(key, Piece(PieceBytes), TestStore.Cancelled);
+            await inbox.RecordAsync<string>(key, Piece(PieceBytes), TestStore.TestToken);
             return true;
         }
         catch (StoreException refused) when (refused.Error.Code == CatgaErrorCodes.Unavailable)
         {
-            await inbox.AbandonAsync(key, TestStore.Cancelled);
+            await inbox.AbandonAsync(key, TestStore.TestToken);
             return false;
         }
     }

@@ -14,7 +14,7 @@ namespace Catga.Cluster.Tests.Store;
 [Trait("Kind", "Elections")]
 public sealed class JobFailoverTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // A small command completes its run in its transaction. A large one starts again, and gets its recorded reply.
     [Theory(Timeout = 120_000)]
@@ -30,7 +30,7 @@ public sealed class JobFailoverTests
         WebApplication follower = cluster.Nodes.First(node => node != leader);
         Sell sale = new("tea") { Note = new('x', size) };
         Assert.True((await JobsOf(follower).SendAtAsync(
-            sale, TimeProvider.System.GetUtcNow(), cancellationToken: Cancelled)).IsSuccess);
+            sale, TimeProvider.System.GetUtcNow(), cancellationToken: TestToken)).IsSuccess);
         await Poll.UntilAsync("the commit", async () => await ReadAsync(leader, "tea") is not null);
 
         await cluster.CrashAsync(leader);
@@ -51,14 +51,14 @@ public sealed class JobFailoverTests
         {
             WebApplication leader = await cluster.LeaderAsync();
             await Poll.UntilAsync($"{change * 2} sales", async () => await SalesAsync(cluster) >= change * 2);
-            await leader.Services.GetRequiredService<IRaftHost>().TransferLeadershipAsync(target: null, Cancelled);
+            await leader.Services.GetRequiredService<IRaftHost>().TransferLeadershipAsync(target: null, TestToken);
         }
 
         await cluster.CrashAsync(await cluster.LeaderAsync());
         WebApplication last = await cluster.LeaderAsync();
         int before = await SalesAsync(cluster);
         await Poll.UntilAsync("a sale on the last leader", async () => await SalesAsync(cluster) > before);
-        Assert.True((await JobsOf(last).PauseAsync("sale", Cancelled)).IsSuccess);
+        Assert.True((await JobsOf(last).PauseAsync("sale", TestToken)).IsSuccess);
         await Poll.UntilAsync(
             "the end of all runs", async () => (await HistoryAsync(last, "sale")).All(run => run.EndedAt is not null));
 
@@ -70,7 +70,7 @@ public sealed class JobFailoverTests
     private static IJobScheduler JobsOf(WebApplication node) => node.Services.GetRequiredService<IJobScheduler>();
 
     private static async Task<IReadOnlyList<JobRun>> HistoryAsync(WebApplication node, string job) =>
-        (await JobsOf(node).ReadRunsAsync(job, max: 1_000, Cancelled)) is { IsSuccess: true } read ? read.Value : [];
+        (await JobsOf(node).ReadRunsAsync(job, max: 1_000, TestToken)) is { IsSuccess: true } read ? read.Value : [];
 
     private static async Task<int> SalesAsync(RealCluster cluster) =>
         int.Parse(await ReadAsync(await cluster.LeaderAsync(), "tea") ?? "0", CultureInfo.InvariantCulture);
@@ -78,7 +78,7 @@ public sealed class JobFailoverTests
     private static async Task<string?> ReadAsync(WebApplication node, string key)
     {
         CatgaResult<IStoreReader> reader = await node.Services.GetRequiredService<IReplicatedStore>()
-            .ReadAsync(ReadConsistency.Linearizable, Cancelled);
+            .ReadAsync(ReadConsistency.Linearizable, TestToken);
         return reader.IsSuccess && reader.Value.TryGet(key, out string? value) ? value : null;
     }
 

@@ -7,7 +7,7 @@ public sealed class LeaseReadTests : IDisposable
 {
     private readonly TestStore _store = Shop.Open();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -66,5 +66,5 @@ public sealed class LeaseReadTests : IDisposable
             .Cast<PipelineBehaviorAttribute>().Single().BehaviorType);
 
     private Task<CatgaResult<string>> PeekAsync() =>
-        _store.Get<IMediator>().SendAsync(new Peek("tea"), Cancelled).AsTask();
+        _store.Get<IMediator>().SendAsync(new Peek("tea"), TestToken).AsTask();
 }

@@ -12,7 +12,7 @@ public sealed class MirrorTests : IDisposable
 {
     private readonly TestStore _store = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -36,7 +36,7 @@ public sealed class MirrorTests : IDisposable
     {
         await _store.Transact(transaction => transaction.Put("prices/tea", 3m));
         using PriceCache cache = new(_store.Store);
-        await cache.StartAsync(Cancelled);
+        await cache.StartAsync(TestToken);
         await Poll.UntilAsync(() => cache.Prices is not null);
         Assert.Equal(3m, cache.Prices!["prices/tea"]);
 
@@ -46,7 +46,7 @@ public sealed class MirrorTests : IDisposable
         await _store.Transact(transaction => transaction.Put("prices/note", "free"));
         await cache.ExecuteTask!.InTimeAsync();
         Assert.Contains("prices/note", cache.Error, StringComparison.Ordinal);
-        await cache.StopAsync(Cancelled);
+        await cache.StopAsync(TestToken);
     }
 
     [Theory]
@@ -82,13 +82,13 @@ public sealed class MirrorTests : IDisposable
                     copy[change.Key] = new(change.Key, change.Value, change.Version);
             }
 
-            IStoreReader stored = (await _store.Store.ReadAsync(ReadConsistency.Local, Cancelled)).Value;
+            IStoreReader stored = (await _store.Store.ReadAsync(ReadConsistency.Local, TestToken)).Value;
             Assert.True(copy.Values.ToHashSet().SetEquals(stored.Scan<int>("m/", int.MaxValue)), $"Step {step} differs.");
         }
     }
 
     private static IAsyncEnumerator<IReadOnlyList<StoreChange<int>>> Open(TestStore store, string prefix) =>
-        store.Store.MirrorAsync<int>(prefix, Cancelled).GetAsyncEnumerator(Cancelled);
+        store.Store.MirrorAsync<int>(prefix, TestToken).GetAsyncEnumerator(TestToken);
 
     private static void Change(IStoreTransaction transaction, Random random, int step, int large)
     {

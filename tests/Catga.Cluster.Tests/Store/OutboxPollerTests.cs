@@ -22,15 +22,15 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     public OutboxPollerTests() => _store = new TestStore(
         more: services => services.AddLogging(logging => logging.AddProvider(_log)).AddHealthChecks());
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private BackgroundService Watch =>
         _store.Services.GetServices<IHostedService>().OfType<MissingOutboxRelayDetector>().Single();
 
     public async ValueTask InitializeAsync()
     {
-        await Watch.StartAsync(Cancelled);
-        await _store.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("one")], Cancelled);
+        await Watch.StartAsync(TestToken);
+        await _store.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("one")], TestToken);
     }
 
     public async ValueTask DisposeAsync()
@@ -46,7 +46,7 @@ public sealed class OutboxPollerTests : IAsyncLifetime
 
         Assert.Contains("AddOutboxProcessor()", Assert.Single(Warnings()));
         Assert.True((await ReadAsync()).HasNoSender);
-        HealthReport health = await _store.Get<HealthCheckService>().CheckHealthAsync(Cancelled);
+        HealthReport health = await _store.Get<HealthCheckService>().CheckHealthAsync(TestToken);
         Assert.Equal(HealthStatus.Degraded, health.Status);
         Assert.Contains("AddOutboxProcessor()", health.Entries["store"].Description);
     }
@@ -54,7 +54,7 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     [Fact]
     public async Task A_message_that_a_relay_has_claimed_causes_no_warning()
     {
-        await _store.Get<IOutboxStore>().ClaimAsync(new FencingToken(1), max: 1, Cancelled);
+        await _store.Get<IOutboxStore>().ClaimAsync(new FencingToken(1), max: 1, TestToken);
 
         await CheckTwiceAsync(_store);
 
@@ -65,7 +65,7 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     [Fact]
     public async Task An_application_that_reads_the_messages_itself_needs_no_relay()
     {
-        await _store.Get<IOutboxStore>().GetPendingAsync(max: 1, Cancelled);
+        await _store.Get<IOutboxStore>().GetPendingAsync(max: 1, TestToken);
 
         await CheckTwiceAsync(_store);
 
@@ -77,12 +77,12 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     {
         using TestStore store = new(more: services => services.AddOutboxProcessor<OutboxProcessor>());
         MissingOutboxRelayDetector watch = store.Get<MissingOutboxRelayDetector>();
-        await watch.StartAsync(Cancelled);
-        await store.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("one")], Cancelled);
+        await watch.StartAsync(TestToken);
+        await store.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("one")], TestToken);
 
         await CheckTwiceAsync(store);
 
-        await watch.StopAsync(Cancelled);
+        await watch.StopAsync(TestToken);
         Assert.False(watch.HasNoSender);
     }
 
@@ -102,5 +102,5 @@ public sealed class OutboxPollerTests : IAsyncLifetime
     }
 
     private async Task<OutboxStatistics> ReadAsync() =>
-        (await _store.Get<IOutboxStatistics>().ReadAsync(cancellationToken: Cancelled)).Value;
+        (await _store.Get<IOutboxStatistics>().ReadAsync(cancellationToken: TestToken)).Value;
 }

@@ -13,7 +13,7 @@ public sealed class OutboxStatisticsTests : IDisposable
 
     private StoreOutbox Outbox => _store.Get<StoreOutbox>();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -26,10 +26,10 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task Waiting_and_claimed_messages_are_pending_and_the_age_is_that_of_the_first()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
+        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
         _store.Clock.Advance(TimeSpan.FromSeconds(30));
-        await Outbox.AppendAsync([OutboxMessages.New("b")], Cancelled);
-        await Outbox.ClaimAsync(Token, 1, Cancelled);
+        await Outbox.AppendAsync([OutboxMessages.New("b")], TestToken);
+        await Outbox.ClaimAsync(Token, 1, TestToken);
         _store.Clock.Advance(TimeSpan.FromSeconds(12));
 
         OutboxStatistics statistics = await ReadAsync();
@@ -40,11 +40,11 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task A_published_message_counts_once_even_if_it_is_completed_twice()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
-        Guid id = (await Outbox.ClaimAsync(Token, 1, Cancelled)).Value[0].Id;
+        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        Guid id = (await Outbox.ClaimAsync(Token, 1, TestToken)).Value[0].Id;
 
-        await Outbox.CompleteAsync(Token, [id], Cancelled);
-        await Outbox.CompleteAsync(Token, [id], Cancelled);
+        await Outbox.CompleteAsync(Token, [id], TestToken);
+        await Outbox.CompleteAsync(Token, [id], TestToken);
 
         Assert.Equal(new OutboxStatistics { Published = 1 }, await ReadAsync());
     }
@@ -52,12 +52,12 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task A_dead_letter_counts_until_it_is_replayed()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
-        Guid id = (await Outbox.ClaimAsync(Token, 1, Cancelled)).Value[0].Id;
-        await Outbox.FailAsync(Token, [new OutboxFailure(id, "No.", RetryAfter: null)], Cancelled);
+        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        Guid id = (await Outbox.ClaimAsync(Token, 1, TestToken)).Value[0].Id;
+        await Outbox.FailAsync(Token, [new OutboxFailure(id, "No.", RetryAfter: null)], TestToken);
 
         OutboxStatistics dead = await ReadAsync();
-        await Outbox.ReplayAsync(id, Cancelled);
+        await Outbox.ReplayAsync(id, TestToken);
         _store.Clock.Advance(TimeSpan.FromSeconds(5));
         OutboxStatistics replayed = await ReadAsync();
 
@@ -68,9 +68,9 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task The_statistics_are_the_same_after_a_snapshot_was_loaded()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b")], Cancelled);
-        Guid id = (await Outbox.ClaimAsync(Token, 1, Cancelled)).Value[0].Id;
-        await Outbox.CompleteAsync(Token, [id], Cancelled);
+        await Outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b")], TestToken);
+        Guid id = (await Outbox.ClaimAsync(Token, 1, TestToken)).Value[0].Id;
+        await Outbox.CompleteAsync(Token, [id], TestToken);
         OutboxStatistics before = await ReadAsync();
 
         _store.Machine.Restore(new MemoryStream(TestStore.SnapshotOf(_store.Machine)));
@@ -82,15 +82,15 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task A_follower_returns_its_own_statistics()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
+        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
         _store.Log.StepDown();
         IOutboxStatistics statistics = _store.Get<IOutboxStatistics>();
 
-        CatgaResult<OutboxStatistics> local = await statistics.ReadAsync(ReadConsistency.Local, Cancelled);
+        CatgaResult<OutboxStatistics> local = await statistics.ReadAsync(ReadConsistency.Local, TestToken);
 
         Assert.Equal(1, local.Value.Pending);
     }
 
     private async Task<OutboxStatistics> ReadAsync() =>
-        (await _store.Get<IOutboxStatistics>().ReadAsync(cancellationToken: Cancelled)).Value;
+        (await _store.Get<IOutboxStatistics>().ReadAsync(cancellationToken: TestToken)).Value;
 }

@@ -21,7 +21,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-relay-").FullName;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => TemporaryFolder.Delete(_folder);
 
@@ -31,7 +31,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     {
         await using RealCluster cluster = await RealCluster.StartAsync(3, Configure);
         IMediator leader = RealCluster.MediatorOf(await cluster.LeaderAsync());
-        Assert.Null((await leader.SendAsync(new Buy(Guid.NewGuid(), "tea"), Cancelled)).Error);
+        Assert.Null((await leader.SendAsync(new Buy(Guid.NewGuid(), "tea"), TestToken)).Error);
 
         Seen before = await SettledAsync(cluster);
         Seen after = await LookAfterAWhileAsync(cluster);
@@ -91,7 +91,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     private static async Task<Seen> LookAfterAWhileAsync(RealCluster cluster)
     {
         using PeriodicTimer quiet = new(Quiet);
-        await quiet.WaitForNextTickAsync(Cancelled);
+        await quiet.WaitForNextTickAsync(TestToken);
         return Look(cluster);
     }
 
@@ -109,7 +109,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
         Listener heard = leader.Services.GetRequiredService<Listener>();
         long sent = Stopwatch.GetTimestamp();
         CatgaResult<string> reply =
-            await RealCluster.MediatorOf(leader).SendAsync(new Buy(Guid.NewGuid(), "tea"), Cancelled).InTimeAsync();
+            await RealCluster.MediatorOf(leader).SendAsync(new Buy(Guid.NewGuid(), "tea"), TestToken).InTimeAsync();
         long answered = Stopwatch.GetTimestamp();
         Assert.True(reply.IsSuccess);
         await Poll.UntilAsync("a notification", () => heard.Times.Count >= count);

@@ -9,7 +9,7 @@ public sealed class ReplicatedStoreTests : IDisposable
 {
     private readonly TestStore _store = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -24,7 +24,7 @@ public sealed class ReplicatedStoreTests : IDisposable
             transaction.Put("other", "none");
         });
 
-        IStoreReader state = (await _store.Store.ReadAsync(cancellationToken: Cancelled)).Value;
+        IStoreReader state = (await _store.Store.ReadAsync(cancellationToken: TestToken)).Value;
 
         Assert.Equal("two", state.Get<string>("orders/2"));
         Assert.Null(state.Get<string>("orders/3"));
@@ -60,7 +60,7 @@ public sealed class ReplicatedStoreTests : IDisposable
                 Assert.Equal("old", await _store.Read("a"));
                 return CatgaResult.Success();
             },
-            Cancelled);
+            TestToken);
 
         Assert.Equal("new", await _store.Read("a"));
     }
@@ -80,7 +80,7 @@ public sealed class ReplicatedStoreTests : IDisposable
                 transaction.Put("b", seen + "!");
                 return CatgaResult.Success();
             },
-            Cancelled);
+            TestToken);
 
         Assert.Equal(2, runs);
         Assert.Equal("2!", await _store.Read("b"));
@@ -103,7 +103,7 @@ public sealed class ReplicatedStoreTests : IDisposable
                 transaction.Put("seen", $"{wasThere} {count}");
                 return CatgaResult.Success();
             },
-            Cancelled);
+            TestToken);
 
         Assert.Equal(3, runs);
         Assert.Equal("True 1", await _store.Read("seen"));
@@ -122,7 +122,7 @@ public sealed class ReplicatedStoreTests : IDisposable
                 transaction.Put("b", "never");
                 return CatgaResult.Success();
             },
-            Cancelled);
+            TestToken);
 
         Assert.Equal(CatgaErrorCodes.Conflict, result.Error?.Code);
         Assert.Contains("'a'", result.Error?.Message);
@@ -141,7 +141,7 @@ public sealed class ReplicatedStoreTests : IDisposable
                 transaction.Put("a", "1");
                 return ValueTask.FromResult<CatgaResult<Unit>>(CatgaError.Invalid("No."));
             },
-            Cancelled);
+            TestToken);
         await Assert.ThrowsAsync<TimeoutException>(() => _store.Transact(transaction =>
         {
             transaction.Put("b", "1");
@@ -197,7 +197,7 @@ public sealed class ReplicatedStoreTests : IDisposable
         _store.Log.StepDown();
 
         CatgaResult<Unit> written = await _store.Transact(transaction => transaction.Put("a", "1"));
-        CatgaResult<IStoreReader> read = await _store.PassAsync(_store.Store.ReadAsync(cancellationToken: Cancelled));
+        CatgaResult<IStoreReader> read = await _store.PassAsync(_store.Store.ReadAsync(cancellationToken: TestToken));
 
         Assert.Equal(("catga.no_leader", "catga.no_leader"), (written.Error?.Code, read.Error?.Code));
     }
@@ -262,13 +262,13 @@ public sealed class ReplicatedStoreTests : IDisposable
     [Fact]
     public async Task Reads_ask_a_quorum_by_default_and_local_reads_do_not()
     {
-        await _store.Store.ReadAsync(cancellationToken: Cancelled);
-        await _store.Store.ReadAsync(ReadConsistency.Local, Cancelled);
+        await _store.Store.ReadAsync(cancellationToken: TestToken);
+        await _store.Store.ReadAsync(ReadConsistency.Local, TestToken);
         Assert.Equal(1, _store.Log.ReadIndexes);
 
         _store.Log.StepDown();
 
-        Assert.True((await _store.Store.ReadAsync(ReadConsistency.Local, Cancelled)).IsSuccess);
+        Assert.True((await _store.Store.ReadAsync(ReadConsistency.Local, TestToken)).IsSuccess);
     }
 
     [Fact]
@@ -287,7 +287,7 @@ public sealed class ReplicatedStoreTests : IDisposable
         await _store.Transact(transaction => transaction.Put("a", "1"));
         using MemoryStream backup = new();
 
-        CatgaResult<long> index = await _store.Store.BackUpAsync(backup, Cancelled);
+        CatgaResult<long> index = await _store.Store.BackUpAsync(backup, TestToken);
 
         Assert.Equal(_store.Log.LastIndex, index.Value);
         Assert.True(backup.ToArray().AsSpan().IndexOf(TestStore.SnapshotOf(_store.Machine)) > 0);

@@ -42,7 +42,7 @@ public sealed class SerializabilityTests
         SortedDictionary<string, int> model = new(StringComparer.Ordinal);
         foreach ((long _, Func<SortedDictionary<string, int>, string> work, string seen) in history.OrderBy(each => each.Index))
             Assert.Equal(work(model), seen);
-        IStoreReader end = (await store.Store.ReadAsync(ReadConsistency.Local, TestStore.Cancelled)).Value;
+        IStoreReader end = (await store.Store.ReadAsync(ReadConsistency.Local, TestStore.TestToken)).Value;
         Assert.Equal(model, end.Scan<int>("").ToDictionary(entry => entry.Key, entry => entry.Value));
     }
 
@@ -62,7 +62,7 @@ public sealed class SerializabilityTests
                 transaction.Put(marker, plan.Seed);
                 return text;
             },
-            TestStore.Cancelled);
+            TestStore.TestToken);
         Assert.True(seen.IsSuccess, seen.ToString());
         long index = store.Machine.State[StoreTable.Entries].TryGet(System.Text.Encoding.UTF8.GetBytes(marker), out var record)
             ? record.Version

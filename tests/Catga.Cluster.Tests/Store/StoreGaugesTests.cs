@@ -15,13 +15,13 @@ public sealed class StoreGaugesTests
     {
         using TestStore store = new();
         StoreGauges gauges = store.Services.GetServices<IHostedService>().OfType<StoreGauges>().Single();
-        await gauges.StartAsync(TestStore.Cancelled);
+        await gauges.StartAsync(TestStore.TestToken);
         using Measurements pending = new(ClusterTelemetry.OutboxPending);
         await store.Get<IOutboxStore>().AppendAsync(
-            [OutboxMessages.New("one"), OutboxMessages.New("two")], TestStore.Cancelled);
+            [OutboxMessages.New("one"), OutboxMessages.New("two")], TestStore.TestToken);
 
         pending.Observe();
-        await gauges.StopAsync(TestStore.Cancelled);
+        await gauges.StopAsync(TestStore.TestToken);
         int before = pending.Taken.Count(IsTwo);
         pending.Observe();
 
@@ -37,12 +37,12 @@ public sealed class StoreGaugesTests
     {
         using TestStore store = new(configure: options => options.MaxStoreBytes = 1024 * 1024);
         StoreGauges gauges = store.Services.GetServices<IHostedService>().OfType<StoreGauges>().Single();
-        await gauges.StartAsync(TestStore.Cancelled);
+        await gauges.StartAsync(TestStore.TestToken);
         using Measurements utilization = new(ClusterTelemetry.StoreUtilization);
         await store.Transact(transaction => transaction.Put("half", new string('x', 512 * 1024 - 2)));
 
         utilization.Observe();
-        await gauges.StopAsync(TestStore.Cancelled);
+        await gauges.StopAsync(TestStore.TestToken);
 
         Assert.Contains(
             utilization.Taken,

@@ -10,7 +10,7 @@ namespace Catga.Cluster.Tests.Store;
 
 public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<IInboxStore>())
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task After_the_window_a_repeat_is_handled_as_a_new_message()
@@ -57,15 +57,15 @@ public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<I
         IInboxStore inbox = store.Get<IInboxStore>();
         InboxKey key = new("shop.pay", Guid.NewGuid()) { Digest = "one"u8.ToArray() };
         InboxKey other = key with { Digest = "other"u8.ToArray() };
-        await inbox.BeginAsync<int>(key, Cancelled);
+        await inbox.BeginAsync<int>(key, TestToken);
 
-        InboxTurn<int> meanwhile = await inbox.BeginAsync<int>(other, Cancelled);
-        await inbox.RecordAsync<int>(key, 7, Cancelled);
-        InboxTurn<int> afterwards = await inbox.BeginAsync<int>(other, Cancelled);
+        InboxTurn<int> meanwhile = await inbox.BeginAsync<int>(other, TestToken);
+        await inbox.RecordAsync<int>(key, 7, TestToken);
+        InboxTurn<int> afterwards = await inbox.BeginAsync<int>(other, TestToken);
 
         Assert.Equal(ClusterErrorCodes.IdReused, meanwhile.Reply.Error?.Code);
         Assert.Equal(ClusterErrorCodes.IdReused, afterwards.Reply.Error?.Code);
-        Assert.Equal(7, (await inbox.BeginAsync<int>(key, Cancelled)).Reply.Value);
+        Assert.Equal(7, (await inbox.BeginAsync<int>(key, TestToken)).Reply.Value);
     }
 
     [Fact]
@@ -84,10 +84,10 @@ public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<I
         IInboxStore inbox = store.Get<IInboxStore>();
         InboxKey key = new("shop.pay", Guid.NewGuid());
         CatgaError error = CatgaError.Invalid(new Dictionary<string, IReadOnlyList<string>> { ["sku"] = ["Unknown.", "Old."] });
-        await inbox.BeginAsync<int>(key, Cancelled);
-        await inbox.RecordAsync<int>(key, error, Cancelled);
+        await inbox.BeginAsync<int>(key, TestToken);
+        await inbox.RecordAsync<int>(key, error, TestToken);
 
-        CatgaError? repeated = (await inbox.BeginAsync<int>(key, Cancelled)).Reply.Error;
+        CatgaError? repeated = (await inbox.BeginAsync<int>(key, TestToken)).Reply.Error;
 
         Assert.Equal(error.Code, repeated?.Code);
         Assert.Equal(error.Message, repeated?.Message);
@@ -100,10 +100,10 @@ public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<I
         using TestStore store = new(configure: options => options.MaxReplyBytes = 10);
         IInboxStore inbox = store.Get<IInboxStore>();
         InboxKey key = new("shop.pay", Guid.NewGuid());
-        await inbox.BeginAsync<string>(key, Cancelled);
+        await inbox.BeginAsync<string>(key, TestToken);
 
         StoreException refusal = await Assert.ThrowsAsync<StoreException>(
-            async () => await inbox.RecordAsync<string>(key, new string('x', 100), Cancelled));
+            async () => await inbox.RecordAsync<string>(key, new string('x', 100), TestToken));
 
         Assert.Contains("StoreOptions.MaxReplyBytes allows 10", refusal.Error.Message);
         Assert.Equal(0, store.Log.LastIndex);
@@ -112,9 +112,9 @@ public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<I
     private static async Task<bool> IsFirst(TestStore store, InboxKey key)
     {
         IInboxStore inbox = store.Get<IInboxStore>();
-        InboxTurn<int> turn = await inbox.BeginAsync<int>(key, Cancelled);
+        InboxTurn<int> turn = await inbox.BeginAsync<int>(key, TestToken);
         if (turn.IsFirst)
-            await inbox.AbandonAsync(key, Cancelled);
+            await inbox.AbandonAsync(key, TestToken);
         return turn.IsFirst;
     }
 
@@ -150,8 +150,8 @@ public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<I
     {
         IInboxStore inbox = store.Get<IInboxStore>();
         InboxKey key = new("shop.pay", Guid.NewGuid());
-        await inbox.BeginAsync<int>(key, Cancelled);
-        await inbox.RecordAsync<int>(key, 1, Cancelled);
+        await inbox.BeginAsync<int>(key, TestToken);
+        await inbox.RecordAsync<int>(key, 1, TestToken);
         return key;
     }
 }

@@ -15,10 +15,10 @@ public sealed class StoreJobTests : JobStoreContract, IDisposable
     [Fact]
     public async Task The_application_does_not_see_the_records_of_jobs_among_its_entries()
     {
-        CancellationToken cancelled = TestContext.Current.CancellationToken;
+        CancellationToken testToken = TestContext.Current.CancellationToken;
         IReplicatedStore store = _store.Get<IReplicatedStore>();
         JobRecord job = new() { Name = "nightly", Message = "shop.close_day", Content = "{}", Schedule = "0 3 * * *" };
-        Assert.True(await Store.SaveAsync(new() { Jobs = [job] }, cancelled));
+        Assert.True(await Store.SaveAsync(new() { Jobs = [job] }, testToken));
         Assert.True((await store.TransactAsync<Unit>(
             (transaction, _) =>
             {
@@ -26,11 +26,11 @@ public sealed class StoreJobTests : JobStoreContract, IDisposable
                 Assert.Equal("order/1", Assert.Single(transaction.Scan<int>("")).Key);
                 return new(Unit.Value);
             },
-            cancelled)).IsSuccess);
+            testToken)).IsSuccess);
 
-        IStoreReader reader = (await store.ReadAsync(cancellationToken: cancelled)).Value;
+        IStoreReader reader = (await store.ReadAsync(cancellationToken: testToken)).Value;
         await using IAsyncEnumerator<StoreChange<int>> changes =
-            store.WatchAsync<int>("", cancelled).GetAsyncEnumerator(cancelled);
+            store.WatchAsync<int>("", testToken).GetAsyncEnumerator(testToken);
 
         Assert.Equal("order/1", Assert.Single(reader.Scan<int>("")).Key);
         Assert.True(await changes.MoveNextAsync());
@@ -42,7 +42,7 @@ public sealed class StoreJobTests : JobStoreContract, IDisposable
     [InlineData(false)]
     public async Task A_delayed_command_belongs_to_the_transaction_of_its_handler(bool succeeds)
     {
-        CancellationToken cancelled = TestContext.Current.CancellationToken;
+        CancellationToken testToken = TestContext.Current.CancellationToken;
         JobRun run = CreateRun("", TimeProvider.System.GetUtcNow());
 
         await _store.Get<IReplicatedStore>().TransactAsync<Unit>(
@@ -52,8 +52,8 @@ public sealed class StoreJobTests : JobStoreContract, IDisposable
                 Assert.True(await Store.SaveAsync(new() { Runs = [run] }, token));
                 return succeeds ? Unit.Value : CatgaError.Conflict("no");
             },
-            cancelled);
+            testToken);
 
-        Assert.Equal(succeeds ? 1 : 0, (await Store.FindRunsAsync([run.Id], cancelled)).Count);
+        Assert.Equal(succeeds ? 1 : 0, (await Store.FindRunsAsync([run.Id], testToken)).Count);
     }
 }

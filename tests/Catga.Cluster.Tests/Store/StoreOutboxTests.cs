@@ -14,10 +14,10 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     {
         using TestStore store = new();
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.ClaimAsync(Token, 10, Cancelled);
+        await outbox.ClaimAsync(Token, 10, TestToken);
         long before = store.Log.LastIndex;
 
-        await outbox.ClaimAsync(Token, 10, Cancelled);
+        await outbox.ClaimAsync(Token, 10, TestToken);
         using CancellationTokenSource stop = new();
         Task<CatgaResult<Unit>> waiting = outbox.WaitForPendingAsync(Token, stop.Token).AsTask();
 
@@ -32,13 +32,13 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     {
         using TestStore store = new(configure: options => options.OutboxCapacity = 2);
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
 
-        CatgaResult<Unit> refusal = await outbox.AppendAsync([OutboxMessages.New("b"), OutboxMessages.New("c")], Cancelled);
+        CatgaResult<Unit> refusal = await outbox.AppendAsync([OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
 
         Assert.Equal(CatgaErrorCodes.Unavailable, refusal.Error?.Code);
         Assert.Contains("StoreOptions.OutboxCapacity allows 2", refusal.Error?.Message);
-        Assert.Single(await outbox.GetPendingAsync(10, Cancelled));
+        Assert.Single(await outbox.GetPendingAsync(10, TestToken));
     }
 
     [Fact]
@@ -46,13 +46,13 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     {
         using TestStore store = new(configure: options => options.DeadLetterCapacity = 2);
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b"), OutboxMessages.New("c")], Cancelled);
-        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, Cancelled)).Value;
+        await outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
+        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, TestToken)).Value;
 
         await outbox.FailAsync(
-            Token, [.. claimed.Select(message => new OutboxFailure(message.Id, "No.", RetryAfter: null))], Cancelled);
+            Token, [.. claimed.Select(message => new OutboxFailure(message.Id, "No.", RetryAfter: null))], TestToken);
 
-        Assert.Equal(["b", "c"], (await outbox.GetDeadAsync(10, Cancelled)).Select(message => message.Name));
+        Assert.Equal(["b", "c"], (await outbox.GetDeadAsync(10, TestToken)).Select(message => message.Name));
     }
 
     [Fact]
@@ -60,10 +60,10 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     {
         using TestStore store = new();
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
         store.Log.StepDown();
 
-        CatgaResult<IReadOnlyList<OutboxMessage>> claim = await outbox.ClaimAsync(Token, 10, Cancelled);
+        CatgaResult<IReadOnlyList<OutboxMessage>> claim = await outbox.ClaimAsync(Token, 10, TestToken);
 
         Assert.Equal("catga.not_leader", claim.Error?.Code);
     }
@@ -76,18 +76,18 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
         StoreOutbox outbox = store.Get<StoreOutbox>();
         EnqueuedMessage[] all = [.. Enumerable.Range(0, Count).Select(i => OutboxMessages.New($"{i}", "key"))];
         foreach (EnqueuedMessage[] part in all.Chunk(500))
-            await outbox.AppendAsync(part, Cancelled);
-        OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
-        await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromMinutes(1))], Cancelled);
-        await outbox.ClaimAsync(Token, 100, Cancelled);
-        await outbox.AppendAsync([OutboxMessages.New("last", "key")], Cancelled);
+            await outbox.AppendAsync(part, TestToken);
+        OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
+        await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromMinutes(1))], TestToken);
+        await outbox.ClaimAsync(Token, 100, TestToken);
+        await outbox.AppendAsync([OutboxMessages.New("last", "key")], TestToken);
         store.Clock.Advance(TimeSpan.FromMinutes(1));
 
         List<string> published = [];
-        while ((await outbox.ClaimAsync(Token, 100, Cancelled)).Value is { Count: > 0 } claimed)
+        while ((await outbox.ClaimAsync(Token, 100, TestToken)).Value is { Count: > 0 } claimed)
         {
             published.AddRange(claimed.Select(message => message.Name));
-            await outbox.CompleteAsync(Token, [.. claimed.Select(message => message.Id)], Cancelled);
+            await outbox.CompleteAsync(Token, [.. claimed.Select(message => message.Id)], TestToken);
         }
 
         Assert.Equal([.. all.Select(message => message.Envelope.Name), "last"], published);
@@ -99,11 +99,11 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
         SkewedClock clock = new();
         using TestStore store = new(clock);
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("later", delay: TimeSpan.FromMinutes(1))], Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("later", delay: TimeSpan.FromMinutes(1))], TestToken);
 
         clock.Skew = TimeSpan.FromHours(1);
 
-        Assert.Empty((await outbox.ClaimAsync(Token, 10, Cancelled)).Value);
+        Assert.Empty((await outbox.ClaimAsync(Token, 10, TestToken)).Value);
     }
 
     [Fact]
@@ -114,10 +114,10 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
         OutboxMessage[] claimed = await ClaimMessages(First, max: 400);
 
         CatgaResult<Unit> result = await Store.FailAsync(
-            First, [.. claimed.Select(each => new OutboxFailure(each.Id, stored, RetryAfter: null))], Cancelled);
+            First, [.. claimed.Select(each => new OutboxFailure(each.Id, stored, RetryAfter: null))], TestToken);
 
         Assert.Null(result.Error);
-        IReadOnlyList<OutboxMessage> dead = await ((IOutboxDeadLetters)Store).GetDeadAsync(400, Cancelled);
+        IReadOnlyList<OutboxMessage> dead = await ((IOutboxDeadLetters)Store).GetDeadAsync(400, TestToken);
         Assert.Equal(400, dead.Count(each => each.LastError == "It broke." && each.StoredError == stored));
     }
 
@@ -130,13 +130,13 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
 
         for (int count = 0; count < 300; count++)
         {
-            Assert.Null((await outbox.AppendAsync([OutboxMessages.New("mail")], Cancelled)).Error);
-            OutboxMessage claimed = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
-            await outbox.FailAsync(Token, [new(claimed.Id, stored, TimeSpan.FromHours(1))], Cancelled);
+            Assert.Null((await outbox.AppendAsync([OutboxMessages.New("mail")], TestToken)).Error);
+            OutboxMessage claimed = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
+            await outbox.FailAsync(Token, [new(claimed.Id, stored, TimeSpan.FromHours(1))], TestToken);
         }
 
         store.Clock.Advance(TimeSpan.FromHours(1));
-        IReadOnlyList<OutboxMessage> pending = await outbox.GetPendingAsync(300, Cancelled);
+        IReadOnlyList<OutboxMessage> pending = await outbox.GetPendingAsync(300, TestToken);
         Assert.Equal((stored, "It broke."), (pending[0].StoredError, pending[^1].StoredError));
     }
 }

@@ -31,7 +31,7 @@ internal sealed class TestStore : IDisposable
 
     internal IReplicatedStore Store => Get<IReplicatedStore>();
 
-    internal static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    internal static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => Services.Dispose();
 
@@ -46,11 +46,11 @@ internal sealed class TestStore : IDisposable
                 work(transaction);
                 return ValueTask.FromResult(CatgaResult.Success());
             },
-            Cancelled);
+            TestToken);
 
     /// <summary>Reads a value from the data of this node.</summary>
     internal async Task<string?> Read(string key) =>
-        (await Store.ReadAsync(ReadConsistency.Local, Cancelled)).Value.Get<string>(key);
+        (await Store.ReadAsync(ReadConsistency.Local, TestToken)).Value.Get<string>(key);
 
     /// <summary>Advances the clock until a task has completed.</summary>
     internal async Task<T> PassAsync<T>(ValueTask<T> waiting)

@@ -9,7 +9,7 @@ public sealed class TransactionBehaviorTests : IDisposable
 {
     private readonly TestStore _store = Shop.Open();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -88,7 +88,7 @@ public sealed class TransactionBehaviorTests : IDisposable
         Assert.Equal("Sold out.", first.Error?.Message);
         Assert.Equal("Sold out.", repeat.Error?.Message);
         Assert.Equal(1, runs);
-        Assert.Equal("0", (await _store.Get<IMediator>().SendAsync(new Glance("tea"), Cancelled)).Value);
+        Assert.Equal("0", (await _store.Get<IMediator>().SendAsync(new Glance("tea"), TestToken)).Value);
         Assert.Empty(await Shop.Told(_store));
     }
 
@@ -181,7 +181,7 @@ public sealed class TransactionBehaviorTests : IDisposable
         CatgaResult<string> reply = await Shop.Buy(_store, new Buy(id, "tea"));
 
         Assert.Equal("sold 1", reply.Value);
-        Assert.Equal("1", (await _store.Get<IMediator>().SendAsync(new Look("tea"), Cancelled)).Value);
+        Assert.Equal("1", (await _store.Get<IMediator>().SendAsync(new Look("tea"), TestToken)).Value);
         Assert.Single(await Shop.Told(_store));
     }
 
@@ -237,9 +237,9 @@ public sealed class TransactionBehaviorTests : IDisposable
         IMediator mediator = _store.Get<IMediator>();
         long before = _store.Log.ReadIndexes;
 
-        Assert.Equal("1", (await mediator.SendAsync(new Glance("tea"), Cancelled)).Value);
+        Assert.Equal("1", (await mediator.SendAsync(new Glance("tea"), TestToken)).Value);
         Assert.Equal(before, _store.Log.ReadIndexes);
-        Assert.Equal("1", (await mediator.SendAsync(new Look("tea"), Cancelled)).Value);
+        Assert.Equal("1", (await mediator.SendAsync(new Look("tea"), TestToken)).Value);
         Assert.Equal(before + 1, _store.Log.ReadIndexes);
     }
 

@@ -140,9 +140,9 @@ public sealed class TurnTests : IDisposable
         using LogLines log = new();
         using TestStore store = new(
             new TurnClock(_clock), EnableTurns, more: services => services.AddShop().AddLogging(logging => logging.AddProvider(log)));
-        Buy outer = new(Guid.NewGuid(), "tea") { Then = _ => Shop.Buy(store, new(Guid.NewGuid(), "tea"), TestStore.Cancelled) };
+        Buy outer = new(Guid.NewGuid(), "tea") { Then = _ => Shop.Buy(store, new(Guid.NewGuid(), "tea"), TestStore.TestToken) };
 
-        CatgaResult<string> result = await Shop.Buy(store, outer, TestStore.Cancelled).InTimeAsync();
+        CatgaResult<string> result = await Shop.Buy(store, outer, TestStore.TestToken).InTimeAsync();
 
         Assert.Equal(CatgaErrorCodes.Conflict, result.Error?.Code);
         Assert.Single(log.Lines, line => line.Contains("CATGA7431: The handler of Buy", StringComparison.Ordinal));
@@ -183,7 +183,7 @@ public sealed class TurnTests : IDisposable
                     await Task.Yield();
                     return Increment(transaction, $"{to}", amount);
                 },
-                TestStore.Cancelled);
+                TestStore.TestToken);
             Assert.Null(result.Error);
             Interlocked.Add(ref expected[from], -amount);
             Interlocked.Add(ref expected[to], amount);
@@ -204,7 +204,7 @@ public sealed class TurnTests : IDisposable
                 await (attempts == 1 ? IncrementAsync(store, "busy") : _release.Task);
                 return attempts;
             },
-            TestStore.Cancelled).InTimeAsync();
+            TestStore.TestToken).InTimeAsync();
         return result.Value;
     }
 

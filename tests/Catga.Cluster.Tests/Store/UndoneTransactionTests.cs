@@ -14,7 +14,7 @@ public sealed class UndoneTransactionTests : IDisposable
 {
     private readonly TestStore _store = Shop.Open(options => options.MaxTransactionBytes = 20_000);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -163,5 +163,5 @@ public sealed class UndoneTransactionTests : IDisposable
     }
 
     private async Task<int> SoldAsync() =>
-        (await _store.Store.ReadAsync(ReadConsistency.Local, Cancelled)).Value.Get<int>("tea");
+        (await _store.Store.ReadAsync(ReadConsistency.Local, TestToken)).Value.Get<int>("tea");
 }

@@ -6,7 +6,7 @@ public sealed class WatchTests : IDisposable
 {
     private readonly TestStore _store = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _store.Dispose();
 
@@ -15,7 +15,7 @@ public sealed class WatchTests : IDisposable
     {
         await _store.Transact(transaction => transaction.Put("w/a", "1"));
         await using IAsyncEnumerator<StoreChange<string>> watch =
-            _store.Store.WatchAsync<string>("w/", Cancelled).GetAsyncEnumerator(Cancelled);
+            _store.Store.WatchAsync<string>("w/", TestToken).GetAsyncEnumerator(TestToken);
         Assert.True(await watch.MoveNextAsync());
         Assert.Equal(new StoreChange<string>("w/a", "1", IsDeleted: false, 1), watch.Current);
 
@@ -37,7 +37,7 @@ public sealed class WatchTests : IDisposable
     {
         await _store.Transact(transaction => transaction.Put("w/a", "0"));
         await using IAsyncEnumerator<StoreChange<string>> watch =
-            _store.Store.WatchAsync<string>("w/", Cancelled).GetAsyncEnumerator(Cancelled);
+            _store.Store.WatchAsync<string>("w/", TestToken).GetAsyncEnumerator(TestToken);
         await watch.MoveNextAsync();
 
         for (int i = 0; i < 2_000; i++)
@@ -54,7 +54,7 @@ public sealed class WatchTests : IDisposable
     public async Task Watching_ends_when_the_node_loads_a_snapshot()
     {
         await using IAsyncEnumerator<StoreChange<string>> watch =
-            _store.Store.WatchAsync<string>("w/", Cancelled).GetAsyncEnumerator(Cancelled);
+            _store.Store.WatchAsync<string>("w/", TestToken).GetAsyncEnumerator(TestToken);
         Task<bool> next = watch.MoveNextAsync().AsTask();
 
         _store.Machine.Restore(new MemoryStream(TestStore.SnapshotOf(_store.Machine)));

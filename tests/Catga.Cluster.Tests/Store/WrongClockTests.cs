@@ -13,7 +13,7 @@ public sealed class WrongClockTests
 {
     private static readonly TimeSpan TwoDays = TimeSpan.FromDays(2);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = 120_000)]
     public async Task A_leader_whose_clock_is_two_days_ahead_removes_no_idempotency_key()
@@ -48,10 +48,10 @@ public sealed class WrongClockTests
         if (leader != node)
         {
             string name = RealCluster.CoordinatorOf(node).NodeId;
-            Assert.Null((await RealCluster.CoordinatorOf(leader).HandOverAsync(name, Cancelled).InTimeAsync()).Error);
+            Assert.Null((await RealCluster.CoordinatorOf(leader).HandOverAsync(name, TestToken).InTimeAsync()).Error);
             Assert.Same(node, await cluster.LeaderAsync());
         }
 
-        return (await RealCluster.MediatorOf(node).SendAsync(command, Cancelled).InTimeAsync()).Value;
+        return (await RealCluster.MediatorOf(node).SendAsync(command, TestToken).InTimeAsync()).Value;
     }
 }

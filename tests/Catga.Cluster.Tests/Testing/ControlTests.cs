@@ -13,7 +13,7 @@ public sealed class ControlTests
 
     private readonly Feeds _feeds = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_drained_leader_hands_over_its_keys_and_its_leadership_until_it_is_resumed()
@@ -21,11 +21,11 @@ public sealed class ControlTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
         (TestNode node, TestNode other) = (cluster.Leader, cluster.Followers[1]);
 
-        (await other.Control().DrainNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+        (await other.Control().DrainNodeAsync(node.Name, TestToken)).GetValueOrThrow();
         (TestNode leader, int[] drained) = (cluster.Leader, await _feeds.CountAsync(cluster));
         NodeStatus status =
-            (await other.Services.GetRequiredService<IClusterOperations>().GetStatusAsync(node.Name, Cancelled)).Value;
-        (await other.Control().ResumeNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+            (await other.Services.GetRequiredService<IClusterOperations>().GetStatusAsync(node.Name, TestToken)).Value;
+        (await other.Control().ResumeNodeAsync(node.Name, TestToken)).GetValueOrThrow();
 
         Assert.NotSame(node, leader);
         Assert.True(status.IsDrained);
@@ -38,10 +38,10 @@ public sealed class ControlTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 0);
         (TestNode drained, TestNode other) = (cluster.Followers[0], cluster.Followers[1]);
         IClusterCoordinator leader = cluster.Leader.Services.GetRequiredService<IClusterCoordinator>();
-        (await other.Control().DrainNodeAsync(drained.Name, Cancelled)).GetValueOrThrow();
+        (await other.Control().DrainNodeAsync(drained.Name, TestToken)).GetValueOrThrow();
 
-        CatgaResult<Unit> named = await leader.HandOverAsync(drained.Name, Cancelled);
-        (await leader.HandOverAsync(cancellationToken: Cancelled)).GetValueOrThrow();
+        CatgaResult<Unit> named = await leader.HandOverAsync(drained.Name, TestToken);
+        (await leader.HandOverAsync(cancellationToken: TestToken)).GetValueOrThrow();
         TestNode successor = cluster.Leader;
         cluster.Elect(drained);
 
@@ -55,9 +55,9 @@ public sealed class ControlTests
     {
         await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
         foreach (TestNode node in cluster.Followers)
-            (await node.Control().DrainNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+            (await node.Control().DrainNodeAsync(node.Name, TestToken)).GetValueOrThrow();
 
-        CatgaResult<Unit> last = await cluster.Leader.Control().DrainNodeAsync(cluster.Leader.Name, Cancelled);
+        CatgaResult<Unit> last = await cluster.Leader.Control().DrainNodeAsync(cluster.Leader.Name, TestToken);
 
         Assert.Equal(CatgaErrorCodes.Conflict, last.Error?.Code);
         Assert.Equal([6, 0, 0], (IEnumerable<int>)await _feeds.CountAsync(cluster));
@@ -69,7 +69,7 @@ public sealed class ControlTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 0);
 
         TestNode[] nodes = [cluster.Leader, .. cluster.Followers];
-        Task<CatgaResult<Unit>>[] drains = [.. nodes.Select(node => node.Control().DrainNodeAsync(node.Name, Cancelled).AsTask())];
+        Task<CatgaResult<Unit>>[] drains = [.. nodes.Select(node => node.Control().DrainNodeAsync(node.Name, TestToken).AsTask())];
 
         Assert.Contains(await Task.WhenAll(drains), result => result.Error?.Code == CatgaErrorCodes.Conflict);
     }
@@ -85,10 +85,10 @@ public sealed class ControlTests
         // While the nodes wait for their keys, the locks still list a drained one.
         keys.IsSlow = true;
         await cluster.RunUntilAsync(() => keys.Waiting >= 2);
-        Task<CatgaResult<Unit>> draining = first.Control().DrainNodeAsync(first.Name, Cancelled).AsTask();
+        Task<CatgaResult<Unit>> draining = first.Control().DrainNodeAsync(first.Name, TestToken).AsTask();
         await Poll.UntilAsync("the first node is drained", async () =>
-            (await first.Services.GetRequiredService<IClusterOperations>().GetStatusAsync(first.Name, Cancelled)).Value.IsDrained);
-        CatgaResult<Unit> refused = await second.Control().DrainNodeAsync(second.Name, Cancelled);
+            (await first.Services.GetRequiredService<IClusterOperations>().GetStatusAsync(first.Name, TestToken)).Value.IsDrained);
+        CatgaResult<Unit> refused = await second.Control().DrainNodeAsync(second.Name, TestToken);
         keys.Answer.SetResult();
         await draining;
 
@@ -101,11 +101,11 @@ public sealed class ControlTests
     {
         await using TestCluster cluster = await StartOnFollowersAsync(static services => services.AddSingletonTasks<Reader>(["stubborn"]));
         Run run = _feeds.Find("stubborn");
-        Task<CatgaResult<Unit>> first = cluster.Leader.Control().DrainNodeAsync(run.Node, Cancelled).AsTask();
+        Task<CatgaResult<Unit>> first = cluster.Leader.Control().DrainNodeAsync(run.Node, TestToken).AsTask();
         await Poll.UntilAsync("the task is canceled", () => run.Cancelled.IsCancellationRequested);
 
         CatgaResult<Unit> second =
-            await cluster.Leader.Control().DrainNodeAsync(cluster.Followers.Single(node => node.Name != run.Node).Name, Cancelled);
+            await cluster.Leader.Control().DrainNodeAsync(cluster.Followers.Single(node => node.Name != run.Node).Name, TestToken);
         _feeds.GiveIn.SetResult();
         await first;
 
@@ -119,10 +119,10 @@ public sealed class ControlTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 0);
         (TestNode first, TestNode second, TestNode last) = (cluster.Followers[0], cluster.Followers[1], cluster.Leader);
         foreach (TestNode node in (TestNode[])[first, second])
-            (await node.Control().DrainNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+            (await node.Control().DrainNodeAsync(node.Name, TestToken)).GetValueOrThrow();
         cluster.Elect(first);
 
-        Assert.Equal(CatgaErrorCodes.Conflict, (await last.Control().DrainNodeAsync(last.Name, Cancelled)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await last.Control().DrainNodeAsync(last.Name, TestToken)).Error?.Code);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class ControlTests
 
         foreach (TestNode target in (TestNode[])[.. cluster.Nodes, cluster.Nodes[0]])
         {
-            (await cluster.Followers[0].Control().MoveKeyAsync(Name, Key, target.Name, Cancelled)).GetValueOrThrow();
+            (await cluster.Followers[0].Control().MoveKeyAsync(Name, Key, target.Name, TestToken)).GetValueOrThrow();
 
             Assert.Equal([2, 2, 2], (IEnumerable<int>)await _feeds.CountAsync(cluster));
             Assert.Equal(target.Name, _feeds.Find(Key).Node);
@@ -147,7 +147,7 @@ public sealed class ControlTests
         await using TestCluster cluster = await _feeds.StartAsync(keys: 6, hasStore);
         Run run = _feeds.Find(Key);
 
-        (await cluster.Leader.Control().PauseKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
+        (await cluster.Leader.Control().PauseKeyAsync(Name, Key, TestToken)).GetValueOrThrow();
         bool isCancelled = run.Cancelled.IsCancellationRequested;
         await cluster.SpreadKeysAsync<Reader>();
         int starts = _feeds.Starts.Count(each => each.Key == Key);
@@ -156,7 +156,7 @@ public sealed class ControlTests
 
         Assert.True(isCancelled);
         Assert.Equal((starts, 5), (_feeds.Starts.Count(each => each.Key == Key), _feeds.Running.Length));
-        (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
+        (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, TestToken)).GetValueOrThrow();
         await Poll.UntilAsync("the key runs", () => _feeds.Running.Length == 6);
     }
 
@@ -168,15 +168,15 @@ public sealed class ControlTests
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => services.AddCatga().AddSingleton(_feeds).AddSingleton<IKeyFences>(fences).AddSingletonTasks<Reader, Feeds>(),
             nodes: 1,
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
         await cluster.RunUntilAsync(() => fences.IsAsked);
 
-        Task<CatgaResult<Unit>> early = cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled).AsTask();
+        Task<CatgaResult<Unit>> early = cluster.Leader.Control().ResumeKeyAsync(Name, Key, TestToken).AsTask();
         await cluster.RunUntilAsync(() => early.IsCompleted, TimeSpan.FromMilliseconds(250));
         fences.Answer.SetResult();
 
         Assert.Contains("waiting for the store", (await early).Error?.Message, StringComparison.Ordinal);
-        (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, Cancelled)).GetValueOrThrow();
+        (await cluster.Leader.Control().ResumeKeyAsync(Name, Key, TestToken)).GetValueOrThrow();
         await Poll.UntilAsync("the key runs", () => _feeds.Running.Length == 1);
     }
 
@@ -185,20 +185,20 @@ public sealed class ControlTests
     {
         await using TestCluster cluster = await _feeds.StartAsync(keys: 6);
         (IClusterControl control, string drained) = (cluster.Leader.Control(), cluster.Followers[0].Name);
-        (await control.DrainNodeAsync(drained, Cancelled)).GetValueOrThrow();
+        (await control.DrainNodeAsync(drained, TestToken)).GetValueOrThrow();
         await cluster.SpreadKeysAsync<Reader>();
         int starts = _feeds.Starts.Count;
 
         CatgaResult<Unit>[] unknown =
         [
-            await control.DrainNodeAsync("nobody", Cancelled),
-            await control.MoveKeyAsync(Name, Key, "nobody", Cancelled),
-            await control.MoveKeyAsync(Name, "no key", cluster.Leader.Name, Cancelled),
-            await control.MoveKeyAsync("no task", Key, cluster.Leader.Name, Cancelled),
-            await control.PauseKeyAsync(Name, "no key", Cancelled),
-            await control.ResumeKeyAsync("no task", Key, Cancelled),
+            await control.DrainNodeAsync("nobody", TestToken),
+            await control.MoveKeyAsync(Name, Key, "nobody", TestToken),
+            await control.MoveKeyAsync(Name, "no key", cluster.Leader.Name, TestToken),
+            await control.MoveKeyAsync("no task", Key, cluster.Leader.Name, TestToken),
+            await control.PauseKeyAsync(Name, "no key", TestToken),
+            await control.ResumeKeyAsync("no task", Key, TestToken),
         ];
-        CatgaResult<Unit> toDrained = await control.MoveKeyAsync(Name, Key, drained, Cancelled);
+        CatgaResult<Unit> toDrained = await control.MoveKeyAsync(Name, Key, drained, TestToken);
         await cluster.SpreadKeysAsync<Reader>();
 
         Assert.All(unknown, result => Assert.Equal(CatgaErrorCodes.NotFound, result.Error?.Code));
@@ -216,7 +216,7 @@ public sealed class ControlTests
                 if (++started > 1)
                     addTask(services);
             },
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
         await cluster.SpreadKeysAsync<Reader>();
         return cluster;
     }

@@ -6,7 +6,7 @@ namespace Catga.Cluster.Tests.Testing;
 
 public sealed class FakeEngineTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_host_starts_its_singleton_tasks_when_the_node_becomes_the_leader()
@@ -15,15 +15,15 @@ public sealed class FakeEngineTests
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddShop().AddFakeEngine(engine).AddRecordingMessageBus();
         using IHost host = builder.Build();
-        await host.StartAsync(Cancelled);
+        await host.StartAsync(TestToken);
 
         engine.BecomeLeader();
         CatgaResult<int> orders = await SendAsync(host.Services, new PlaceOrder("tea"));
-        await host.Services.GetRequiredService<RecordingMessageBus>().WaitUntilIdleAsync(cancellationToken: Cancelled);
+        await host.Services.GetRequiredService<RecordingMessageBus>().WaitUntilIdleAsync(cancellationToken: TestToken);
 
         Assert.Equal(1, orders.Value);
         Assert.Equal(["Receipt for tea"], host.Services.GetRequiredService<Mailbox>().Mails);
-        await host.StopAsync(Cancelled);
+        await host.StopAsync(TestToken);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class FakeEngineTests
     private static async Task<CatgaResult<T>> SendAsync<T>(IServiceProvider services, IRequest<T> request)
     {
         await using AsyncServiceScope scope = services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(request, Cancelled);
+        return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(request, TestToken);
     }
 }
 

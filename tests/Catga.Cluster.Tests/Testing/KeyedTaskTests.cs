@@ -13,7 +13,7 @@ public sealed class KeyedTaskTests : IDisposable
     private readonly Feeds _feeds = new();
     private readonly LogLines _log = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _log.Dispose();
 
@@ -228,7 +228,7 @@ public sealed class KeyedTaskTests : IDisposable
                 if (created++ > 0)
                     services.AddSingletonTasks<Reader>(Numbered(4));
             },
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
 
         IReadOnlyDictionary<string, TestNode> keys = await cluster.SpreadKeysAsync<Reader>();
 
@@ -241,7 +241,7 @@ public sealed class KeyedTaskTests : IDisposable
         int created = 0;
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => services.AddCatga().AddSingleton(_feeds).AddSingletonTasks<Reader>(created++ == 0 ? Numbered(9) : []),
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
 
         await cluster.RunUntilAsync(() => _feeds.Running.Length == 9);
 
@@ -276,7 +276,7 @@ public sealed class KeyedTaskTests : IDisposable
     private static async Task<(HealthStatus Status, string? Text)> CheckAsync(TestNode node)
     {
         HealthReportEntry entry =
-            (await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled)).Entries["catga-tasks"];
+            (await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken)).Entries["catga-tasks"];
         return (entry.Status, entry.Description);
     }
 
@@ -292,6 +292,6 @@ public sealed class KeyedTaskTests : IDisposable
                 .AddLogging(logging => logging.AddProvider(_log))
                 .Configure<KeyedTaskOptions>(options => options.MaxKeys = _feeds.MaxKeys)
                 .AddHealthChecks(),
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
     }
 }

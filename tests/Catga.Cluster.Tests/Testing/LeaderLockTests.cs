@@ -5,7 +5,7 @@ namespace Catga.Cluster.Tests.Testing;
 
 public sealed class LeaderLockTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Only_the_leader_gets_a_leader_lock_and_it_ends_with_the_leadership()
@@ -39,12 +39,12 @@ public sealed class LeaderLockTests
         Assert.True(held?.FencingToken > (await first)!.FencingToken);
 
         static Task<DistributedLock?> AcquireAsync(TestNode node) => node.Services.GetRequiredService<IClusterLocks>()
-            .TryAcquireAsync("invoices", Timeout.InfiniteTimeSpan, Cancelled).AsTask();
+            .TryAcquireAsync("invoices", Timeout.InfiniteTimeSpan, TestToken).AsTask();
     }
 
     private static Task<TestCluster> StartAsync() =>
-        TestCluster.StartAsync(services => services.AddCatga(), cancellationToken: Cancelled);
+        TestCluster.StartAsync(services => services.AddCatga(), cancellationToken: TestToken);
 
     private static Task<DistributedLock?> AcquireIfLeaderAsync(TestNode node) => DistributedLock.TryAcquireIfLeaderAsync(
-        node.Services.GetRequiredService<IClusterCoordinator>(), "invoices", Timeout.InfiniteTimeSpan, Cancelled).AsTask();
+        node.Services.GetRequiredService<IClusterCoordinator>(), "invoices", Timeout.InfiniteTimeSpan, TestToken).AsTask();
 }

@@ -13,7 +13,7 @@ public sealed class PlacementTests
 {
     private readonly Feeds _feeds = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Six_tasks_with_one_key_each_are_spread_even_if_one_node_had_them_all()
@@ -25,12 +25,12 @@ public sealed class PlacementTests
         });
         int[] atFirst = await _feeds.CountAsync(cluster);
         foreach (TestNode node in cluster.Followers)
-            (await node.Control().DrainNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+            (await node.Control().DrainNodeAsync(node.Name, TestToken)).GetValueOrThrow();
         int[] drained = await _feeds.CountAsync(cluster);
         int starts = _feeds.Starts.Count;
 
         foreach (TestNode node in cluster.Followers)
-            (await node.Control().ResumeNodeAsync(node.Name, Cancelled)).GetValueOrThrow();
+            (await node.Control().ResumeNodeAsync(node.Name, TestToken)).GetValueOrThrow();
 
         Assert.Equal([[2, 2, 2], [6, 0, 0], [2, 2, 2]], [atFirst, drained, await _feeds.CountAsync(cluster)]);
         Assert.InRange(_feeds.Starts.Count - starts, 4, 5);
@@ -47,7 +47,7 @@ public sealed class PlacementTests
         int starts = _feeds.Starts.Count;
         await cluster.PassAsync(steps: 6, secondsEach: 20);
 
-        HealthReport health = await cluster.Nodes[2].Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled);
+        HealthReport health = await cluster.Nodes[2].Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken);
         Assert.Equal([6, 6, 0], (IEnumerable<int>)await _feeds.CountAsync(cluster));
         Assert.Equal(starts, _feeds.Starts.Count);
         Assert.DoesNotContain(healthy, run => run.Cancelled.IsCancellationRequested);

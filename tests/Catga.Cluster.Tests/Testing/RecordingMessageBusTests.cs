@@ -8,7 +8,7 @@ namespace Catga.Cluster.Tests.Testing;
 /// <summary>Messages of an application without a cluster.</summary>
 public sealed class RecordingMessageBusTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_wait_includes_the_messages_that_handlers_send()
@@ -17,7 +17,7 @@ public sealed class RecordingMessageBusTests
         RecordingMessageBus bus = host.Services.GetRequiredService<RecordingMessageBus>();
 
         await SendAsync(host, new CountDown(3));
-        await bus.WaitUntilIdleAsync(cancellationToken: Cancelled);
+        await bus.WaitUntilIdleAsync(cancellationToken: TestToken);
 
         Assert.Equal([3, 2, 1, 0], bus.Read<Counted>().Select(message => message.Number));
     }
@@ -28,8 +28,8 @@ public sealed class RecordingMessageBusTests
         TaskCompletionSource slow = new();
         RecordingMessageBus bus = new() { Publishing = (message, _) => message.Name == "cause" ? new(slow.Task) : default };
 
-        Task cause = bus.PublishAsync(new() { Id = Guid.NewGuid(), Name = "cause", Payload = default }, Cancelled).AsTask();
-        await bus.PublishAsync(new() { Id = Guid.NewGuid(), Name = "effect", Payload = default }, Cancelled);
+        Task cause = bus.PublishAsync(new() { Id = Guid.NewGuid(), Name = "cause", Payload = default }, TestToken).AsTask();
+        await bus.PublishAsync(new() { Id = Guid.NewGuid(), Name = "effect", Payload = default }, TestToken);
         slow.SetResult();
         await cause;
 
@@ -45,7 +45,7 @@ public sealed class RecordingMessageBusTests
         bus.Publishing = (_, _) => attempts++ == 0 ? throw new IOException("The broker does not answer.") : default;
 
         await SendAsync(host, new CountDown(0));
-        await bus.WaitUntilIdleAsync(cancellationToken: Cancelled);
+        await bus.WaitUntilIdleAsync(cancellationToken: TestToken);
 
         Assert.Equal((2, 1), (attempts, bus.Published.Count));
     }
@@ -64,9 +64,9 @@ public sealed class RecordingMessageBusTests
         };
 
         await SendAsync(host, new CountDown(0));
-        await attempted.Task.WaitAsync(Cancelled);
+        await attempted.Task.WaitAsync(TestToken);
         TimeoutException failure = await Assert.ThrowsAsync<TimeoutException>(
-            () => bus.WaitUntilIdleAsync(TimeSpan.FromMilliseconds(500), Cancelled));
+            () => bus.WaitUntilIdleAsync(TimeSpan.FromMilliseconds(500), TestToken));
 
         Assert.Equal(
             "The messages were not handled before the timeout: "
@@ -83,7 +83,7 @@ public sealed class RecordingMessageBusTests
         bus.Publishing = (_, _) => throw new IOException("The broker does not answer.");
 
         await SendAsync(host, new CountDown(0));
-        await bus.WaitUntilIdleAsync(cancellationToken: Cancelled);
+        await bus.WaitUntilIdleAsync(cancellationToken: TestToken);
 
         Assert.Empty(bus.Published);
     }
@@ -98,14 +98,14 @@ public sealed class RecordingMessageBusTests
             .Configure<OutboxRelayOptions>(options => options.FirstRetryDelay = TimeSpan.FromMilliseconds(20))
             .Configure(configure ?? (_ => { }));
         IHost host = builder.Build();
-        await host.StartAsync(Cancelled);
+        await host.StartAsync(TestToken);
         return host;
     }
 
     private static async Task SendAsync(IHost host, CountDown command)
     {
         await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
-        CatgaResult<Unit> result = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(command, Cancelled);
+        CatgaResult<Unit> result = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(command, TestToken);
         Assert.True(result.IsSuccess);
     }
 }

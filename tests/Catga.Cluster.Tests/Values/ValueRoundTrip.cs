@@ -9,7 +9,7 @@ namespace Catga.Cluster.Tests.Values;
 /// <summary>The paths on which a value of one type is serialized as JSON and read back.</summary>
 internal abstract class ValueRoundTrip
 {
-    internal static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    internal static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     internal static ValueRoundTrip Of(Type type) =>
         (ValueRoundTrip)Activator.CreateInstance(typeof(ValueRoundTrip<>).MakeGenericType(type))!;
@@ -46,7 +46,7 @@ internal sealed class ValueRoundTrip<T> : ValueRoundTrip
     internal override async Task BroadcastAsync(IServiceProvider follower, object? value)
     {
         NodeAnswer<Unit> answer = await follower.GetRequiredService<IClusterMessenger>()
-            .PublishToLeaderAsync(new Carried<T>((T)value!), Cancelled);
+            .PublishToLeaderAsync(new Carried<T>((T)value!), TestToken);
         Assert.True(answer.Result.IsSuccess, answer.Result.ToString());
     }
 
@@ -59,9 +59,9 @@ internal sealed class ValueRoundTrip<T> : ValueRoundTrip
                 transaction.Put("value", new Carried<T>((T)value!));
                 return new(CatgaResult.Success());
             },
-            Cancelled);
+            TestToken);
         Assert.True(stored.IsSuccess, stored.ToString());
-        IStoreReader reader = (await store.ReadAsync(ReadConsistency.Local, Cancelled)).GetValueOrThrow();
+        IStoreReader reader = (await store.ReadAsync(ReadConsistency.Local, TestToken)).GetValueOrThrow();
         return reader.Get<Carried<T>>("value")!.Value;
     }
 
@@ -69,19 +69,19 @@ internal sealed class ValueRoundTrip<T> : ValueRoundTrip
     {
         IOutboxStore outbox = node.GetRequiredService<IOutboxStore>();
         MessageEnvelope message = node.GetRequiredService<MessageWriter>().Write(new Carried<T>((T)value!));
-        await outbox.AppendAsync([new EnqueuedMessage(message)], Cancelled);
-        OutboxMessage stored = Assert.Single((await outbox.ClaimAsync(new FencingToken(1), 10, Cancelled)).Value);
-        await node.GetRequiredService<IMessageBus>().PublishAsync(stored, Cancelled);
-        await outbox.CompleteAsync(new FencingToken(1), [stored.Id], Cancelled);
+        await outbox.AppendAsync([new EnqueuedMessage(message)], TestToken);
+        OutboxMessage stored = Assert.Single((await outbox.ClaimAsync(new FencingToken(1), 10, TestToken)).Value);
+        await node.GetRequiredService<IMessageBus>().PublishAsync(stored, TestToken);
+        await outbox.CompleteAsync(new FencingToken(1), [stored.Id], TestToken);
     }
 
     internal override async Task<object?> RepeatAsync(IServiceProvider node, object? value)
     {
         IInboxStore inbox = node.GetRequiredService<IInboxStore>();
         InboxKey key = new("carry", Guid.NewGuid());
-        await inbox.BeginAsync<Carried<T>>(key, Cancelled);
-        await inbox.RecordAsync<Carried<T>>(key, new Carried<T>((T)value!), Cancelled);
-        return (await inbox.BeginAsync<Carried<T>>(key, Cancelled)).Reply.Value!.Value;
+        await inbox.BeginAsync<Carried<T>>(key, TestToken);
+        await inbox.RecordAsync<Carried<T>>(key, new Carried<T>((T)value!), TestToken);
+        return (await inbox.BeginAsync<Carried<T>>(key, TestToken)).Reply.Value!.Value;
     }
 }
 

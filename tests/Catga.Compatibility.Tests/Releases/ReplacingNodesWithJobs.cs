@@ -19,7 +19,7 @@ public sealed class ReplacingNodesWithJobs
     private readonly Dictionary<string, int> _routes = new(StringComparer.Ordinal);
     private int _requests;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // The tests first build the release, which takes minutes.
     [Theory(Explicit = true)]
@@ -98,13 +98,13 @@ public sealed class ReplacingNodesWithJobs
             try
             {
                 using HttpResponseMessage answer =
-                    await node.Http.PostAsync($"/{kind}/{text}?seconds=2", content: null, Cancelled);
+                    await node.Http.PostAsync($"/{kind}/{text}?seconds=2", content: null, TestToken);
                 if (!answer.IsSuccessStatusCode)
                     continue;
                 _confirmed.Add(text);
                 if (kind is not "notes")
                     continue;
-                string? name = await answer.Content.ReadFromJsonAsync<string>(Cancelled);
+                string? name = await answer.Content.ReadFromJsonAsync<string>(TestToken);
                 Node handler = nodes.Single(each => string.Equals(each.Name, name, StringComparison.Ordinal));
                 string route = $"by {NodeGroup.NameOf(handler.Program)} through {NodeGroup.NameOf(node.Program)}";
                 _routes[route] = _routes.GetValueOrDefault(route) + 1;
@@ -120,9 +120,9 @@ public sealed class ReplacingNodesWithJobs
     {
         string[] notes = await Poll.UntilAsync("every confirmed request has left its note", async () =>
         {
-            using HttpResponseMessage answer = await node.Http.GetAsync("/notes", Cancelled);
+            using HttpResponseMessage answer = await node.Http.GetAsync("/notes", TestToken);
             string[]? found =
-                answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<string[]>(Cancelled) : null;
+                answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<string[]>(TestToken) : null;
             return found is null || _confirmed.Except(found, StringComparer.Ordinal).Any() ? null : found;
         });
         int runs = notes.Count(note => note.StartsWith("run ", StringComparison.Ordinal));

@@ -22,7 +22,7 @@ public sealed class SharingWorkWithThePreviousRelease
     private readonly Dictionary<string, string?> _expected = new(StringComparer.Ordinal);
     private readonly long _start = Stopwatch.GetTimestamp();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryRelease(Since = EveryReleaseAttribute.Owners, OlderAreExplicit = true)]
@@ -66,8 +66,8 @@ public sealed class SharingWorkWithThePreviousRelease
         Poll.UntilAsync($"{node.Name} answers {path}", async () =>
         {
             using HttpRequestMessage request = new(method, path);
-            using HttpResponseMessage response = await node.Http.SendAsync(request, Cancelled);
-            string answer = await response.Content.ReadAsStringAsync(Cancelled);
+            using HttpResponseMessage response = await node.Http.SendAsync(request, TestToken);
+            string answer = await response.Content.ReadAsStringAsync(TestToken);
             if (response.StatusCode is HttpStatusCode.ServiceUnavailable)
                 return null;
             Assert.True(response.IsSuccessStatusCode, $"{node.Name}, {path}: {response.StatusCode} {answer}");

@@ -20,7 +20,7 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
 
     public IJobScheduler Jobs => application.Services.GetRequiredService<IJobScheduler>();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>Starts the application with the tables of a version.</summary>
     public static async Task<Mailroom> StartAsync<TContext>(params string[] settings)
@@ -52,9 +52,9 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
 
         WebApplication application = builder.Build();
         await using (AsyncServiceScope scope = application.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<TContext>().Database.EnsureCreatedAsync(Cancelled);
+            await scope.ServiceProvider.GetRequiredService<TContext>().Database.EnsureCreatedAsync(TestToken);
         application.MapCatgaDashboard();
-        await application.StartAsync(Cancelled);
+        await application.StartAsync(TestToken);
         return new(application, folder);
     }
 
@@ -64,7 +64,7 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
         MessageWriter writer = application.Services.GetRequiredService<MessageWriter>();
         await application.Services.GetRequiredService<IOutboxStore>().AppendAsync(
             [.. customers.Select(name => new EnqueuedMessage(writer.Write(new CustomerJoined(name)), delay))],
-            Cancelled);
+            TestToken);
     }
 
     public async Task LeaveAsync(string customer)
@@ -72,19 +72,19 @@ internal sealed class Mailroom(WebApplication application, string folder) : IAsy
         MessageEnvelope left =
             application.Services.GetRequiredService<MessageWriter>().Write(new CustomerLeft(customer));
         await application.Services.GetRequiredService<IOutboxStore>()
-            .AppendAsync([new(left, TimeSpan.Zero)], Cancelled);
+            .AppendAsync([new(left, TimeSpan.Zero)], TestToken);
     }
 
     public async Task ExecuteAsync(string statement)
     {
         await using AsyncServiceScope scope = application.Services.CreateAsyncScope();
         await scope.ServiceProvider.GetRequiredService<TablesWithQueues>().Database
-            .ExecuteSqlRawAsync(statement, Cancelled);
+            .ExecuteSqlRawAsync(statement, TestToken);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await application.StopAsync(Cancelled);
+        await application.StopAsync(TestToken);
         await application.DisposeAsync();
         SqliteConnection.ClearAllPools();
         Directory.Delete(folder, recursive: true);

@@ -11,7 +11,7 @@ namespace Catga.Dashboard.Tests.Browsing;
 [Trait("Kind", "RealTime")]
 public sealed class OperatingTheMailroom(Browser browser)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     [Trait("Suite", "Full")]
@@ -21,7 +21,7 @@ public sealed class OperatingTheMailroom(Browser browser)
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
         using Activity request = new Activity("Close the month").Start();
         foreach (string customer in Customers(1000))
-            _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, Cancelled);
+            _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         IPage page = window.Page;
 
@@ -53,7 +53,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
         foreach (string customer in (string[])["Ann Lee", "Bob Lee", "Cem Kaya"])
-            _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, 1), null, Cancelled);
+            _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, 1), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "runs");
         await Expect(window.Items()).ToHaveCountAsync(3);
         await window.TakePicturesAsync("failed-runs");
@@ -76,7 +76,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
         await mailroom.JoinAsync(["Ann"]);
-        _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
+        _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         await Expect(window.Page.Locator("#attention li").Filter(new() { HasText = "refused the e-mail" }))
             .ToContainTextAsync(["1 message is being retried", "1 run is being retried"]);
@@ -104,7 +104,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     public async Task An_operator_sees_the_progress_of_a_long_run_and_stops_it()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
-        _ = await mailroom.Jobs.EnqueueAsync(new WriteReport(2025), null, Cancelled);
+        _ = await mailroom.Jobs.EnqueueAsync(new WriteReport(2025), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
 
         await window.Page.Locator("#queues [data-label=Running]").GetByText("1").ClickAsync();
@@ -123,7 +123,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     public async Task The_page_shows_the_run_that_makes_a_job_skip_even_with_the_first_table_version()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<FirstTables>();
-        await mailroom.Jobs.SaveJobAsync("Report", new WriteReport(2025), new JobSchedule("* * * * * *"), Cancelled);
+        await mailroom.Jobs.SaveJobAsync("Report", new WriteReport(2025), new JobSchedule("* * * * * *"), TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
 
         await Expect(window.Page.Locator("#attention")).ToContainTextAsync("An earlier run has been running for");
@@ -141,7 +141,7 @@ public sealed class OperatingTheMailroom(Browser browser)
     public async Task The_page_reports_a_queue_whose_command_was_renamed()
     {
         await using Mailroom mailroom = await Mailroom.StartAsync<TablesWithQueues>();
-        _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, Cancelled);
+        _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         await Expect(window.Page).ToHaveTitleAsync("1 run is being retried");
 

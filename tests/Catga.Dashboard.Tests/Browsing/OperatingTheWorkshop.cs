@@ -13,7 +13,7 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
 {
     private readonly Workshop _workshop = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private IServiceProvider Services => _workshop.Application.Services;
 
@@ -25,9 +25,9 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
     public async Task The_page_shows_commands_that_were_sent_before_it_was_opened_and_their_errors_as_text()
     {
         ISender sender = Services.GetRequiredService<ISender>();
-        await sender.SendAsync(new Weld(Succeeds: true), Cancelled);
-        await sender.SendAsync(new Weld(Succeeds: true), Cancelled);
-        await sender.SendAsync(new Weld(Succeeds: false), Cancelled);
+        await sender.SendAsync(new Weld(Succeeds: true), TestToken);
+        await sender.SendAsync(new Weld(Succeeds: true), TestToken);
+        await sender.SendAsync(new Weld(Succeeds: false), TestToken);
 
         await using BrowserWindow window = await browser.OpenAsync(_workshop.Page);
         ILocator row = window.Page.Locator("#requests tr");
@@ -136,6 +136,6 @@ public sealed class OperatingTheWorkshop(Browser browser) : IAsyncLifetime
         IOutboxStore store = Services.GetRequiredService<IOutboxStore>();
         Messaging.MessageWriter writer = Services.GetRequiredService<Messaging.MessageWriter>();
         await store.AppendAsync(
-            [.. parts.Select(part => new EnqueuedMessage(writer.Write(new PartBroken(part))))], Cancelled);
+            [.. parts.Select(part => new EnqueuedMessage(writer.Write(new PartBroken(part))))], TestToken);
     }
 }

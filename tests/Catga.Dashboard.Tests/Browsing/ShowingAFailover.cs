@@ -13,7 +13,7 @@ namespace Catga.Dashboard.Tests.Browsing;
 [Trait("Kind", "RealTime")]
 public sealed class ShowingAFailover(Browser browser)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_heading_names_a_leader_only_while_its_card_does()
@@ -51,8 +51,8 @@ public sealed class ShowingAFailover(Browser browser)
     // Returns a snapshot of the application, with two members.
     private static async Task<JsonNode> ReadSnapshotAsync(DashboardApplication application)
     {
-        using StreamReader events = new(await application.Http.GetStreamAsync("/catga/dashboard/events", Cancelled));
-        JsonNode snapshot = JsonNode.Parse((await events.ReadLineAsync(Cancelled))!["data: ".Length..])!;
+        using StreamReader events = new(await application.Http.GetStreamAsync("/catga/dashboard/events", TestToken));
+        JsonNode snapshot = JsonNode.Parse((await events.ReadLineAsync(TestToken))!["data: ".Length..])!;
         JsonArray members = snapshot["members"]!.AsArray();
         members[0]!["address"] = application.Http.BaseAddress!.AbsoluteUri;
         members[0]!["role"] = "Follower";

@@ -57,18 +57,18 @@ public sealed class Warehouse : IAsyncLifetime
     internal async Task SendAsync(ICommand message)
     {
         (string queue, string name) = message is StorePart ? (Name, StorePart.Name) : (OrderPart.Queue, OrderPart.Name);
-        CancellationToken cancelled = TestContext.Current.CancellationToken;
+        CancellationToken testToken = TestContext.Current.CancellationToken;
         ConnectionFactory factory = new() { Uri = _broker.AddressOf(BrokerServer.User) };
-        await using IConnection connection = await factory.CreateConnectionAsync(cancelled);
+        await using IConnection connection = await factory.CreateConnectionAsync(testToken);
         await using IChannel channel = await connection.CreateChannelAsync(
-            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), cancelled);
+            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), testToken);
         await channel.BasicPublishAsync(
             exchange: "",
             routingKey: queue,
             mandatory: true,
             new BasicProperties { MessageId = $"{Guid.NewGuid()}", Type = name, AppId = "factory" },
             JsonSerializer.SerializeToUtf8Bytes(message, message.GetType()),
-            cancelled);
+            testToken);
     }
 
     public async ValueTask DisposeAsync()

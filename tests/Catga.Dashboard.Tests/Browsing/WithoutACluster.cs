@@ -14,7 +14,7 @@ namespace Catga.Dashboard.Tests.Browsing;
 [Trait("Kind", "RealTime")]
 public sealed class WithoutACluster(Browser browser)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_page_shows_no_nodes_and_delivers_a_failed_message_again()
@@ -27,9 +27,9 @@ public sealed class WithoutACluster(Browser browser)
         builder.Services.AddSingleton(repairs).AddInMemoryOutbox().AddNotificationHandler<PartBroken, PartBrokenHandler>();
         await using WebApplication app = builder.Build();
         app.MapCatgaDashboard();
-        await app.StartAsync(Cancelled);
+        await app.StartAsync(TestToken);
         MessageEnvelope message = app.Services.GetRequiredService<MessageWriter>().Write(new PartBroken("axle"));
-        await app.Services.GetRequiredService<IOutboxStore>().AppendAsync([new(message, TimeSpan.Zero)], Cancelled);
+        await app.Services.GetRequiredService<IOutboxStore>().AppendAsync([new(message, TimeSpan.Zero)], TestToken);
 
         await using BrowserWindow window = await browser.OpenAsync(new(address, "/catga"));
 

@@ -18,7 +18,7 @@ public sealed class CountingSlowly : IAsyncLifetime
     private readonly LargeOutbox _outbox = new();
     private WebApplication _application = null!;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
@@ -29,7 +29,7 @@ public sealed class CountingSlowly : IAsyncLifetime
             .AddRequestHandler<Weld, Unit, WeldHandler>();
         _application = builder.Build();
         _application.MapCatgaDashboard();
-        await _application.StartAsync(Cancelled);
+        await _application.StartAsync(TestToken);
         _http.BaseAddress = new(_application.Urls.Single());
     }
 
@@ -55,7 +55,7 @@ public sealed class CountingSlowly : IAsyncLifetime
         int kept = (int)(await ReadAsync())["outbox"]!["pending"]!;
         _clock.Advance(TimeSpan.FromSeconds(1));
         await AwaitCountAsync(3);
-        (await _http.PostAsync("/catga/dashboard/dead-letters/replay", content: null, Cancelled)).Dispose();
+        (await _http.PostAsync("/catga/dashboard/dead-letters/replay", content: null, TestToken)).Dispose();
 
         Assert.Equal(2, kept);
         await AwaitCountAsync(4);
@@ -86,11 +86,11 @@ public sealed class CountingSlowly : IAsyncLifetime
             counting.TrySetResult(token);
             return Task.Delay(Timeout.InfiniteTimeSpan, token);
         };
-        Task<HttpResponseMessage> page = _http.GetAsync("/catga/dashboard/events", Cancelled);
-        CancellationToken count = await counting.Task.WaitAsync(Cancelled);
+        Task<HttpResponseMessage> page = _http.GetAsync("/catga/dashboard/events", TestToken);
+        CancellationToken count = await counting.Task.WaitAsync(TestToken);
         Assert.False(count.IsCancellationRequested);
 
-        await _application.StopAsync(Cancelled);
+        await _application.StopAsync(TestToken);
         (await page).Dispose();
 
         await Poll.UntilAsync("the cancellation", () => count.IsCancellationRequested);
@@ -112,8 +112,8 @@ public sealed class CountingSlowly : IAsyncLifetime
 
     private async Task<JsonNode> ReadAsync()
     {
-        using StreamReader events = new(await _http.GetStreamAsync("/catga/dashboard/events", Cancelled));
-        return JsonNode.Parse((await events.ReadLineAsync(Cancelled))!["data: ".Length..])!;
+        using StreamReader events = new(await _http.GetStreamAsync("/catga/dashboard/events", TestToken));
+        return JsonNode.Parse((await events.ReadLineAsync(TestToken))!["data: ".Length..])!;
     }
 
     /// <summary>Reports the number of times it was counted as its number of messages.</summary>

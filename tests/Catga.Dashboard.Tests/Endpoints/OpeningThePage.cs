@@ -10,7 +10,7 @@ public sealed class OpeningThePage
     private static readonly string[] Paths =
         ["/catga", "/catga/dashboard/dashboard.js", "/catga/dashboard/events", "/catga/dashboard/lists/outbox"];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Outside_Development_everybody_is_refused_and_the_log_says_how_to_open_the_page()
@@ -19,7 +19,7 @@ public sealed class OpeningThePage
 
         foreach (string path in Paths)
         {
-            using HttpResponseMessage response = await application.Http.GetAsync(path, Cancelled);
+            using HttpResponseMessage response = await application.Http.GetAsync(path, TestToken);
             Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
         }
 
@@ -32,7 +32,7 @@ public sealed class OpeningThePage
         await using DashboardApplication application = await DashboardApplication.StartAsync(
             "Production", page => page.RequireAuthorization().AllowAnonymous());
 
-        using HttpResponseMessage response = await application.Http.GetAsync("/catga", Cancelled);
+        using HttpResponseMessage response = await application.Http.GetAsync("/catga", TestToken);
 
         Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
     }
@@ -44,9 +44,9 @@ public sealed class OpeningThePage
             "Production", page => page.RequireAuthorization(policy => policy.RequireAssertion(context =>
                 context.Resource is HttpContext http && http.Request.Headers.ContainsKey(DashboardApplication.Operator))));
 
-        using HttpResponseMessage stranger = await application.Http.GetAsync("/catga", Cancelled);
+        using HttpResponseMessage stranger = await application.Http.GetAsync("/catga", TestToken);
         application.Http.DefaultRequestHeaders.Add(DashboardApplication.Operator, "yes");
-        using HttpResponseMessage known = await application.Http.GetAsync("/catga", Cancelled);
+        using HttpResponseMessage known = await application.Http.GetAsync("/catga", TestToken);
 
         Assert.Equal((HttpStatusCode.Redirect, HttpStatusCode.OK), (stranger.StatusCode, known.StatusCode));
     }

@@ -12,7 +12,7 @@ public sealed class UsingThePage(OpenDashboard dashboard) : IClassFixture<OpenDa
 {
     private const string Replay = "/catga/dashboard/dead-letters/019a0000-0000-7000-8000-000000000000/replay";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private HttpClient Http => dashboard.Application.Http;
 
@@ -33,7 +33,7 @@ public sealed class UsingThePage(OpenDashboard dashboard) : IClassFixture<OpenDa
         if (origin is not null)
             request.Headers.Add("Origin", origin.Replace("{host}", Http.BaseAddress!.Authority));
 
-        using HttpResponseMessage response = await Http.SendAsync(request, Cancelled);
+        using HttpResponseMessage response = await Http.SendAsync(request, TestToken);
 
         Assert.Equal(expected, response.StatusCode);
     }
@@ -51,7 +51,7 @@ public sealed class UsingThePage(OpenDashboard dashboard) : IClassFixture<OpenDa
     public async Task An_invalid_search_is_rejected_instead_of_matching_everything(string request)
     {
         using HttpResponseMessage response =
-            await Http.PostAsync($"/catga/dashboard/lists/outbox/{request}", content: null, Cancelled);
+            await Http.PostAsync($"/catga/dashboard/lists/outbox/{request}", content: null, TestToken);
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
     }
@@ -61,18 +61,18 @@ public sealed class UsingThePage(OpenDashboard dashboard) : IClassFixture<OpenDa
     [InlineData("lists/received/retry?state=failed")]
     public async Task Without_the_message_broker_a_button_says_why_it_does_nothing(string path)
     {
-        using HttpResponseMessage response = await Http.PostAsync($"/catga/dashboard/{path}", content: null, Cancelled);
+        using HttpResponseMessage response = await Http.PostAsync($"/catga/dashboard/{path}", content: null, TestToken);
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
-        Assert.Equal(NoBroker.Reason, await response.Content.ReadAsStringAsync(Cancelled));
+        Assert.Equal(NoBroker.Reason, await response.Content.ReadAsStringAsync(TestToken));
     }
 
     [Fact]
     public async Task The_stream_describes_the_cluster()
     {
-        using Stream stream = await Http.GetStreamAsync("/catga/dashboard/events", Cancelled);
+        using Stream stream = await Http.GetStreamAsync("/catga/dashboard/events", TestToken);
         using StreamReader reader = new(stream);
-        JsonElement snapshot = JsonElement.Parse((await reader.ReadLineAsync(Cancelled))!["data: ".Length..]);
+        JsonElement snapshot = JsonElement.Parse((await reader.ReadLineAsync(TestToken))!["data: ".Length..]);
         JsonElement member = Assert.Single(snapshot.GetProperty("members").EnumerateArray());
 
         Assert.Equal("Leader", member.GetProperty("role").GetString());

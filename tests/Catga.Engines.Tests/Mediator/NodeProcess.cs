@@ -32,7 +32,7 @@ internal sealed class NodeProcess : IAsyncDisposable
 
     internal string Endpoint { get; }
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     internal static NodeProcess[] StartThree(string folder)
     {
@@ -45,7 +45,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         try
         {
-            string leader = await _http.GetStringAsync(new Uri("/leader", UriKind.Relative), Cancelled);
+            string leader = await _http.GetStringAsync(new Uri("/leader", UriKind.Relative), TestToken);
             return leader == "none" ? null : leader;
         }
         catch (HttpRequestException)
@@ -54,14 +54,14 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
     }
 
-    internal Task<string> GetNodeAsync() => _http.GetStringAsync(new Uri("/node", UriKind.Relative), Cancelled);
+    internal Task<string> GetNodeAsync() => _http.GetStringAsync(new Uri("/node", UriKind.Relative), TestToken);
 
     internal async Task<PlacedOrder?> PlaceOrderAsync(string item)
     {
         using HttpResponseMessage response =
-            await _http.PostAsync(new Uri($"/orders/{item}", UriKind.Relative), content: null, Cancelled);
-        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync(Cancelled));
-        return await response.Content.ReadFromJsonAsync<PlacedOrder>(Cancelled);
+            await _http.PostAsync(new Uri($"/orders/{item}", UriKind.Relative), content: null, TestToken);
+        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync(TestToken));
+        return await response.Content.ReadFromJsonAsync<PlacedOrder>(TestToken);
     }
 
     internal Task<(HttpStatusCode Status, string Content)> CloseShopAsync() => PostAsync("/close");
@@ -69,8 +69,8 @@ internal sealed class NodeProcess : IAsyncDisposable
     internal async Task<(HttpStatusCode Status, string Content)> PostAsync(string path)
     {
         using HttpResponseMessage response =
-            await _http.PostAsync(new Uri(path, UriKind.Relative), content: null, Cancelled);
-        return (response.StatusCode, await response.Content.ReadAsStringAsync(Cancelled));
+            await _http.PostAsync(new Uri(path, UriKind.Relative), content: null, TestToken);
+        return (response.StatusCode, await response.Content.ReadAsStringAsync(TestToken));
     }
 
     public async ValueTask DisposeAsync()

@@ -13,16 +13,16 @@ namespace Catga.EntityFrameworkCore.Tests.Dialects;
 /// <summary>What each dialect must do on its database.</summary>
 public sealed class DialectContract(TestServers servers)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase(AlsoSqlServer = true)]
     public Task Duplicate_key_and_missing_table_errors_are_distinguished_from_other_errors(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
     {
-        Assert.Equal(DatabaseError.Duplicate, await ErrorOfAsync(own, () => own.InsertAsync([Row("a")], Cancelled)));
-        Assert.Equal(DatabaseError.MissingTable, await ErrorOfAsync(own, () => own.ExecuteInSessionAsync("SELECT 1 FROM missing", Cancelled)));
+        Assert.Equal(DatabaseError.Duplicate, await ErrorOfAsync(own, () => own.InsertAsync([Row("a")], TestToken)));
+        Assert.Equal(DatabaseError.MissingTable, await ErrorOfAsync(own, () => own.ExecuteInSessionAsync("SELECT 1 FROM missing", TestToken)));
         Assert.Equal(
-            DatabaseError.Other, await ErrorOfAsync(own, () => own.ExecuteInSessionAsync("SELECT FROM WHERE", Cancelled)));
+            DatabaseError.Other, await ErrorOfAsync(own, () => own.ExecuteInSessionAsync("SELECT FROM WHERE", TestToken)));
     });
 
     [Theory]
@@ -33,23 +33,23 @@ public sealed class DialectContract(TestServers servers)
     [EveryDatabase(AlsoSqlServer = true)]
     public Task After_an_error_a_transaction_is_either_still_usable_or_fails_its_check(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
     {
-        await own.Database.BeginTransactionAsync(Cancelled);
+        await own.Database.BeginTransactionAsync(TestToken);
         await ChangeAsync(own, "a");
 
-        await Assert.ThrowsAnyAsync<DbException>(() => own.ExecuteInSessionAsync("SELECT 1 FROM missing", Cancelled));
+        await Assert.ThrowsAnyAsync<DbException>(() => own.ExecuteInSessionAsync("SELECT 1 FROM missing", TestToken));
 
         if (own.Dialect().CheckTransaction is { } check)
             Assert.Equal(
-                DatabaseError.TransactionEnded, await ErrorOfAsync(own, () => own.ExecuteInSessionAsync(check, Cancelled)));
+                DatabaseError.TransactionEnded, await ErrorOfAsync(own, () => own.ExecuteInSessionAsync(check, TestToken)));
         else
-            Assert.Equal(2, await FenceTable.FindAsync(own, "a", Cancelled));
+            Assert.Equal(2, await FenceTable.FindAsync(own, "a", TestToken));
     });
 
     [Theory]
     [EveryDatabase(AlsoSqlServer = true)]
     public Task A_lock_conflict_between_two_writers_is_classified_as_a_deadlock_or_a_transient_error(DatabaseKind kind) => RunAsync(kind, async (own, other) =>
     {
-        await own.Database.BeginTransactionAsync(Cancelled);
+        await own.Database.BeginTransactionAsync(TestToken);
         await ChangeAsync(own, "a");
         if (own.Dialect().HasOneWriter)
         {
@@ -58,7 +58,7 @@ public sealed class DialectContract(TestServers servers)
             return;
         }
 
-        await other.Database.BeginTransactionAsync(Cancelled);
+        await other.Database.BeginTransactionAsync(TestToken);
         await ChangeAsync(other, "b");
 
         Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(ChangeAsync(own, "b"), ChangeAsync(other, "a")));
@@ -72,12 +72,12 @@ public sealed class DialectContract(TestServers servers)
     public Task Texts_are_compared_exactly_and_fences_hold(DatabaseKind kind) => RunAsync(kind, async (own, _) =>
     {
         await using IdleTransactionTimeout limit = new(own);
-        await using IDbContextTransaction transaction = await own.Database.BeginTransactionAsync(Cancelled);
+        await using IDbContextTransaction transaction = await own.Database.BeginTransactionAsync(TestToken);
 
-        Assert.True(await FenceTable.HoldsAsync(own, "a", new(1), await limit.PrepareAsync(TimeSpan.FromMinutes(1), Cancelled), Cancelled));
-        Assert.False(await FenceTable.HoldsAsync(own, "a", new(2), "", Cancelled));
-        Assert.Null(await FenceTable.FindAsync(own, "A", Cancelled));
-        Assert.Null(await FenceTable.FindAsync(own, "a ", Cancelled));
+        Assert.True(await FenceTable.HoldsAsync(own, "a", new(1), await limit.PrepareAsync(TimeSpan.FromMinutes(1), TestToken), TestToken));
+        Assert.False(await FenceTable.HoldsAsync(own, "a", new(2), "", TestToken));
+        Assert.Null(await FenceTable.FindAsync(own, "A", TestToken));
+        Assert.Null(await FenceTable.FindAsync(own, "a ", TestToken));
     });
 
     [Theory]
@@ -92,16 +92,16 @@ public sealed class DialectContract(TestServers servers)
             return;
         }
 
-        Assert.True(await other.ExecuteInSessionAsync(locks.IsFree(mark.Id), Cancelled) is 1 or 1L);
+        Assert.True(await other.ExecuteInSessionAsync(locks.IsFree(mark.Id), TestToken) is 1 or 1L);
         Assert.True(
-            await own.ExecuteInSessionAsync(locks.TryHold(own.Database.GetDbConnection(), mark.Id), Cancelled) is 1 or 1L);
-        Assert.True(await other.ExecuteInSessionAsync(locks.IsHeldHere(mark.Id), Cancelled) is 1 or 1L);
+            await own.ExecuteInSessionAsync(locks.TryHold(own.Database.GetDbConnection(), mark.Id), TestToken) is 1 or 1L);
+        Assert.True(await other.ExecuteInSessionAsync(locks.IsHeldHere(mark.Id), TestToken) is 1 or 1L);
 
-        await own.Database.BeginTransactionAsync(Cancelled);
-        await mark.TagAsync(own, limits: "", mayWait: true, Cancelled);
+        await own.Database.BeginTransactionAsync(TestToken);
+        await mark.TagAsync(own, limits: "", mayWait: true, TestToken);
         await ChangeAsync(own, "a");
-        Assert.Equal(0, await SessionTag.EndSessionsAsync(other, mark.Id ^ 1, Cancelled));
-        Assert.Equal(1, await SessionTag.EndSessionsAsync(other, mark.Id, Cancelled));
+        Assert.Equal(0, await SessionTag.EndSessionsAsync(other, mark.Id ^ 1, TestToken));
+        Assert.Equal(1, await SessionTag.EndSessionsAsync(other, mark.Id, TestToken));
         Assert.Equal(1, await ChangeAsync(other, "a"));
         await Assert.ThrowsAnyAsync<Exception>(() => ChangeAsync(own, "b"));
     });
@@ -111,28 +111,28 @@ public sealed class DialectContract(TestServers servers)
     {
         string file = TestDatabase.NewConnection(servers, DatabaseKind.Sqlite);
         await using UnknownContext own = new(file), other = new(file);
-        await own.Database.EnsureCreatedAsync(Cancelled);
-        await own.InsertAsync([Row("a")], Cancelled);
+        await own.Database.EnsureCreatedAsync(TestToken);
+        await own.InsertAsync([Row("a")], TestToken);
 
-        Assert.Equal(DatabaseError.Unknown, await ErrorOfAsync(own, () => own.InsertAsync([Row("a")], Cancelled)));
+        Assert.Equal(DatabaseError.Unknown, await ErrorOfAsync(own, () => own.InsertAsync([Row("a")], TestToken)));
         await SkipDuplicateAsync(own, other);
     }
 
     private static async Task SkipDuplicateAsync(DbContext own, DbContext other)
     {
-        await own.Database.BeginTransactionAsync(Cancelled);
+        await own.Database.BeginTransactionAsync(TestToken);
 
-        Assert.False(await own.TryInsertQuietlyAsync(Row("a"), Cancelled));
-        Assert.True(await own.TryInsertQuietlyAsync(Row("c"), Cancelled));
-        await own.Database.CommitTransactionAsync(Cancelled);
+        Assert.False(await own.TryInsertQuietlyAsync(Row("a"), TestToken));
+        Assert.True(await own.TryInsertQuietlyAsync(Row("c"), TestToken));
+        await own.Database.CommitTransactionAsync(TestToken);
 
-        Assert.Equal(1, await FenceTable.FindAsync(other, "c", Cancelled));
+        Assert.Equal(1, await FenceTable.FindAsync(other, "c", TestToken));
     }
 
     private static FenceRow Row(string name) => new() { Resource = name, Token = 1 };
 
     private static Task<int> ChangeAsync(DbContext context, string name) => context.Set<FenceRow>()
-        .Where(row => row.Resource == name).ExecuteUpdateAsync(row => row.SetProperty(to => to.Token, 2), Cancelled);
+        .Where(row => row.Resource == name).ExecuteUpdateAsync(row => row.SetProperty(to => to.Token, 2), TestToken);
 
     private static async Task<DatabaseError> ErrorOfAsync(DbContext context, Func<Task> work) =>
         context.Dialect().Classify(await Assert.ThrowsAnyAsync<Exception>(work));
@@ -143,9 +143,9 @@ public sealed class DialectContract(TestServers servers)
         await using TestDatabase database = TestDatabase.Create(servers, kind, retries: false);
         await using AsyncServiceScope first = database.Get<ApplicationDatabase>().Open(out DbContext own);
         await using AsyncServiceScope second = database.Get<ApplicationDatabase>().Open(out DbContext other);
-        await own.Database.OpenConnectionAsync(Cancelled);
-        await other.Database.OpenConnectionAsync(Cancelled);
-        await own.InsertAsync([Row("a"), Row("b")], Cancelled);
+        await own.Database.OpenConnectionAsync(TestToken);
+        await other.Database.OpenConnectionAsync(TestToken);
+        await own.InsertAsync([Row("a"), Row("b")], TestToken);
         await test(own, other);
     }
 

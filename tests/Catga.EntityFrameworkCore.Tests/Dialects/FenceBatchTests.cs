@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Tests.Dialects;
 /// <summary>How each database changes the fences of many keys at once.</summary>
 public sealed class FenceBatchTests(TestServers servers)
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -20,12 +20,12 @@ public sealed class FenceBatchTests(TestServers servers)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind, retries: false);
         IKeyFences fences = database.Get<IKeyFences>();
-        await fences.TryRaiseAllAsync([Fence("a", 1), Fence("b", 6), Fence("c", 1), Fence("other", 2)], Canceled);
+        await fences.TryRaiseAllAsync([Fence("a", 1), Fence("b", 6), Fence("c", 1), Fence("other", 2)], TestToken);
         KeyFence[] all = [Fence("a", 5), Fence("b", 5), Fence("c", 6), Fence("new", 7)];
 
-        Assert.Equal((bool[])[true, false, true, true], await fences.TryRaiseAllAsync(all, Canceled));
+        Assert.Equal((bool[])[true, false, true, true], await fences.TryRaiseAllAsync(all, TestToken));
         Assert.Equal((long[])[2, 5, 6, 6, 7], await ReadTokensAsync(database));
-        Assert.Equal((bool[])[true, true, true, true], await fences.TryRemoveAllAsync(all, Canceled));
+        Assert.Equal((bool[])[true, true, true, true], await fences.TryRemoveAllAsync(all, TestToken));
         Assert.Equal((long[])[2, 6], await ReadTokensAsync(database));
     }
 
@@ -34,7 +34,7 @@ public sealed class FenceBatchTests(TestServers servers)
     {
         await using TestDatabase database = TestDatabase.Create(servers, DatabaseKind.Sqlite, retries: false);
 
-        bool[] stored = await database.Get<IKeyFences>().TryRaiseAllAsync([Fence("a", 1), Fence("a", 2)], Canceled);
+        bool[] stored = await database.Get<IKeyFences>().TryRaiseAllAsync([Fence("a", 1), Fence("a", 2)], TestToken);
 
         Assert.Equal((bool[])[true, false], stored);
     }
@@ -46,9 +46,9 @@ public sealed class FenceBatchTests(TestServers servers)
         await using TestDatabase database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
         IKeyFences fences = database.Get<IKeyFences>();
 
-        await fences.TryRaiseAllAsync(Many(token: 1), Canceled);
-        await fences.TryRaiseAllAsync(Many(token: 2), Canceled);
-        await fences.TryRemoveAllAsync(Many(token: 2), Canceled);
+        await fences.TryRaiseAllAsync(Many(token: 1), TestToken);
+        await fences.TryRaiseAllAsync(Many(token: 2), TestToken);
+        await fences.TryRemoveAllAsync(Many(token: 2), TestToken);
 
         // Only the stand-in records statements: two for new rows, three for existing ones, and two to remove them.
         Assert.Equal(
@@ -67,14 +67,14 @@ public sealed class FenceBatchTests(TestServers servers)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind, retries: false);
         IKeyFences fences = database.Get<IKeyFences>();
-        await fences.TryRaiseAllAsync(Many(token: 1), Canceled);
+        await fences.TryRaiseAllAsync(Many(token: 1), TestToken);
         await using AsyncServiceScope scope = database.Get<ApplicationDatabase>().Open(out DbContext owner);
-        await owner.Database.BeginTransactionAsync(Canceled);
-        Assert.True(await FenceTable.HoldsAsync(owner, $"task/{Fence("7", 1).CreateId()}", new(1), idleLimit: "", Canceled));
+        await owner.Database.BeginTransactionAsync(TestToken);
+        Assert.True(await FenceTable.HoldsAsync(owner, $"task/{Fence("7", 1).CreateId()}", new(1), idleLimit: "", TestToken));
 
         bool[] done = await (isRemoved
-            ? fences.TryRemoveAllAsync(Many(token: 1), Canceled)
-            : fences.TryRaiseAllAsync(Many(token: 2), Canceled)).InTimeAsync();
+            ? fences.TryRemoveAllAsync(Many(token: 1), TestToken)
+            : fences.TryRaiseAllAsync(Many(token: 2), TestToken)).InTimeAsync();
 
         Assert.Equal(Many(token: 1).Select(fence => fence.Key != "7"), done);
         Assert.Single(await ReadTokensAsync(database), 1L);
@@ -88,15 +88,15 @@ public sealed class FenceBatchTests(TestServers servers)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind, retries: false);
         IKeyFences fences = database.Get<IKeyFences>();
-        await fences.TryRaiseAllAsync(Many(token: 1), Canceled);
+        await fences.TryRaiseAllAsync(Many(token: 1), TestToken);
 
         for (int token = 2; token <= 20; token++)
         {
             KeyFence[] next = [.. Many(token).Reverse()];
-            Task<bool[]> raising = fences.TryRaiseAllAsync(next, Canceled);
-            await Task.WhenAll(raising, fences.TryRemoveAllAsync(Many(token - 1), Canceled));
+            Task<bool[]> raising = fences.TryRaiseAllAsync(next, TestToken);
+            await Task.WhenAll(raising, fences.TryRemoveAllAsync(Many(token - 1), TestToken));
             foreach ((KeyFence skipped, _) in next.Zip(await raising).Where(each => !each.Second))
-                Assert.Null(await fences.RaiseAsync(skipped, Canceled));
+                Assert.Null(await fences.RaiseAsync(skipped, TestToken));
 
             Assert.Equal(next.Select(fence => fence.Token), await ReadTokensAsync(database));
         }
@@ -107,5 +107,5 @@ public sealed class FenceBatchTests(TestServers servers)
     private static KeyFence[] Many(long token) => [.. Enumerable.Range(0, 250).Select(key => Fence($"{key}", token))];
 
     private static Task<long[]> ReadTokensAsync(TestDatabase database) =>
-        database.ReadAsync(context => context.Set<FenceRow>().Select(row => row.Token).OrderBy(token => token).ToArrayAsync(Canceled));
+        database.ReadAsync(context => context.Set<FenceRow>().Select(row => row.Token).OrderBy(token => token).ToArrayAsync(TestToken));
 }

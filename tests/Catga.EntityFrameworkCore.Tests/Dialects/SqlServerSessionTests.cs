@@ -23,7 +23,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
     private const short ReadCommitted = 2;
     private const short Serializable = 4;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private static bool IsStandIn => SqlServerDatabases.Server is null;
 
@@ -35,9 +35,9 @@ public sealed class SqlServerSessionTests(TestServers servers)
         server.Start();
         await using SqlConnection connection = new(FormattableString.Invariant(
             $"Server=tcp:127.0.0.1,{((IPEndPoint)server.LocalEndpoint).Port};User Id=test;Pooling=false;ConnectRetryCount=0"));
-        Task<Socket> accepting = server.AcceptSocketAsync(Cancelled).AsTask();
+        Task<Socket> accepting = server.AcceptSocketAsync(TestToken).AsTask();
 
-        Task opening = connection.OpenAsync(Cancelled);
+        Task opening = connection.OpenAsync(TestToken);
         await await Task.WhenAny(opening, accepting);
         (await accepting).Dispose();
 
@@ -53,8 +53,8 @@ public sealed class SqlServerSessionTests(TestServers servers)
         await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
         await database.ReadAsync(async shop =>
         {
-            await shop.Database.BeginTransactionAsync(IsolationLevel.Serializable, Cancelled);
-            await shop.Database.CommitTransactionAsync(Cancelled);
+            await shop.Database.BeginTransactionAsync(IsolationLevel.Serializable, TestToken);
+            await shop.Database.CommitTransactionAsync(TestToken);
             return true;
         });
 
@@ -66,12 +66,12 @@ public sealed class SqlServerSessionTests(TestServers servers)
         async Task<bool> IsResetAsync(DbContext context)
         {
             if (isAsynchronous)
-                await context.Database.OpenConnectionAsync(Cancelled);
+                await context.Database.OpenConnectionAsync(TestToken);
             else
-                await Task.Run(context.Database.OpenConnection, Cancelled);
+                await Task.Run(context.Database.OpenConnection, TestToken);
             return IsStandIn
                 ? CountResets(database) > 0
-                : await context.ExecuteInSessionAsync(FindLevel, Cancelled) is ReadCommitted;
+                : await context.ExecuteInSessionAsync(FindLevel, TestToken) is ReadCommitted;
         }
     }
 
@@ -79,7 +79,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
     public async Task A_pooled_context_is_no_longer_treated_as_internal_after_Catga_returns_it()
     {
         await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer);
-        DbContext own = await database.Get<ApplicationDatabase>().RunAsync((context, _) => Task.FromResult(context), Cancelled);
+        DbContext own = await database.Get<ApplicationDatabase>().RunAsync((context, _) => Task.FromResult(context), TestToken);
 
         (DbContext next, bool isOwn) =
             await database.ReadAsync(shop => Task.FromResult(((DbContext)shop, database.Get<DatabaseScopes>().Contains(shop))));
@@ -95,23 +95,23 @@ public sealed class SqlServerSessionTests(TestServers servers)
         using TransactionScope? ambient = IsStandIn ? null : new(System.Transactions.TransactionScopeAsyncFlowOption.Enabled);
         await using AsyncServiceScope scope = database.Get<ApplicationDatabase>().Open(out DbContext own);
 
-        await own.Database.OpenConnectionAsync(Cancelled);
+        await own.Database.OpenConnectionAsync(TestToken);
 
         if (IsStandIn)
             Assert.StartsWith("IF @@TRANCOUNT = 0 SET", SqlServerStandIn.StatementsOf(database.Connection).Last(), StringComparison.Ordinal);
         else
-            Assert.Equal(Serializable, await own.ExecuteInSessionAsync(FindLevel, Cancelled));
+            Assert.Equal(Serializable, await own.ExecuteInSessionAsync(FindLevel, TestToken));
     }
 
     [Fact]
     public async Task A_commit_holds_its_fence_with_a_shared_lock()
     {
         await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
-        await database.ReadAsync(shop => FenceTable.EnterAsync(shop, "leader", new(1), Cancelled));
+        await database.ReadAsync(shop => FenceTable.EnterAsync(shop, "leader", new(1), TestToken));
         await using AsyncServiceScope scope = database.Get<ApplicationDatabase>().Open(out DbContext leader);
-        await leader.Database.BeginTransactionAsync(Cancelled);
+        await leader.Database.BeginTransactionAsync(TestToken);
 
-        Assert.True(await FenceTable.HoldsAsync(leader, "leader", new(1), idleLimit: "", Cancelled));
+        Assert.True(await FenceTable.HoldsAsync(leader, "leader", new(1), idleLimit: "", TestToken));
 
         if (IsStandIn)
         {
@@ -120,7 +120,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
         }
 
         SqlException takeover = await Assert.ThrowsAsync<SqlException>(() => database.ReadAsync(
-            shop => shop.ExecuteQuietlyAsync("SET LOCK_TIMEOUT 0; UPDATE [CatgaFences] SET [Token] = 2", Cancelled)));
+            shop => shop.ExecuteQuietlyAsync("SET LOCK_TIMEOUT 0; UPDATE [CatgaFences] SET [Token] = 2", TestToken)));
         Assert.Equal(1222, takeover.Number);
     }
 
@@ -129,12 +129,12 @@ public sealed class SqlServerSessionTests(TestServers servers)
     {
         await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
         if (!IsStandIn)
-            await database.ReadAsync(shop => shop.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET READ_ONLY WITH ROLLBACK IMMEDIATE", Cancelled));
+            await database.ReadAsync(shop => shop.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET READ_ONLY WITH ROLLBACK IMMEDIATE", TestToken));
         object? before = await IdentifyPoolAsync();
 
         await Assert.ThrowsAnyAsync<DbException>(() => database.Get<ApplicationDatabase>().RunAsync(
             (own, token) => IsStandIn ? throw CreateError("3906") : own.ExecuteQuietlyAsync("DELETE FROM [CatgaFences]", token),
-            Cancelled));
+            TestToken));
 
         Assert.NotEqual(before, await IdentifyPoolAsync());
 
@@ -142,8 +142,8 @@ public sealed class SqlServerSessionTests(TestServers servers)
         {
             if (IsStandIn)
                 return SqlServerStandIn.StatementsOf(database.Connection).Contains(SqlServerStandIn.ClearedPool, StringComparer.Ordinal);
-            await shop.Database.OpenConnectionAsync(Cancelled);
-            return await shop.ExecuteInSessionAsync("SELECT connection_id FROM sys.dm_exec_connections WHERE session_id = @@SPID", Cancelled);
+            await shop.Database.OpenConnectionAsync(TestToken);
+            return await shop.ExecuteInSessionAsync("SELECT connection_id FROM sys.dm_exec_connections WHERE session_id = @@SPID", TestToken);
         });
     }
 
@@ -153,11 +153,11 @@ public sealed class SqlServerSessionTests(TestServers servers)
     {
         await using SqlServerStandIn session = new("Data Source=:memory:");
         await using ShopContext shop = new(new DbContextOptionsBuilder<ShopContext>().UseSqlServer(session).Options);
-        await session.OpenAsync(Cancelled);
+        await session.OpenAsync(TestToken);
         session.Error = CreateError("627");
 
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => new EnlistedBoundary(shop, outer: null).BeginAsync(typeof(ICommand), Cancelled));
+            () => new EnlistedBoundary(shop, outer: null).BeginAsync(typeof(ICommand), TestToken));
 
         Assert.Contains("add [NotTransactional]", refusal.Message, StringComparison.Ordinal);
         Assert.Same(session.Error, refusal.InnerException);

@@ -25,7 +25,7 @@ public sealed class SqlServerTests(TestServers servers)
 
     private readonly string _database = TestDatabase.NewConnection(servers, DatabaseKind.SqlServer);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public void The_SQL_Server_stand_in_rejects_the_syntax_of_another_database() =>
@@ -39,8 +39,8 @@ public sealed class SqlServerTests(TestServers servers)
         using RecordedLines log = [];
         using IHost host = await CreateAsync(hasSnapshots, log);
 
-        await host.StartAsync(Cancelled);
-        await host.StopAsync(Cancelled);
+        await host.StartAsync(TestToken);
+        await host.StopAsync(TestToken);
 
         Assert.Equal(hasSnapshots ? 0 : 1, log.Count(line => line.Contains("has READ_COMMITTED_SNAPSHOT off")));
     }
@@ -60,16 +60,16 @@ public sealed class SqlServerTests(TestServers servers)
     {
         using IHost host = await CreateAsync(hasSnapshots);
         IRunStore store = StoreOf(host);
-        await store.TryAddAsync(CreateRun(), Cancelled);
+        await store.TryAddAsync(CreateRun(), TestToken);
         await using AsyncServiceScope scope = host.Services.GetRequiredService<ApplicationDatabase>().Open(out DbContext open);
-        await open.Database.BeginTransactionAsync(Cancelled);
-        await open.TryInsertQuietlyAsync(WorkRow.Create(CreateRun()), Cancelled);
+        await open.Database.BeginTransactionAsync(TestToken);
+        await open.TryInsertQuietlyAsync(WorkRow.Create(CreateRun()), TestToken);
 
-        Assert.Single(await store.Queues.PeekAsync(Queue, [], Cancelled));
+        Assert.Single(await store.Queues.PeekAsync(Queue, [], TestToken));
         AssertHint("READPAST, READCOMMITTEDLOCK");
-        Assert.Single(await store.Queues.FindAsync(new(Queue, RunStage.Ready, 10), Cancelled));
+        Assert.Single(await store.Queues.FindAsync(new(Queue, RunStage.Ready, 10), TestToken));
         AssertHint("READPAST, READCOMMITTEDLOCK");
-        Assert.Empty(await store.Queues.ReadClaimsAsync(Cancelled));
+        Assert.Empty(await store.Queues.ReadClaimsAsync(TestToken));
         AssertHint("(FORCESEEK)");
     }
 
@@ -79,13 +79,13 @@ public sealed class SqlServerTests(TestServers servers)
         using IHost host = await CreateAsync(clock: new FakeTimeProvider());
         IOutboxStore outbox = host.Services.GetRequiredService<IOutboxStore>();
         MessageEnvelope mail = new() { Id = Guid.NewGuid(), Name = "mail", ContentType = "text/plain", Payload = "Hi"u8.ToArray() };
-        await outbox.AppendAsync([new(mail, TimeSpan.Zero)], Cancelled);
-        await outbox.ClaimAsync(new(1), 10, Cancelled);
+        await outbox.AppendAsync([new(mail, TimeSpan.Zero)], TestToken);
+        await outbox.ClaimAsync(new(1), 10, TestToken);
 
         // Only the first claim has a transaction.
-        Assert.Single((await outbox.ClaimAsync(new(1), 10, Cancelled)).Value);
+        Assert.Single((await outbox.ClaimAsync(new(1), 10, TestToken)).Value);
         AssertHint("(READCOMMITTED)");
-        Assert.True((await host.Services.GetRequiredService<IInboxStore>().BeginAsync<Unit>(new("mail", mail.Id), Cancelled)).IsFirst);
+        Assert.True((await host.Services.GetRequiredService<IInboxStore>().BeginAsync<Unit>(new("mail", mail.Id), TestToken)).IsFirst);
         AssertHint("(READCOMMITTED)");
     }
 
@@ -96,12 +96,12 @@ public sealed class SqlServerTests(TestServers servers)
         IOutboxStore outbox = host.Services.GetRequiredService<IOutboxStore>();
         MessageEnvelope[] mails =
             [.. Enumerable.Range(0, 501).Select(_ => new MessageEnvelope { Id = Guid.NewGuid(), Name = "mail", Payload = "1"u8.ToArray() })];
-        await outbox.AppendAsync([.. mails.Select(mail => new EnqueuedMessage(mail, TimeSpan.Zero))], Cancelled);
+        await outbox.AppendAsync([.. mails.Select(mail => new EnqueuedMessage(mail, TimeSpan.Zero))], TestToken);
 
-        await outbox.ClaimAsync(new(1), mails.Length, Cancelled);
-        await outbox.CompleteAsync(new(1), [.. mails.Select(mail => mail.Id)], Cancelled);
+        await outbox.ClaimAsync(new(1), mails.Length, TestToken);
+        await outbox.CompleteAsync(new(1), [.. mails.Select(mail => mail.Id)], TestToken);
 
-        Assert.Empty((await outbox.ClaimAsync(new(1), 10, Cancelled)).Value);
+        Assert.Empty((await outbox.ClaimAsync(new(1), 10, TestToken)).Value);
         if (SqlServerDatabases.Server is not null)
             return;
         string[] changes = [.. SqlServerStandIn.StatementsOf(_database).Where(text => text.Contains("catgaByPrimaryKey"))];
@@ -116,12 +116,12 @@ public sealed class SqlServerTests(TestServers servers)
         IRunStore store = StoreOf(host);
         foreach (JobRun run in (JobRun[])[CreateRun(), CreateRun() with { Queue = null }])
         {
-            await store.TryAddAsync(run, Cancelled);
-            Assert.Equal(run.Id, Assert.Single(await store.FindRunsAsync([run.Id], Cancelled)).Id);
+            await store.TryAddAsync(run, TestToken);
+            Assert.Equal(run.Id, Assert.Single(await store.FindRunsAsync([run.Id], TestToken)).Id);
             AssertHint("(READCOMMITTED)");
         }
 
-        Assert.Empty(await store.FindNextJobsAsync(10, Cancelled));
+        Assert.Empty(await store.FindNextJobsAsync(10, TestToken));
         AssertHint("(READCOMMITTED)");
     }
 
@@ -130,7 +130,7 @@ public sealed class SqlServerTests(TestServers servers)
     {
         using IHost host = await CreateAsync();
         JobRun run = CreateRun() with { State = JobRunState.Running, Worker = "worker" };
-        await StoreOf(host).TryAddAsync(run, Cancelled);
+        await StoreOf(host).TryAddAsync(run, TestToken);
         await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
 
         await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync<DbContext, Unit>(
@@ -144,9 +144,9 @@ public sealed class SqlServerTests(TestServers servers)
                 return Unit.Value;
             },
             scope.ServiceProvider.GetRequiredService<QueueContext>(),
-            Cancelled);
+            TestToken);
 
-        Assert.Empty(await StoreOf(host).Queues.ReadClaimsAsync(Cancelled));
+        Assert.Empty(await StoreOf(host).Queues.ReadClaimsAsync(TestToken));
     }
 
     [Fact]
@@ -154,16 +154,16 @@ public sealed class SqlServerTests(TestServers servers)
     {
         using IHost host = await CreateAsync();
         RunQuery history = new(Queue, RunStage.History, 10);
-        await StoreOf(host).TryAddAsync(CreateRun() with { State = JobRunState.Succeeded }, Cancelled);
+        await StoreOf(host).TryAddAsync(CreateRun() with { State = JobRunState.Succeeded }, TestToken);
         await using AsyncServiceScope scope = host.Services.GetRequiredService<ApplicationDatabase>().Open(out DbContext context);
         ReplyRow expired = new() { Id = Guid.NewGuid(), MessageName = "mail", MessageId = Guid.NewGuid(), ExpiresAt = DateTime.UnixEpoch };
-        await context.InsertAsync([expired], Cancelled);
+        await context.InsertAsync([expired], TestToken);
 
-        await StoreOf(host).Queues.RemoveAsync(history, kept: 0, Cancelled);
-        await host.Services.GetRequiredService<ReplyStatements>().RemoveSomeExpiredAsync(context, Cancelled);
+        await StoreOf(host).Queues.RemoveAsync(history, kept: 0, TestToken);
+        await host.Services.GetRequiredService<ReplyStatements>().RemoveSomeExpiredAsync(context, TestToken);
 
-        Assert.Empty(await StoreOf(host).Queues.FindAsync(history, Cancelled));
-        Assert.False(await context.Set<ReplyRow>().AnyAsync(Cancelled));
+        Assert.Empty(await StoreOf(host).Queues.FindAsync(history, TestToken));
+        Assert.False(await context.Set<ReplyRow>().AnyAsync(TestToken));
     }
 
     [Fact]
@@ -211,9 +211,9 @@ public sealed class SqlServerTests(TestServers servers)
         await using AsyncServiceScope scope = host.Services.GetRequiredService<ApplicationDatabase>().Open(out DbContext context);
 
         // Entity Framework turns snapshot reads on in a database that it creates.
-        await context.Database.EnsureCreatedAsync(Cancelled);
+        await context.Database.EnsureCreatedAsync(TestToken);
         if (!hasSnapshots)
-            await context.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET READ_COMMITTED_SNAPSHOT OFF WITH ROLLBACK IMMEDIATE", Cancelled);
+            await context.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET READ_COMMITTED_SNAPSHOT OFF WITH ROLLBACK IMMEDIATE", TestToken);
         return host;
     }
 

@@ -18,7 +18,7 @@ namespace Catga.EntityFrameworkCore.Tests.Processes;
 [Trait("Suite", "Full")]
 public sealed class ClusterOnOneDatabase(TestServers servers)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -30,7 +30,7 @@ public sealed class ClusterOnOneDatabase(TestServers servers)
             [.. endpoints.Select(endpoint => Build(endpoint, endpoints, kind, database.Connection))];
         try
         {
-            await Task.WhenAll(nodes.Select(node => node.StartAsync(Cancelled)));
+            await Task.WhenAll(nodes.Select(node => node.StartAsync(TestToken)));
             await PlaceOnFollowerAsync(nodes);
             await AwaitParcelsAsync(database, count: 1);
 
@@ -56,9 +56,9 @@ public sealed class ClusterOnOneDatabase(TestServers servers)
             [.. endpoints.Select(endpoint => Build(endpoint, [endpoint], DatabaseKind.Sqlite, database.Connection))];
         try
         {
-            await leaders[0].StartAsync(Cancelled);
+            await leaders[0].StartAsync(TestToken);
             await Poll.UntilAsync("The first leader is ready", async () => (await HealthOfAsync(endpoints[0])).IsReady);
-            await leaders[1].StartAsync(Cancelled);
+            await leaders[1].StartAsync(TestToken);
 
             await Poll.UntilAsync(
                 "The first leader says that the database refuses it",
@@ -75,8 +75,8 @@ public sealed class ClusterOnOneDatabase(TestServers servers)
     private static async Task<(bool IsReady, string Body)> HealthOfAsync(string endpoint)
     {
         using HttpClient client = new();
-        using HttpResponseMessage response = await client.GetAsync(new Uri($"{endpoint}/health/ready"), Cancelled);
-        return (response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync(Cancelled));
+        using HttpResponseMessage response = await client.GetAsync(new Uri($"{endpoint}/health/ready"), TestToken);
+        return (response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync(TestToken));
     }
 
     private static async Task StopAsync(WebApplication node)
@@ -92,7 +92,7 @@ public sealed class ClusterOnOneDatabase(TestServers servers)
         await using AsyncServiceScope scope =
             nodes.First(node => !CoordinatorOf(node).IsLeader).Services.CreateAsyncScope();
         CatgaResult<Unit> placed = await scope.ServiceProvider.GetRequiredService<IMediator>()
-            .SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"), Cancelled);
+            .SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"), TestToken);
         Assert.Null(placed.Error);
     }
 
@@ -100,11 +100,11 @@ public sealed class ClusterOnOneDatabase(TestServers servers)
     {
         await Poll.UntilAsync(
             $"{count} parcels are sent",
-            () => database.ReadAsync(async shop => await shop.Parcels.CountAsync(Cancelled) >= count));
+            () => database.ReadAsync(async shop => await shop.Parcels.CountAsync(TestToken) >= count));
         Assert.Equal(
-            await database.ReadAsync(shop => shop.Orders.Select(order => order.Id).Order().ToArrayAsync(Cancelled)),
+            await database.ReadAsync(shop => shop.Orders.Select(order => order.Id).Order().ToArrayAsync(TestToken)),
             await database.ReadAsync(
-                shop => shop.Parcels.Select(parcel => parcel.OrderId).Order().ToArrayAsync(Cancelled)));
+                shop => shop.Parcels.Select(parcel => parcel.OrderId).Order().ToArrayAsync(TestToken)));
     }
 
     private static IClusterCoordinator CoordinatorOf(WebApplication node) =>

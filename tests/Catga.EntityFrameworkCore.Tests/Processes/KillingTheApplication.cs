@@ -17,7 +17,7 @@ public sealed class KillingTheApplication(TestServers servers)
 {
     private const string Writers = "4";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // RelayTests and the contracts check a second relay on every database, so the full suite kills only one application.
     [Theory]
@@ -45,19 +45,19 @@ public sealed class KillingTheApplication(TestServers servers)
         using Process last = Start(kind, database.Connection, writers: "0", confirmed);
         await Poll.UntilAsync(
             "All messages are published",
-            async () => (await database.Get<IOutboxStore>().GetPendingAsync(1, Cancelled)).Count == 0);
+            async () => (await database.Get<IOutboxStore>().GetPendingAsync(1, TestToken)).Count == 0);
         await KillAsync(last);
 
-        Guid[] orders = await database.ReadAsync(shop => shop.Orders.Select(order => order.Id).ToArrayAsync(Cancelled));
+        Guid[] orders = await database.ReadAsync(shop => shop.Orders.Select(order => order.Id).ToArrayAsync(TestToken));
         Guid[] parcels = await database.ReadAsync(
-            shop => shop.Parcels.Select(parcel => parcel.OrderId).ToArrayAsync(Cancelled));
+            shop => shop.Parcels.Select(parcel => parcel.OrderId).ToArrayAsync(TestToken));
         TestContext.Current.SendDiagnosticMessage(
             "Kill -9 of an application on {0}: {1} kills, {2} orders confirmed, {3} saved, {4} parcels",
             kind, rounds, confirmed.Count, orders.Length, parcels.Length);
         Assert.Equal(orders.Order(), parcels.Order());
         Assert.Empty(confirmed.Except(orders));
         Assert.Equal(0, await database.ReadAsync(
-            shop => shop.Orders.CountAsync(order => order.Item == PlaceOrder.SoldOut, Cancelled)));
+            shop => shop.Orders.CountAsync(order => order.Item == PlaceOrder.SoldOut, TestToken)));
     }
 
     private static Process Start(DatabaseKind kind, string connection, string writers, ConcurrentBag<Guid> confirmed)
@@ -85,6 +85,6 @@ public sealed class KillingTheApplication(TestServers servers)
     private static async Task KillAsync(Process process)
     {
         process.Kill();
-        await process.WaitForExitAsync(Cancelled);
+        await process.WaitForExitAsync(TestToken);
     }
 }

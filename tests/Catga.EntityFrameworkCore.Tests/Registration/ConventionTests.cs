@@ -18,7 +18,7 @@ public sealed class ConventionTests(TestServers servers)
 {
     private static readonly FencingToken Token = new(1);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -36,15 +36,15 @@ public sealed class ConventionTests(TestServers servers)
             Headers = new Dictionary<string, string> { ["language"] = "Ελληνικά" },
         };
 
-        await outbox.AppendAsync([new EnqueuedMessage(sent)], Cancelled);
-        OutboxMessage claimed = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
-        await outbox.FailAsync(Token, [new(claimed.Id, "The bus is full.", TimeSpan.FromHours(1))], Cancelled);
+        await outbox.AppendAsync([new EnqueuedMessage(sent)], TestToken);
+        OutboxMessage claimed = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
+        await outbox.FailAsync(Token, [new(claimed.Id, "The bus is full.", TimeSpan.FromHours(1))], TestToken);
 
         Assert.Equal((sent.Name, sent.Key, 100), (claimed.Name, claimed.Key, claimed.Payload.Length));
         Assert.Equal("Ελληνικά", claimed.Headers["language"]);
         Assert.InRange(claimed.CreatedAt, before.AddMilliseconds(-1), TimeProvider.System.GetUtcNow());
-        Assert.Empty((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
-        await host.StopAsync(Cancelled);
+        Assert.Empty((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
+        await host.StopAsync(TestToken);
     }
 
     [Theory]
@@ -57,10 +57,10 @@ public sealed class ConventionTests(TestServers servers)
             options => _ = changeTracking ? options.UseChangeTrackingProxies() : options.UseLazyLoadingProxies());
         IOutboxStore outbox = host.Services.GetRequiredService<IOutboxStore>();
 
-        await outbox.AppendAsync([new(new MessageEnvelope { Id = Guid.NewGuid(), Name = "a", Payload = default })], Cancelled);
+        await outbox.AppendAsync([new(new MessageEnvelope { Id = Guid.NewGuid(), Name = "a", Payload = default })], TestToken);
 
-        Assert.Single((await outbox.ClaimAsync(Token, 10, Cancelled)).Value);
-        await host.StopAsync(Cancelled);
+        Assert.Single((await outbox.ClaimAsync(Token, 10, TestToken)).Value);
+        await host.StopAsync(TestToken);
     }
 
     [Fact]
@@ -85,12 +85,12 @@ public sealed class ConventionTests(TestServers servers)
         string?[] keys = ["O'Neil; --", null, "Ελληνικά $1 @p0"];
         using IHost host = await StartAsync<TContext>(DatabaseKind.Postgres, options => { });
 
-        CatgaResult<Unit> result = await host.Services.GetRequiredService<IMediator>().SendAsync(new Announce(keys), Cancelled);
+        CatgaResult<Unit> result = await host.Services.GetRequiredService<IMediator>().SendAsync(new Announce(keys), TestToken);
 
         Assert.True(result.IsSuccess);
         IOutboxStore outbox = host.Services.GetRequiredService<IOutboxStore>();
-        Assert.Equal(keys, (await outbox.ClaimAsync(Token, 10, Cancelled)).Value.Select(message => message.Key));
-        await host.StopAsync(Cancelled);
+        Assert.Equal(keys, (await outbox.ClaimAsync(Token, 10, TestToken)).Value.Select(message => message.Key));
+        await host.StopAsync(TestToken);
     }
 
     private async Task<IHost> StartAsync<TContext>(DatabaseKind kind, Action<DbContextOptionsBuilder> more)
@@ -111,7 +111,7 @@ public sealed class ConventionTests(TestServers servers)
             DatabaseFacadeOf(scope).EnsureCreated();
         }
 
-        await host.StartAsync(Cancelled);
+        await host.StartAsync(TestToken);
         return host;
 
         static Microsoft.EntityFrameworkCore.Infrastructure.DatabaseFacade DatabaseFacadeOf(AsyncServiceScope scope) =>

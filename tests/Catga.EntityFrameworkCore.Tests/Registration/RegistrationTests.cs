@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Tests.Registration;
 
 public sealed class RegistrationTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public void All_table_types_are_public_so_that_a_compiled_model_can_reference_them()
@@ -51,7 +51,7 @@ public sealed class RegistrationTests(TestServers servers)
         using IHost host = builder.Build();
 
         InvalidOperationException error =
-            await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Cancelled));
+            await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(TestToken));
 
         Assert.Contains("Call modelBuilder.UseCatga() in OnModelCreating", error.Message);
     }
@@ -74,14 +74,14 @@ public sealed class RegistrationTests(TestServers servers)
         string[] tables = ["CatgaOutbox", "CatgaReplies", "CatgaFences"];
         string quote = kind == DatabaseKind.MariaDb ? "`" : "\"";
         string drop = string.Concat(tables.Select(table => $"DROP TABLE {quote}{table}{quote};"));
-        await database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(drop, Cancelled));
+        await database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(drop, TestToken));
 
         string script = await database.ReadAsync(shop => Task.FromResult(shop.GenerateCatgaScript()));
         for (int time = 0; time < 2; time++)
         {
             await database.ReadAsync(async shop =>
             {
-                await shop.CreateCatgaTablesAsync(Cancelled);
+                await shop.CreateCatgaTablesAsync(TestToken);
                 return 0;
             });
         }
@@ -100,7 +100,7 @@ public sealed class RegistrationTests(TestServers servers)
 
         string script = await database.ReadAsync(shop => Task.FromResult(shop.GenerateCatgaScript()));
 
-        Assert.Equal(await first.ReadToEndAsync(Cancelled), script);
+        Assert.Equal(await first.ReadToEndAsync(TestToken), script);
     }
 
     private sealed class EmptyContext(DbContextOptions<EmptyContext> options) : DbContext(options);

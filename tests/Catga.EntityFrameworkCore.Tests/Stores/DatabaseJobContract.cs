@@ -48,7 +48,7 @@ public abstract class DatabaseJobContract : JobStoreContract, IAsyncLifetime
     [InlineData(false)]
     public async Task A_delayed_command_belongs_to_the_transaction_of_its_handler(bool succeeds)
     {
-        CancellationToken cancelled = TestContext.Current.CancellationToken;
+        CancellationToken testToken = TestContext.Current.CancellationToken;
         JobRun run = CreateRun("", TimeProvider.System.GetUtcNow());
         await using AsyncServiceScope scope = _services.CreateAsyncScope();
 
@@ -61,9 +61,9 @@ public abstract class DatabaseJobContract : JobStoreContract, IAsyncLifetime
                 return succeeds ? Unit.Value : CatgaError.Conflict("no");
             },
             Store,
-            cancelled);
+            testToken);
 
-        Assert.Equal(succeeds ? 1 : 0, (await Store.FindRunsAsync([run.Id], cancelled)).Count);
+        Assert.Equal(succeeds ? 1 : 0, (await Store.FindRunsAsync([run.Id], testToken)).Count);
     }
 
     private sealed class JobContext(DbContextOptions<JobContext> options) : DbContext(options)

@@ -14,7 +14,7 @@ public sealed class DifficultTextTests(TestServers servers)
 
     private static readonly FencingToken Token = new(1);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -23,13 +23,13 @@ public sealed class DifficultTextTests(TestServers servers)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind);
         IOutboxStore outbox = database.Get<IOutboxStore>();
-        await outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b")], Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b")], TestToken);
 
         await FailAllAsync(outbox, "Byte \0 of " + HalfPair, "No.");
 
         Assert.Equal(
             [(1, "Byte \ufffd of \ufffd"), (1, "No.")],
-            (await outbox.GetPendingAsync(10, Cancelled)).Select(message => (message.Attempts, message.LastError)));
+            (await outbox.GetPendingAsync(10, TestToken)).Select(message => (message.Attempts, message.LastError)));
     }
 
     [Theory]
@@ -39,13 +39,13 @@ public sealed class DifficultTextTests(TestServers servers)
     public async Task An_attempt_counts_although_the_text_of_its_exception_is_too_long(DatabaseKind kind, string change)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind);
-        await database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(change, Cancelled));
+        await database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(change, TestToken));
         IOutboxStore outbox = database.Get<IOutboxStore>();
-        await outbox.AppendAsync([OutboxMessages.New("a")], Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
 
         await FailAllAsync(outbox, "A text with more than fifteen characters.");
 
-        OutboxMessage failed = Assert.Single(await outbox.GetPendingAsync(10, Cancelled));
+        OutboxMessage failed = Assert.Single(await outbox.GetPendingAsync(10, TestToken));
         Assert.Equal((1, "See the log."), (failed.Attempts, failed.LastError));
     }
 
@@ -57,7 +57,7 @@ public sealed class DifficultTextTests(TestServers servers)
         await using TestDatabase database = TestDatabase.Create(servers, DatabaseKind.Sqlite);
 
         ArgumentException refusal = await Assert.ThrowsAsync<ArgumentException>(async () =>
-            await database.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("a", $"customer {character}")], Cancelled));
+            await database.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("a", $"customer {character}")], TestToken));
 
         Assert.Contains("The key of a contains a character that databases cannot store", refusal.Message);
     }
@@ -70,12 +70,12 @@ public sealed class DifficultTextTests(TestServers servers)
         await using TestDatabase database = TestDatabase.Create(servers, kind);
         IOutboxStore outbox = database.Get<IOutboxStore>();
         string[] keys = ["cafe", "cafe", "Cafe", "café", "cafe "];
-        await outbox.AppendAsync([.. keys.Select(key => OutboxMessages.New("name", key))], Cancelled);
-        OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
-        await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromHours(1))], Cancelled);
+        await outbox.AppendAsync([.. keys.Select(key => OutboxMessages.New("name", key))], TestToken);
+        OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
+        await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromHours(1))], TestToken);
 
-        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, Cancelled)).Value;
-        IReadOnlyList<OutboxMessage> again = (await outbox.ClaimAsync(Token, 10, Cancelled)).Value;
+        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, TestToken)).Value;
+        IReadOnlyList<OutboxMessage> again = (await outbox.ClaimAsync(Token, 10, TestToken)).Value;
 
         Assert.Equal(keys[2..], claimed.Select(message => message.Key));
         Assert.Equal(keys[2..], again.Select(message => message.Key));
@@ -103,21 +103,21 @@ public sealed class DifficultTextTests(TestServers servers)
     private static Task<bool[]> CheckAllAsync(TestDatabase database, (string Name, int Token)[] resources) =>
         database.ReadAsync(async shop =>
         {
-            await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(Cancelled);
+            await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(TestToken);
             List<bool> accepted = [];
             foreach ((string name, int token) in resources)
-                accepted.Add((await shop.CheckFenceAsync(name, new FencingToken(token), Cancelled)).IsSuccess);
-            await transaction.CommitAsync(Cancelled);
+                accepted.Add((await shop.CheckFenceAsync(name, new FencingToken(token), TestToken)).IsSuccess);
+            await transaction.CommitAsync(TestToken);
             return accepted.ToArray();
         });
 
     private static async Task FailAllAsync(IOutboxStore outbox, params string[] errors)
     {
-        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, Cancelled)).Value;
+        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, TestToken)).Value;
         CatgaResult<Unit> failed = await outbox.FailAsync(
             Token,
             [.. claimed.Zip(errors, (message, error) => new OutboxFailure(message.Id, error, TimeSpan.Zero))],
-            Cancelled);
+            TestToken);
         Assert.True(failed.IsSuccess);
     }
 }

@@ -19,7 +19,7 @@ public sealed class HeldLeaseTests(TestServers servers) : IDisposable
     private readonly RecordedLines _log = new();
     private readonly BeforeOpening _opening = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _log.Dispose();
 
@@ -28,7 +28,7 @@ public sealed class HeldLeaseTests(TestServers servers) : IDisposable
     {
         await using TestDatabase shop = CreateShop();
         WorkLease lease = shop.Get<WorkLease>();
-        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
         _opening.Once(() => _clock.Advance(lease.Length));
 
         await RenewAsync(lease, held);
@@ -41,9 +41,9 @@ public sealed class HeldLeaseTests(TestServers servers) : IDisposable
     {
         await using TestDatabase shop = CreateShop();
         WorkLease lease = shop.Get<WorkLease>();
-        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
         await shop.ReadAsync(context => context.Set<FenceRow>()
-            .ExecuteUpdateAsync(fence => fence.SetProperty(row => row.Token, row => row.Token + 1), Cancelled));
+            .ExecuteUpdateAsync(fence => fence.SetProperty(row => row.Token, row => row.Token + 1), TestToken));
 
         await RenewAsync(lease, held);
 
@@ -56,7 +56,7 @@ public sealed class HeldLeaseTests(TestServers servers) : IDisposable
     {
         await using TestDatabase shop = CreateShop();
         WorkLease lease = shop.Get<WorkLease>();
-        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, Cancelled))!;
+        await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
         List<bool> hasEnded = [];
 
         for (int renewal = 0; renewal < 4; renewal++)

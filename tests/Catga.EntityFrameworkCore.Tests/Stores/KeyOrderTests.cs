@@ -18,7 +18,7 @@ public sealed class KeyOrderTests(TestServers servers)
 {
     private static readonly FencingToken Token = new(1);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -29,11 +29,11 @@ public sealed class KeyOrderTests(TestServers servers)
         await using TestDatabase database = TestDatabase.Create(servers, kind, clock);
         IOutboxStore outbox = database.Get<IOutboxStore>();
         EnqueuedMessage[] all = [.. Enumerable.Range(0, 300).Select(number => OutboxMessages.New($"{number}", "key"))];
-        await outbox.AppendAsync([.. all, OutboxMessages.New("other")], Cancelled);
+        await outbox.AppendAsync([.. all, OutboxMessages.New("other")], TestToken);
         await FailFirstAsync(outbox);
 
         string[] passing = await PublishAllAsync(outbox);
-        await outbox.AppendAsync([OutboxMessages.New("last", "key")], Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("last", "key")], TestToken);
         string[] stillWaiting = await PublishAllAsync(outbox);
         clock.Advance(TimeSpan.FromMinutes(1));
         string[] released = await PublishAllAsync(outbox);
@@ -54,7 +54,7 @@ public sealed class KeyOrderTests(TestServers servers)
         await using TestDatabase database = TestDatabase.Create(servers, kind, clock, changed);
         IOutboxStore outbox = database.Get<IOutboxStore>();
         EnqueuedMessage[] all = [.. Enumerable.Range(0, Behind).Select(number => OutboxMessages.New($"{number}", "key"))];
-        await outbox.AppendAsync(all, Cancelled);
+        await outbox.AppendAsync(all, TestToken);
         await FailFirstAsync(outbox);
         Assert.Empty(await PublishAllAsync(outbox));
         changed.Clear();
@@ -63,7 +63,7 @@ public sealed class KeyOrderTests(TestServers servers)
         {
             clock.Advance(TimeSpan.FromMinutes(1));
             await FailFirstAsync(outbox);
-            await outbox.AppendAsync([OutboxMessages.New($"other {retry}")], Cancelled);
+            await outbox.AppendAsync([OutboxMessages.New($"other {retry}")], TestToken);
             Assert.Equal([$"other {retry}"], await PublishAllAsync(outbox));
         }
 
@@ -79,12 +79,12 @@ public sealed class KeyOrderTests(TestServers servers)
     {
         await using TestDatabase database = TestDatabase.Create(servers, kind);
         IOutboxStore outbox = database.Get<IOutboxStore>();
-        await outbox.AppendAsync([OutboxMessages.New("a1", "a"), OutboxMessages.New("a2", "a")], Cancelled);
+        await outbox.AppendAsync([OutboxMessages.New("a1", "a"), OutboxMessages.New("a2", "a")], TestToken);
         OutboxMessage first = await FailFirstAsync(outbox);
         Assert.Empty(await PublishAllAsync(outbox));
 
-        await database.ReadAsync(shop => shop.Set<OutboxRow>().Where(row => row.MessageId == first.Id).ExecuteDeleteAsync(Cancelled));
-        IReadOnlyList<OutboxMessage> next = (await outbox.ClaimAsync(new FencingToken(7), 10, Cancelled)).Value;
+        await database.ReadAsync(shop => shop.Set<OutboxRow>().Where(row => row.MessageId == first.Id).ExecuteDeleteAsync(TestToken));
+        IReadOnlyList<OutboxMessage> next = (await outbox.ClaimAsync(new FencingToken(7), 10, TestToken)).Value;
 
         Assert.Equal("a2", Assert.Single(next).Name);
     }
@@ -102,7 +102,7 @@ public sealed class KeyOrderTests(TestServers servers)
         script.Then = async (shop, _, run) =>
         {
             await shop.Orders.Where(order => order.Item == "run 1")
-                .ExecuteUpdateAsync(order => order.SetProperty(to => to.Item, "run 1"), Cancelled);
+                .ExecuteUpdateAsync(order => order.SetProperty(to => to.Item, "run 1"), TestToken);
             isRunning.TrySetResult();
             await mayEnd.Task;
             return $"run {run}";
@@ -110,13 +110,13 @@ public sealed class KeyOrderTests(TestServers servers)
         Work first = new(Guid.NewGuid());
         Work second = new(Guid.NewGuid());
 
-        Task<CatgaResult<string>> running = Task.Run(() => database.SendAsync(first), Cancelled);
+        Task<CatgaResult<string>> running = Task.Run(() => database.SendAsync(first), TestToken);
         await isRunning.Task;
-        Task<CatgaResult<string>> waiting = Task.Run(() => database.SendAsync(second), Cancelled);
+        Task<CatgaResult<string>> waiting = Task.Run(() => database.SendAsync(second), TestToken);
         mayEnd.SetResult();
         await Task.WhenAll(running, waiting);
 
-        IReadOnlyList<OutboxMessage> messages = await database.Get<IOutboxStore>().GetPendingAsync(10, Cancelled);
+        IReadOnlyList<OutboxMessage> messages = await database.Get<IOutboxStore>().GetPendingAsync(10, TestToken);
         Assert.Equal(
             [first.MessageId, second.MessageId],
             messages.Skip(1).Select(message => JsonSerializer.Deserialize<OrderPlaced>(
@@ -125,18 +125,18 @@ public sealed class KeyOrderTests(TestServers servers)
 
     private static async Task<OutboxMessage> FailFirstAsync(IOutboxStore outbox)
     {
-        OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, Cancelled)).Value);
-        await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromMinutes(1))], Cancelled);
+        OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
+        await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromMinutes(1))], TestToken);
         return first;
     }
 
     private static async Task<string[]> PublishAllAsync(IOutboxStore outbox)
     {
         List<string> published = [];
-        while ((await outbox.ClaimAsync(Token, 100, Cancelled)).Value is { Count: > 0 } claimed)
+        while ((await outbox.ClaimAsync(Token, 100, TestToken)).Value is { Count: > 0 } claimed)
         {
             published.AddRange(claimed.Select(message => message.Name));
-            await outbox.CompleteAsync(Token, [.. claimed.Select(message => message.Id)], Cancelled);
+            await outbox.CompleteAsync(Token, [.. claimed.Select(message => message.Id)], TestToken);
         }
 
         return [.. published];

@@ -28,7 +28,7 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
     private int _runs;
     private bool _isMeasuring;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private IRunStore Store => (IRunStore)_services.GetRequiredService<IJobStore>();
 
@@ -36,7 +36,7 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
     {
         _services = Open();
         await using AsyncServiceScope scope = _services.CreateAsyncScope();
-        await scope.ServiceProvider.GetRequiredService<QueueContext>().Database.EnsureCreatedAsync(Cancelled);
+        await scope.ServiceProvider.GetRequiredService<QueueContext>().Database.EnsureCreatedAsync(TestToken);
     }
 
     public ValueTask DisposeAsync() => _services.DisposeAsync();
@@ -46,9 +46,9 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
     {
         long usual = await MeasureAsync(after: 1_000);
         await using NpgsqlConnection other = new(_database);
-        await other.OpenAsync(Cancelled);
+        await other.OpenAsync(TestToken);
         await using NpgsqlCommand begin = new("BEGIN; SELECT txid_current()", other);
-        await begin.ExecuteNonQueryAsync(Cancelled);
+        await begin.ExecuteNonQueryAsync(TestToken);
 
         long beside = await MeasureAsync(after: 12_000);
 
@@ -63,11 +63,11 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
         JobRun[] late = [CreateRun(), CreateRun(), CreateRun()];
         await PassAsync(100);
 
-        await Store.TryAddAsync(late[2], Cancelled);
+        await Store.TryAddAsync(late[2], TestToken);
         Assert.Equal(late[2].Id, Assert.Single(await ClaimAsync(10)).Id);
 
-        await other.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = late[..2] }, Cancelled);
-        await Store.Queues.PeekAsync(Queue, [], Cancelled);
+        await other.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = late[..2] }, TestToken);
+        await Store.Queues.PeekAsync(Queue, [], TestToken);
         Assert.Equal(late[0].Id, Assert.Single(await ClaimAsync(1)).Id);
         Assert.Equal(late[1].Id, Assert.Single(await ClaimAsync(1)).Id);
     }
@@ -75,10 +75,10 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
     [Fact]
     public async Task A_prepared_claim_starts_no_parallel_workers_for_a_backlog()
     {
-        await Store.SaveAsync(new() { Runs = [.. Enumerable.Range(0, 1_000).Select(_ => CreateRun())] }, Cancelled);
+        await Store.SaveAsync(new() { Runs = [.. Enumerable.Range(0, 1_000).Select(_ => CreateRun())] }, TestToken);
         await using AsyncServiceScope scope = _services.CreateAsyncScope();
         QueueContext context = scope.ServiceProvider.GetRequiredService<QueueContext>();
-        await context.Database.OpenConnectionAsync(Cancelled);
+        await context.Database.OpenConnectionAsync(TestToken);
         PostgresDialect dialect = new();
 
         // With these costs, the planner treats a small table like a large one.
@@ -88,10 +88,10 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
             {dialect.BeginPreparing(context.Database.GetDbConnection())};
             PREPARE find AS {BatchTable.Find(context, typeof(WorkRow))!.Create(dialect.FindNext).Text}
             """;
-        await context.Database.ExecuteSqlRawAsync(setup, Cancelled);
+        await context.Database.ExecuteSqlRawAsync(setup, TestToken);
 
         List<string> plan = await context.Database
-            .SqlQuery<string>($"EXPLAIN EXECUTE find('default', now(), ARRAY[]::text[])").ToListAsync(Cancelled);
+            .SqlQuery<string>($"EXPLAIN EXECUTE find('default', now(), ARRAY[]::text[])").ToListAsync(TestToken);
         Assert.DoesNotContain(plan, line => line.Contains("Gather", StringComparison.Ordinal));
     }
 
@@ -124,13 +124,13 @@ public sealed class LongTransactionTests(TestServers servers) : IAsyncLifetime
 
     private async Task PassAsync(int count)
     {
-        Assert.True(await Store.SaveAsync(new() { Runs = [.. Enumerable.Range(0, count).Select(_ => CreateRun())] }, Cancelled));
+        Assert.True(await Store.SaveAsync(new() { Runs = [.. Enumerable.Range(0, count).Select(_ => CreateRun())] }, TestToken));
         _plans.Clear();
         Assert.Equal(count, (await ClaimAsync(count + 9)).Count);
     }
 
     private async Task<IReadOnlyList<JobRun>> ClaimAsync(int max) => (await Store.Queues.TryClaimAsync(
-        new(Queue, RunStage.Ready, max) { Until = _start.AddHours(1) }, "worker", "node", Cancelled))!;
+        new(Queue, RunStage.Ready, max) { Until = _start.AddHours(1) }, "worker", "node", TestToken))!;
 
     private JobRun CreateRun() => new()
     {

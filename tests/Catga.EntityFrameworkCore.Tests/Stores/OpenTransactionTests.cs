@@ -18,18 +18,18 @@ public sealed class OpenTransactionTests(TestServers servers)
     // The plan of a statement depends on the size of its table.
     public static MatrixTheoryData<DatabaseKind, int> Tables { get; } = new([DatabaseKind.MariaDb, DatabaseKind.Postgres], [2, 10, 1_000]);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [MemberData(nameof(Tables))]
     public Task The_relay_removes_all_messages_of_a_claimed_batch(DatabaseKind kind, int count) => RunAsync(kind, count, CreateMessage, async (services, context) =>
     {
         IOutboxStore outbox = services.GetRequiredService<IOutboxStore>();
-        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, count, Cancelled)).Value;
+        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, count, TestToken)).Value;
 
-        await outbox.CompleteAsync(Token, [.. claimed.Select(message => message.Id)], Cancelled);
+        await outbox.CompleteAsync(Token, [.. claimed.Select(message => message.Id)], TestToken);
 
-        Assert.False(await context.Set<OutboxRow>().AnyAsync(Cancelled));
+        Assert.False(await context.Set<OutboxRow>().AnyAsync(TestToken));
     });
 
     [Theory]
@@ -41,18 +41,18 @@ public sealed class OpenTransactionTests(TestServers servers)
             Guid[] all = await ClaimAsync();
             Assert.Equal(count, all.Length);
 
-            await outbox.FailAsync(Token, [new(all[0], "It broke.", TimeSpan.Zero)], Cancelled);
+            await outbox.FailAsync(Token, [new(all[0], "It broke.", TimeSpan.Zero)], TestToken);
             Assert.Equal(all[..1], await ClaimAsync());
             List<Guid> published = [];
             while (await ClaimAsync() is { Length: > 0 } next)
             {
                 published.AddRange(next);
-                await outbox.CompleteAsync(Token, next, Cancelled);
+                await outbox.CompleteAsync(Token, next, TestToken);
             }
 
             Assert.Equal(all, published);
 
-            async Task<Guid[]> ClaimAsync() => [.. (await outbox.ClaimAsync(Token, count, Cancelled)).Value.Select(message => message.Id)];
+            async Task<Guid[]> ClaimAsync() => [.. (await outbox.ClaimAsync(Token, count, TestToken)).Value.Select(message => message.Id)];
         });
 
     [Theory]
@@ -61,18 +61,18 @@ public sealed class OpenTransactionTests(TestServers servers)
     {
         var store = (IRunStore)services.GetRequiredService<IJobStore>();
 
-        await store.Queues.RemoveAsync(new("default", RunStage.History, count), kept: 0, Cancelled);
+        await store.Queues.RemoveAsync(new("default", RunStage.History, count), kept: 0, TestToken);
 
-        Assert.False(await context.Set<WorkRow>().AnyAsync(Cancelled));
+        Assert.False(await context.Set<WorkRow>().AnyAsync(TestToken));
     });
 
     [Theory]
     [MemberData(nameof(Tables))]
     public Task Expired_replies_are_removed(DatabaseKind kind, int count) => RunAsync(kind, count, CreateReply, async (services, context) =>
     {
-        await services.GetRequiredService<ReplyStatements>().RemoveSomeExpiredAsync(context, Cancelled);
+        await services.GetRequiredService<ReplyStatements>().RemoveSomeExpiredAsync(context, TestToken);
 
-        Assert.Equal(int.Max(0, count - OutboxRow.MaxParameters), await context.Set<ReplyRow>().CountAsync(Cancelled));
+        Assert.Equal(int.Max(0, count - OutboxRow.MaxParameters), await context.Set<ReplyRow>().CountAsync(TestToken));
     });
 
     private static OutboxRow CreateMessage() => OutboxRow.Create(
@@ -107,12 +107,12 @@ public sealed class OpenTransactionTests(TestServers servers)
             .BuildServiceProvider();
         ApplicationDatabase database = services.GetRequiredService<ApplicationDatabase>();
         await using AsyncServiceScope first = database.Open(out DbContext context), second = database.Open(out DbContext open);
-        await context.Database.EnsureCreatedAsync(Cancelled);
-        await open.Database.BeginTransactionAsync(Cancelled);
+        await context.Database.EnsureCreatedAsync(TestToken);
+        await open.Database.BeginTransactionAsync(TestToken);
         for (int half = 0; half < 2; half++)
         {
-            await context.InsertAsync([.. Enumerable.Range(0, count / 2).Select(_ => create())], Cancelled);
-            await open.InsertAsync([create()], Cancelled);
+            await context.InsertAsync([.. Enumerable.Range(0, count / 2).Select(_ => create())], TestToken);
+            await open.InsertAsync([create()], TestToken);
         }
 
         await work(services, context);

@@ -12,7 +12,7 @@ namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 public sealed class OutboxGaugesTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_metrics_show_how_many_messages_wait_in_the_database()
@@ -20,9 +20,9 @@ public sealed class OutboxGaugesTests(TestServers servers)
         const int Messages = 17;
         await using TestDatabase shop = TestDatabase.Create(servers, DatabaseKind.Sqlite);
         await shop.Get<IOutboxStore>().AppendAsync(
-            [.. Enumerable.Range(0, Messages).Select(number => OutboxMessages.New($"{number}"))], Cancelled);
+            [.. Enumerable.Range(0, Messages).Select(number => OutboxMessages.New($"{number}"))], TestToken);
         OutboxGauges gauges = shop.Get<IEnumerable<IHostedService>>().OfType<OutboxGauges>().Single();
-        await gauges.StartAsync(Cancelled);
+        await gauges.StartAsync(TestToken);
         bool isCounted = false;
         using MeterListener listener = new();
         listener.InstrumentPublished = (instrument, listening) =>
@@ -39,6 +39,6 @@ public sealed class OutboxGaugesTests(TestServers servers)
             return Task.FromResult(isCounted);
         });
 
-        await gauges.StopAsync(Cancelled);
+        await gauges.StopAsync(TestToken);
     }
 }

@@ -11,7 +11,7 @@ namespace Catga.EntityFrameworkCore.Tests.Stores;
 [Trait("Suite", "Full")]
 public sealed class ReadyMessageReaderTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_version_2_outbox_query_returns_the_same_rows_as_Entity_Framework_and_respects_the_fence()
@@ -20,9 +20,9 @@ public sealed class ReadyMessageReaderTests(TestServers servers)
         await using var newer = TestDatabase.Open(
             DatabaseKind.Postgres, older.Connection, more: services => services.UseDefaults(2).AddOutboxRelay());
         IOutboxStore outbox = older.Get<IOutboxStore>();
-        await outbox.AppendAsync([.. Enumerable.Range(0, 60).Select(CreateMessage)], Cancelled);
+        await outbox.AppendAsync([.. Enumerable.Range(0, 60).Select(CreateMessage)], TestToken);
         Assert.Null(await ReadAsync(newer, 1));
-        await outbox.ClaimAsync(new(1), 100, Cancelled);
+        await outbox.ClaimAsync(new(1), 100, TestToken);
 
         // The session prepares its statements after some reads.
         for (int max = 1; max <= 60; max++)
@@ -30,12 +30,12 @@ public sealed class ReadyMessageReaderTests(TestServers servers)
 
         // Only Entity Framework reads the position.
         Assert.Equal(0, (await ReadAsync(newer, 1))![0].Position);
-        await outbox.ClaimAsync(new(2), 1, Cancelled);
+        await outbox.ClaimAsync(new(2), 1, TestToken);
         Assert.Null(await ReadAsync(newer, 1));
     }
 
     private static Task<IReadOnlyList<OutboxRow>?> ReadAsync(TestDatabase database, int max) =>
-        database.Get<ReadyMessageReader>().TryReadAsync(new(1), max, Cancelled);
+        database.Get<ReadyMessageReader>().TryReadAsync(new(1), max, TestToken);
 
     private static string Describe(IReadOnlyList<OutboxRow>? rows) => JsonSerializer.Serialize(rows!.Select(row => row.ToClaimedMessage()));
 

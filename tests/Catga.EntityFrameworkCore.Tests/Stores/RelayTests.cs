@@ -26,7 +26,7 @@ public sealed class RelayTests(TestServers servers)
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -61,7 +61,7 @@ public sealed class RelayTests(TestServers servers)
 
         await shop.SendAsync(new Announce([.. Enumerable.Repeat<string?>(null, 100)]));
         await Poll.UntilAsync(
-            "the outbox is empty", async () => (await shop.Get<IOutboxOperations>().GetStatusAsync(Cancelled)).Pending == 0);
+            "the outbox is empty", async () => (await shop.Get<IOutboxOperations>().GetStatusAsync(TestToken)).Pending == 0);
 
         Assert.Equal((100, 100), (published.Count, published.Distinct().Count()));
     }
@@ -134,25 +134,25 @@ public sealed class RelayTests(TestServers servers)
             TestDatabase.Open(kind, first.Connection, early, more: services => services.AddOutboxRelay());
         WorkLease held = first.Get<WorkLease>();
         WorkLease wanted = second.Get<WorkLease>();
-        FencingToken token = Assert.NotNull(await held.TryTakeAsync(Cancelled));
+        FencingToken token = Assert.NotNull(await held.TryTakeAsync(TestToken));
 
-        Assert.Null(await wanted.TryTakeAsync(Cancelled));
+        Assert.Null(await wanted.TryTakeAsync(TestToken));
         early.Advance(TimeSpan.FromSeconds(9));
         clock.Advance(TimeSpan.FromSeconds(9));
         Assert.Equal(1, await RenewAsync());
         early.Advance(TimeSpan.FromSeconds(9));
-        Assert.Null(await wanted.TryTakeAsync(Cancelled));
+        Assert.Null(await wanted.TryTakeAsync(TestToken));
         early.Advance(TimeSpan.FromSeconds(10));
-        FencingToken next = Assert.NotNull(await wanted.TryTakeAsync(Cancelled));
+        FencingToken next = Assert.NotNull(await wanted.TryTakeAsync(TestToken));
 
         Assert.True(next > token);
         Assert.Equal(0, await RenewAsync());
 
         Task<int> RenewAsync() => first.ReadAsync(async context =>
         {
-            await context.Database.OpenConnectionAsync(Cancelled);
+            await context.Database.OpenConnectionAsync(TestToken);
             await using DbCommand renewal = held.CreateRenewal(context, token);
-            return await renewal.ExecuteNonQueryAsync(Cancelled);
+            return await renewal.ExecuteNonQueryAsync(TestToken);
         });
     }
 
@@ -222,12 +222,12 @@ public sealed class RelayTests(TestServers servers)
             more: services => services.AddSingleton<IMessageBus>(bus).AddSingleton(LeaderIn(term: 5)).AddOutboxProcessor());
         await former.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"));
         IOutboxStore store = former.Get<IOutboxStore>();
-        OutboxMessage claimed = Assert.Single((await store.ClaimAsync(new FencingToken(4), 10, Cancelled)).Value);
+        OutboxMessage claimed = Assert.Single((await store.ClaimAsync(new FencingToken(4), 10, TestToken)).Value);
 
         await StartAsync(next);
         await Poll.UntilAsync("The next leader has published the message", () => bus.Published.Count > 0);
         CatgaResult<Unit> late = await store.FailAsync(
-            new FencingToken(4), [new OutboxFailure(claimed.Id, "late", RetryAfter: null)], Cancelled);
+            new FencingToken(4), [new OutboxFailure(claimed.Id, "late", RetryAfter: null)], TestToken);
 
         Assert.Equal(CatgaErrorCodes.Fenced, late.Error?.Code);
         Assert.Equal("true", Assert.Single(bus.Published).Headers[MessageHeaders.Redelivered]);
@@ -241,13 +241,13 @@ public sealed class RelayTests(TestServers servers)
     private static async Task StartAsync(TestDatabase application)
     {
         foreach (IHostedService service in application.Get<IEnumerable<IHostedService>>())
-            await service.StartAsync(Cancelled);
+            await service.StartAsync(TestToken);
     }
 
     private static async Task StopAsync(TestDatabase application)
     {
         foreach (IHostedService service in application.Get<IEnumerable<IHostedService>>())
-            await service.StopAsync(Cancelled);
+            await service.StopAsync(TestToken);
     }
 
     private static async Task PlaceAndAwaitAsync(TestDatabase application, RecordingMessageBus bus, int messages)

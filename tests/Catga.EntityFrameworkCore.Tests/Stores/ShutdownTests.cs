@@ -11,7 +11,7 @@ public sealed class ShutdownTests(TestServers servers)
 {
     private readonly HeldOpening _opening = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Disposal_waits_until_the_read_has_ended()
@@ -43,8 +43,8 @@ public sealed class ShutdownTests(TestServers servers)
     private async Task<(TestDatabase Shop, Task<OutboxStatus> Read)> BeginReadAsync()
     {
         TestDatabase shop = TestDatabase.Create(servers, DatabaseKind.Sqlite, interceptor: _opening);
-        Task<OutboxStatus> read = shop.Get<IOutboxOperations>().GetStatusAsync(Cancelled).AsTask();
-        await _opening.Reached.Task.WaitAsync(Cancelled);
+        Task<OutboxStatus> read = shop.Get<IOutboxOperations>().GetStatusAsync(TestToken).AsTask();
+        await _opening.Reached.Task.WaitAsync(TestToken);
         return (shop, read);
     }
 

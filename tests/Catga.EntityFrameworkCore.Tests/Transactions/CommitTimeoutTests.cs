@@ -17,7 +17,7 @@ public sealed class CommitTimeoutTests(TestServers servers)
 {
     private readonly Script _script = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(true, 1)]
@@ -30,7 +30,7 @@ public sealed class CommitTimeoutTests(TestServers servers)
 
         Assert.Equal($"run {runs}", reply.Value);
         Assert.Equal(
-            [$"run {runs}"], await database.ReadAsync(shop => shop.Orders.Select(order => order.Item).ToArrayAsync(Cancelled)));
+            [$"run {runs}"], await database.ReadAsync(shop => shop.Orders.Select(order => order.Item).ToArrayAsync(TestToken)));
     }
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class DomainEventTests(TestServers servers)
 {
     private readonly Script _script = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -26,7 +26,7 @@ public sealed class DomainEventTests(TestServers servers)
 
         Assert.Equal("packed", reply.Value);
         Assert.Equal(["ribbon for tea", "run 1", "sugar", "tea"], await SavedItems(database));
-        Assert.Equal(3, (await database.Get<IOutboxStore>().GetPendingAsync(10, Cancelled)).Count);
+        Assert.Equal(3, (await database.Get<IOutboxStore>().GetPendingAsync(10, TestToken)).Count);
     }
 
     [Fact]
@@ -36,14 +36,14 @@ public sealed class DomainEventTests(TestServers servers)
         _script.Then = async (shop, _, _) =>
         {
             await Pack(shop, "tea");
-            await shop.SaveChangesAsync(Cancelled);
+            await shop.SaveChangesAsync(TestToken);
             return CatgaError.Conflict("Sold out.");
         };
 
         await database.SendAsync(new Work(Guid.NewGuid()));
 
         Assert.Empty(await SavedItems(database));
-        Assert.Empty(await database.Get<IOutboxStore>().GetPendingAsync(10, Cancelled));
+        Assert.Empty(await database.Get<IOutboxStore>().GetPendingAsync(10, TestToken));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class DomainEventTests(TestServers servers)
         _script.Then = async (shop, _, run) =>
         {
             CatgaResult<string> packed = await Pack(shop, "tea");
-            await shop.SaveChangesAsync(Cancelled);
+            await shop.SaveChangesAsync(TestToken);
             return run == 1 ? throw new InterruptionException() : packed;
         };
 
@@ -84,7 +84,7 @@ public sealed class DomainEventTests(TestServers servers)
             () => database.ReadAsync(async shop =>
             {
                 await Pack(shop, "tea");
-                return await shop.SaveChangesAsync(Cancelled);
+                return await shop.SaveChangesAsync(TestToken);
             }));
 
         Assert.Contains("clear the events before you save, or send a command", error.Message);
@@ -104,7 +104,7 @@ public sealed class DomainEventTests(TestServers servers)
             options.PublishDomainEvents<Order>(order => order.Events, order => order.Events.Clear())));
 
     private static Task<string[]> SavedItems(TestDatabase database) => database.ReadAsync(
-        shop => shop.Orders.Select(order => order.Item).Order().ToArrayAsync(Cancelled));
+        shop => shop.Orders.Select(order => order.Item).Order().ToArrayAsync(TestToken));
 }
 
 /// <summary>An event of an order.</summary>

@@ -15,7 +15,7 @@ public sealed class ForwardedCommandTests(TestServers servers)
     private readonly Script _script = new();
     private readonly Guid _id = Guid.NewGuid();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase]
@@ -30,7 +30,7 @@ public sealed class ForwardedCommandTests(TestServers servers)
 
         Assert.Equal(("run 1", "run 1"), (first.Value, again.Value));
         Assert.True(repeat.HasCertainResult);
-        Assert.Equal(1, await leader.ReadAsync(shop => shop.Orders.CountAsync(Cancelled)));
+        Assert.Equal(1, await leader.ReadAsync(shop => shop.Orders.CountAsync(TestToken)));
     }
 
     [Theory]
@@ -48,7 +48,7 @@ public sealed class ForwardedCommandTests(TestServers servers)
 
         Assert.True(repeat.HasCertainResult);
         Assert.Equal("Sold out.", late.Error?.Message);
-        Assert.Equal(0, await leader.ReadAsync(shop => shop.Orders.CountAsync(Cancelled)));
+        Assert.Equal(0, await leader.ReadAsync(shop => shop.Orders.CountAsync(TestToken)));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class ForwardedCommandTests(TestServers servers)
         CatgaResult<string> again = await SendAsync(next, mayHaveRun: true);
 
         Assert.Equal(("run 2", "run 2"), (first.Value, again.Value));
-        Assert.Equal(1, await leader.ReadAsync(shop => shop.Orders.CountAsync(Cancelled)));
+        Assert.Equal(1, await leader.ReadAsync(shop => shop.Orders.CountAsync(TestToken)));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class IsolationLevelTests(TestServers servers)
         IsolationLevel.Serializable, IsolationLevel.Unspecified,
     ];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryDatabase(AlsoSqlServer = true)]
@@ -57,7 +57,7 @@ public sealed class IsolationLevelTests(TestServers servers)
         const string Row = "application/books";
         await using var database = TestDatabase.Create(servers, kind, retries: false);
         if (kind == DatabaseKind.SqlServer)
-            await database.ReadAsync(shop => shop.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON", Cancelled));
+            await database.ReadAsync(shop => shop.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON", TestToken));
         await CommitAsync(database, "books", token: 1);
 
         bool passesBesideAnother = await PassAsync(async () => Assert.True(await PassAsync(() => Task.CompletedTask)));
@@ -71,8 +71,8 @@ public sealed class IsolationLevelTests(TestServers servers)
             await meanwhile();
             try
             {
-                bool holds = await FenceTable.HoldsAsync(shop, Row, new(1), idleLimit: "", Cancelled);
-                await transaction.CommitAsync(Cancelled);
+                bool holds = await FenceTable.HoldsAsync(shop, Row, new(1), idleLimit: "", TestToken);
+                await transaction.CommitAsync(TestToken);
                 return holds;
             }
             catch (DbException conflict) when (shop.Dialect().Classify(conflict) == DatabaseError.Transient)
@@ -89,15 +89,15 @@ public sealed class IsolationLevelTests(TestServers servers)
         await using var database = TestDatabase.Create(servers, DatabaseKind.MariaDb, retries: false);
         ReplyStatements replies = database.Get<ReplyStatements>();
         ReplyKey key = new(Guid.NewGuid(), "Order", Guid.NewGuid(), Digest: null);
-        await database.ReadAsync(shop => replies.AddAsync(shop, replies.CreateRow(key, "expired"), Cancelled));
+        await database.ReadAsync(shop => replies.AddAsync(shop, replies.CreateRow(key, "expired"), TestToken));
         await database.ReadAsync(shop => shop.Set<ReplyRow>()
-            .ExecuteUpdateAsync(row => row.SetProperty(reply => reply.ExpiresAt, DateTime.UnixEpoch), Cancelled));
+            .ExecuteUpdateAsync(row => row.SetProperty(reply => reply.ExpiresAt, DateTime.UnixEpoch), TestToken));
         using CancellationTokenSource patience = new(TimeSpan.FromMinutes(1));
 
         ReplyRow? found = await database.ReadAsync(async shop =>
         {
             await using IDbContextTransaction transaction = await BeginAsync(shop, IsolationLevel.RepeatableRead);
-            await database.ReadAsync(other => replies.AddAsync(other, replies.CreateRow(key, "first"), Cancelled));
+            await database.ReadAsync(other => replies.AddAsync(other, replies.CreateRow(key, "first"), TestToken));
             return await replies.AddAsync(shop, replies.CreateRow(key, "second"), patience.Token);
         });
 
@@ -118,7 +118,7 @@ public sealed class IsolationLevelTests(TestServers servers)
                 await CommitAsync(database, resource, token: 2);
             try
             {
-                return (await shop.CheckFenceAsync(resource, new(1), Cancelled)).Error?.Code ?? "accepted";
+                return (await shop.CheckFenceAsync(resource, new(1), TestToken)).Error?.Code ?? "accepted";
             }
             catch (Exception failure) when (failure.GetBaseException() is DbException refusal)
             {
@@ -129,17 +129,17 @@ public sealed class IsolationLevelTests(TestServers servers)
 
     private static async Task<IDbContextTransaction> BeginAsync(ShopContext shop, IsolationLevel level)
     {
-        IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(level, Cancelled);
-        _ = await shop.Orders.CountAsync(Cancelled); // The first query takes the snapshot.
+        IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(level, TestToken);
+        _ = await shop.Orders.CountAsync(TestToken); // The first query takes the snapshot.
         return transaction;
     }
 
     private static async Task CommitAsync(TestDatabase database, string resource, long token) =>
         Assert.True(await database.ReadAsync(async shop =>
         {
-            await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(Cancelled);
-            CatgaResult<Unit> result = await shop.CheckFenceAsync(resource, new(token), Cancelled);
-            await transaction.CommitAsync(Cancelled);
+            await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(TestToken);
+            CatgaResult<Unit> result = await shop.CheckFenceAsync(resource, new(token), TestToken);
+            await transaction.CommitAsync(TestToken);
             return result.IsSuccess;
         }));
 }

@@ -20,7 +20,7 @@ public sealed class PostgresCommitTests(TestServers servers)
 
     private readonly Script _script = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_context_saves_only_the_changes_of_the_handler()
@@ -89,8 +89,8 @@ public sealed class PostgresCommitTests(TestServers servers)
         await using TestDatabase database = Create(retries: false);
         _script.Then = async (shop, _, _) =>
         {
-            await shop.SaveChangesAsync(Cancelled);
-            await shop.Database.CurrentTransaction!.GetDbTransaction().RollbackAsync(Cancelled);
+            await shop.SaveChangesAsync(TestToken);
+            await shop.Database.CurrentTransaction!.GetDbTransaction().RollbackAsync(TestToken);
             return "undone";
         };
 
@@ -119,10 +119,10 @@ public sealed class PostgresCommitTests(TestServers servers)
             CREATE CONSTRAINT TRIGGER fail AFTER INSERT ON "CatgaOutbox" INITIALLY {time}
                 FOR EACH ROW EXECUTE FUNCTION fail();
             """;
-        return database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(trigger, Cancelled));
+        return database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(trigger, TestToken));
     }
 
     private static async Task<(int Orders, int Messages)> CountAsync(TestDatabase database) => (
-        await database.ReadAsync(shop => shop.Orders.CountAsync(Cancelled)),
-        (await database.Get<IOutboxOperations>().GetStatusAsync(Cancelled)).Pending);
+        await database.ReadAsync(shop => shop.Orders.CountAsync(TestToken)),
+        (await database.Get<IOutboxOperations>().GetStatusAsync(TestToken)).Pending);
 }

@@ -14,7 +14,7 @@ public sealed class PostgresSaveTests(TestServers servers)
 {
     private readonly Script _script = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task No_message_is_stored_if_a_changed_row_does_not_exist_any_more()
@@ -37,13 +37,13 @@ public sealed class PostgresSaveTests(TestServers servers)
         await using TestDatabase database = Create();
         _script.Then = async (shop, _, _) =>
         {
-            await shop.Database.CurrentTransaction!.GetDbTransaction().RollbackAsync(Cancelled);
+            await shop.Database.CurrentTransaction!.GetDbTransaction().RollbackAsync(TestToken);
             return "undone";
         };
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => database.SendAsync(new Work(Guid.NewGuid())));
 
-        Assert.Equal(0, await database.ReadAsync(shop => shop.Orders.CountAsync(Cancelled)));
+        Assert.Equal(0, await database.ReadAsync(shop => shop.Orders.CountAsync(TestToken)));
         Assert.Equal(0, await CountAsync(database.Get<IOutboxOperations>()));
     }
 
@@ -58,15 +58,15 @@ public sealed class PostgresSaveTests(TestServers servers)
             .AddCatgaEntityFramework<UndoingContext>()
             .BuildServiceProvider();
         await using AsyncServiceScope scope = services.CreateAsyncScope();
-        await scope.ServiceProvider.GetRequiredService<UndoingContext>().Database.EnsureCreatedAsync(Cancelled);
+        await scope.ServiceProvider.GetRequiredService<UndoingContext>().Database.EnsureCreatedAsync(TestToken);
 
-        _ = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new Announce([null]), Cancelled);
+        _ = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new Announce([null]), TestToken);
 
         Assert.Equal(1, await CountAsync(services.GetRequiredService<IOutboxOperations>()));
     }
 
     private static async Task<int> CountAsync(IOutboxOperations outbox) =>
-        (await outbox.GetStatusAsync(Cancelled)).Pending;
+        (await outbox.GetStatusAsync(TestToken)).Pending;
 
     private TestDatabase Create() => TestDatabase.Create(
         servers, DatabaseKind.Postgres, more: services => services.AddSingleton(_script), retries: false);

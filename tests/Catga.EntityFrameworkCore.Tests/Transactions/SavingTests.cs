@@ -14,7 +14,7 @@ public sealed class SavingTests(TestServers servers)
 {
     private readonly Script _script = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(null, true)]
@@ -54,7 +54,7 @@ public sealed class SavingTests(TestServers servers)
 
         Assert.Equal("continued", reply.Value);
         Assert.Equal(["existing", "run 1"], await SavedItemsAsync(database));
-        Assert.Single(await database.Get<IOutboxStore>().GetPendingAsync(10, Cancelled));
+        Assert.Single(await database.Get<IOutboxStore>().GetPendingAsync(10, TestToken));
     }
 
     [Theory]
@@ -86,10 +86,10 @@ public sealed class SavingTests(TestServers servers)
         await using TestDatabase database = Create(kind);
         IOutboxStore outbox = database.Get<IOutboxStore>();
         EnqueuedMessage message = Catga.Tests.Outbox.OutboxMessages.New("known");
-        await outbox.AppendAsync([message], Cancelled);
+        await outbox.AppendAsync([message], TestToken);
         _script.Then = async (_, _, _) =>
         {
-            await Assert.ThrowsAsync<ArgumentException>(async () => await outbox.AppendAsync([message], Cancelled));
+            await Assert.ThrowsAsync<ArgumentException>(async () => await outbox.AppendAsync([message], TestToken));
             return "continued";
         };
 
@@ -97,7 +97,7 @@ public sealed class SavingTests(TestServers servers)
 
         Assert.Equal("continued", reply.Value);
         Assert.Equal(["run 1"], await SavedItemsAsync(database));
-        Assert.Equal(2, (await outbox.GetPendingAsync(10, Cancelled)).Count);
+        Assert.Equal(2, (await outbox.GetPendingAsync(10, TestToken)).Count);
     }
 
     private TestDatabase Create(DatabaseKind kind) => TestDatabase.Create(servers, kind, more: services => services
@@ -109,7 +109,7 @@ public sealed class SavingTests(TestServers servers)
     {
         Order order = new() { Id = Guid.NewGuid(), Item = "existing" };
         shop.Orders.Add(order);
-        await shop.SaveChangesAsync(Cancelled);
+        await shop.SaveChangesAsync(TestToken);
         return order;
     });
 
@@ -118,12 +118,12 @@ public sealed class SavingTests(TestServers servers)
     {
         Order repeated = new() { Id = id, Item = "repeated" };
         shop.Orders.Add(repeated);
-        await Assert.ThrowsAsync<DbUpdateException>(() => shop.SaveChangesAsync(Cancelled));
+        await Assert.ThrowsAsync<DbUpdateException>(() => shop.SaveChangesAsync(TestToken));
         shop.Entry(repeated).State = EntityState.Detached;
     }
 
     private static Task<string[]> SavedItemsAsync(TestDatabase database) => database.ReadAsync(
-        shop => shop.Orders.Select(order => order.Item).Order().ToArrayAsync(Cancelled));
+        shop => shop.Orders.Select(order => order.Item).Order().ToArrayAsync(TestToken));
 }
 
 /// <summary>A command whose handler relies on the transaction to save its changes.</summary>

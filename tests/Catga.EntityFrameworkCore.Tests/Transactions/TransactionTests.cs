@@ -16,7 +16,7 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
 
     private TestDatabase Database => _database ??= Open();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask DisposeAsync()
     {
@@ -44,7 +44,7 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
         Work command = new(Guid.NewGuid());
         _script.Then = async (shop, _, _) =>
         {
-            await shop.SaveChangesAsync(Cancelled);
+            await shop.SaveChangesAsync(TestToken);
             return CatgaError.Conflict("Sold out.");
         };
 
@@ -65,8 +65,8 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
         await using AsyncServiceScope scope = Database.Get<IServiceScopeFactory>().CreateAsyncScope();
         IMediator mediator = scope.ServiceProvider.GetRequiredService<IMediator>();
 
-        _ = await mediator.SendAsync(new Work(Guid.NewGuid()), Cancelled);
-        _ = await mediator.SendAsync(new Work(Guid.NewGuid()), Cancelled);
+        _ = await mediator.SendAsync(new Work(Guid.NewGuid()), TestToken);
+        _ = await mediator.SendAsync(new Work(Guid.NewGuid()), TestToken);
 
         Assert.Equal(["run 2"], await SavedItems());
     }
@@ -79,7 +79,7 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
         {
             if (run == 2)
                 tracked = shop.ChangeTracker.Entries().Count();
-            await shop.SaveChangesAsync(Cancelled);
+            await shop.SaveChangesAsync(TestToken);
             return run == 1 ? throw new InterruptionException() : "fine";
         };
 
@@ -112,7 +112,7 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
         Work command = new(Guid.NewGuid());
         _script.Then = async (shop, _, run) =>
         {
-            await shop.SaveChangesAsync(Cancelled);
+            await shop.SaveChangesAsync(TestToken);
             return run == 1 ? throw new NotSupportedException() : "fine";
         };
 
@@ -142,9 +142,9 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
             return $"run {run}";
         };
 
-        Task<CatgaResult<string>> first = Task.Run(() => Database.SendAsync(command), Cancelled);
+        Task<CatgaResult<string>> first = Task.Run(() => Database.SendAsync(command), TestToken);
         await isRunning.Task;
-        Task<CatgaResult<string>> repeat = Task.Run(() => other.SendAsync(command), Cancelled);
+        Task<CatgaResult<string>> repeat = Task.Run(() => other.SendAsync(command), TestToken);
         mayEnd.SetResult();
 
         Assert.Equal("run 1", (await first).Value);
@@ -157,7 +157,7 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
     {
         _script.Then = async (_, sender, run) =>
         {
-            CatgaResult<string> part = await sender.SendAsync(new PartOfWork("part"), Cancelled);
+            CatgaResult<string> part = await sender.SendAsync(new PartOfWork("part"), TestToken);
             Assert.Equal("part", part.Value);
             return run == 1 ? CatgaError.Unavailable("Later.") : "fine";
         };
@@ -174,7 +174,7 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
     {
         _script.Then = async (_, sender, _) =>
         {
-            _ = await sender.SendAsync(new PartOfWork(OutboxShop.PlaceOrder.SoldOut), Cancelled);
+            _ = await sender.SendAsync(new PartOfWork(OutboxShop.PlaceOrder.SoldOut), TestToken);
             return "fine";
         };
 
@@ -190,7 +190,7 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
     {
         FencingToken token = new(7);
         _script.Then = async (shop, _, run) =>
-            await shop.CheckFenceAsync("orders", token, Cancelled) is { Error: { } refusal } ? refusal : $"run {run}";
+            await shop.CheckFenceAsync("orders", token, TestToken) is { Error: { } refusal } ? refusal : $"run {run}";
 
         CatgaResult<string> first = await Database.SendAsync(new Work(Guid.NewGuid()));
         token = new(6);
@@ -205,10 +205,10 @@ public abstract class TransactionTests(TestServers servers, DatabaseKind kind) :
         servers, kind, interceptor: interceptor, more: services => services.AddSingleton(_script));
 
     private Task<string[]> SavedItems() => Database.ReadAsync(
-        shop => shop.Orders.Select(order => order.Item).Order().ToArrayAsync(Cancelled));
+        shop => shop.Orders.Select(order => order.Item).Order().ToArrayAsync(TestToken));
 
     private async Task<IReadOnlyList<OutboxMessage>> SavedMessages() =>
-        await Database.Get<IOutboxStore>().GetPendingAsync(100, Cancelled);
+        await Database.Get<IOutboxStore>().GetPendingAsync(100, TestToken);
 }
 
 public sealed class SqliteTransactionTests(TestServers servers) : TransactionTests(servers, DatabaseKind.Sqlite);

@@ -19,7 +19,7 @@ public sealed class EventsBesideABacklog(TestServers servers)
 
     private readonly string _name = $"backlog_{Guid.NewGuid():N}";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(StoreKind.Postgres, "hopeless")]
@@ -65,7 +65,7 @@ public sealed class EventsBesideABacklog(TestServers servers)
         TestContext.Current.SendDiagnosticMessage($"{store}, {count} of {backlog}: "
             + string.Join(", ", measured.Select(each => $"{each.Seconds:0.0} s at {each.Megabytes} MB")));
         Assert.All(measured, each => Assert.InRange(each.Seconds, 0, 5));
-        Assert.InRange((await client.Services.GetRequiredService<IOutboxOperations>().GetStatusAsync(Cancelled)).Pending, 1_001, count + 1);
+        Assert.InRange((await client.Services.GetRequiredService<IOutboxOperations>().GetStatusAsync(TestToken)).Pending, 1_001, count + 1);
         string[] flood = [.. (await effects.ReadAsync()).OrderBy(each => each.Began).Select(each => each.Text).Where(text => char.IsDigit(text[0]))];
         Assert.Equal(flood.Select((_, number) => $"{number}"), flood, StringComparer.Ordinal);
         Assert.DoesNotContain(nameof(OutOfMemoryException), worker.Log, StringComparison.Ordinal);
@@ -76,7 +76,7 @@ public sealed class EventsBesideABacklog(TestServers servers)
             long stored = Stopwatch.GetTimestamp();
             WorkContext context = scope.ServiceProvider.GetRequiredService<WorkContext>();
             Effect effect = await Poll.UntilAsync(
-                $"{text} arrives", () => context.Set<Effect>().FirstOrDefaultAsync(each => each.Text == text, Cancelled), TimeSpan.FromSeconds(20));
+                $"{text} arrives", () => context.Set<Effect>().FirstOrDefaultAsync(each => each.Text == text, TestToken), TimeSpan.FromSeconds(20));
             return double.Max(0, Stopwatch.GetElapsedTime(stored, effect.Began).TotalSeconds);
         }
     }

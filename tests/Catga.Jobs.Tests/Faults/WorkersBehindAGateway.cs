@@ -21,7 +21,7 @@ public sealed class WorkersBehindAGateway(TestServers servers)
 
     private readonly string _name = $"gateway_{Guid.NewGuid():N}";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Connection => $"{servers.Postgres};Database={_name}";
 
@@ -82,7 +82,7 @@ public sealed class WorkersBehindAGateway(TestServers servers)
         IHost client = await WorkerProcess.CreateClientAsync(Connection);
         IJobScheduler jobs = client.Services.GetRequiredService<IJobScheduler>();
         for (int number = 0; number < Keys * Steps; number++)
-            (await jobs.EnqueueAsync(new Ship($"{number % Keys}", number / Keys), null, Cancelled)).GetValueOrThrow();
+            (await jobs.EnqueueAsync(new Ship($"{number % Keys}", number / Keys), null, TestToken)).GetValueOrThrow();
         return client;
     }
 }

@@ -46,7 +46,7 @@ public sealed class WorkersUnderFaults(TestServers servers)
 
     private readonly string _name = $"faults_{Guid.NewGuid():N}";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Connection => $"{servers.Postgres};Database={_name};Maximum Pool Size=40";
 
@@ -63,7 +63,7 @@ public sealed class WorkersUnderFaults(TestServers servers)
                 < 5 => new Ship($"{number / 20 % Keys}", number),
                 _ => new Book($"{number}"),
             };
-            (await jobs.EnqueueAsync(command, cancellationToken: Cancelled)).GetValueOrThrow();
+            (await jobs.EnqueueAsync(command, cancellationToken: TestToken)).GetValueOrThrow();
         }
 
         (int kills, int pauses) = await RunWithFaultsAsync(jobs);
@@ -71,13 +71,13 @@ public sealed class WorkersUnderFaults(TestServers servers)
         await using AsyncServiceScope scope = client.Services.CreateAsyncScope();
         WorkContext context = scope.ServiceProvider.GetRequiredService<WorkContext>();
         Effect[] effects =
-            await context.Set<Effect>().AsNoTracking().OrderBy(effect => effect.Began).ToArrayAsync(Cancelled);
-        double rescue = await context.Database.SqlQueryRaw<double>(LongestRescue).SingleAsync(Cancelled);
+            await context.Set<Effect>().AsNoTracking().OrderBy(effect => effect.Began).ToArrayAsync(TestToken);
+        double rescue = await context.Database.SqlQueryRaw<double>(LongestRescue).SingleAsync(TestToken);
         int lost = await context.Database.SqlQuery<int>($"SELECT count(*)::int AS \"Value\" FROM claims WHERE lost")
-            .SingleAsync(Cancelled);
+            .SingleAsync(TestToken);
         TestContext.Current.SendDiagnosticMessage(
             $"{kills} kills, {pauses} pauses, {lost} lost attempts; the last began again after {rescue:0.0} s.");
-        Assert.Empty((await jobs.ReadFailedRunsAsync(cancellationToken: Cancelled)).Value);
+        Assert.Empty((await jobs.ReadFailedRunsAsync(cancellationToken: TestToken)).Value);
         Assert.Equal(Enumerable.Range(0, Commands), effects.Select(NumberOf).Order());
         CheckKeysAndLimits(effects);
         Assert.InRange(rescue, 1, 15);
@@ -86,7 +86,7 @@ public sealed class WorkersUnderFaults(TestServers servers)
     private static int NumberOf(Effect effect) => int.Parse(effect.Text.Split(' ')[^1], CultureInfo.InvariantCulture);
 
     private static async Task<bool> HasWorkAsync(IJobScheduler jobs) =>
-        (await jobs.ReadQueuesAsync(Cancelled)).Value.Any(queue => queue.Waiting + queue.Retried + queue.Running > 0);
+        (await jobs.ReadQueuesAsync(TestToken)).Value.Any(queue => queue.Waiting + queue.Retried + queue.Running > 0);
 
     private static void CheckKeysAndLimits(Effect[] effects)
     {
@@ -174,8 +174,8 @@ public sealed class WorkersUnderFaults(TestServers servers)
         IHost client = builder.Build();
         await using AsyncServiceScope scope = client.Services.CreateAsyncScope();
         WorkContext context = scope.ServiceProvider.GetRequiredService<WorkContext>();
-        await context.Database.EnsureCreatedAsync(Cancelled);
-        await context.Database.ExecuteSqlRawAsync(statements, Cancelled);
+        await context.Database.EnsureCreatedAsync(TestToken);
+        await context.Database.ExecuteSqlRawAsync(statements, TestToken);
         return client;
     }
 }

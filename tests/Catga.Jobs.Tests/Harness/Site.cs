@@ -20,7 +20,7 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
     private readonly DateTimeOffset _start = new(2026, 6, 1, 12, 0, 0, TimeSpan.Zero);
     private TestCluster? _cluster;
 
-    internal static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    internal static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     internal Func<Call, Task> Act { get; set; } = static _ => Task.CompletedTask;
 
@@ -59,7 +59,7 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
         {
             int number = 0;
             _cluster =
-                await TestCluster.StartAsync(services => Register(services, number++, null), replicas, Cancelled);
+                await TestCluster.StartAsync(services => Register(services, number++, null), replicas, TestToken);
             Replicas.AddRange(_cluster.Nodes.Select(node => node.Services));
         }
 
@@ -77,13 +77,13 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
         IHost host = builder.Build();
         _hosts.Add(host);
         await using (AsyncServiceScope scope = host.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.EnsureCreatedAsync(Cancelled);
-        await host.StartAsync(Cancelled);
+            await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.EnsureCreatedAsync(TestToken);
+        await host.StartAsync(TestToken);
         Replicas.Add(host.Services);
         return host;
     }
 
-    internal Task StopAsync(int replica) => _hosts[replica].StopAsync(Cancelled);
+    internal Task StopAsync(int replica) => _hosts[replica].StopAsync(TestToken);
 
     internal async Task<T> InScopeAsync<T>(Func<IServiceProvider, Task<T>> work)
     {
@@ -92,15 +92,15 @@ internal sealed class Site(TestServers servers, StoreKind store, int defaults = 
     }
 
     internal async Task<Guid> EnqueueAsync(ICommand command, Guid? id = null) =>
-        (await Jobs.EnqueueAsync(command, id, Cancelled)).GetValueOrThrow();
+        (await Jobs.EnqueueAsync(command, id, TestToken)).GetValueOrThrow();
 
-    internal async Task<JobRun> FindAsync(Guid id) => (await Jobs.FindRunAsync(id, Cancelled)).GetValueOrThrow();
+    internal async Task<JobRun> FindAsync(Guid id) => (await Jobs.FindRunAsync(id, TestToken)).GetValueOrThrow();
 
     internal async Task<IReadOnlyList<JobRun>> FindAsync(RunSearch search) =>
-        (await Jobs.FindRunsAsync(search, Cancelled)).GetValueOrThrow();
+        (await Jobs.FindRunsAsync(search, TestToken)).GetValueOrThrow();
 
     internal async Task<QueueStatus> ReadQueueAsync(string name) =>
-        (await Jobs.ReadQueuesAsync(Cancelled)).GetValueOrThrow().Single(queue => queue.Name == name);
+        (await Jobs.ReadQueuesAsync(TestToken)).GetValueOrThrow().Single(queue => queue.Name == name);
 
     internal async Task<string[]> ReadEffectsAsync()
     {

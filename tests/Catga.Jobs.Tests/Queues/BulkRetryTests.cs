@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Queues;
 
 public sealed class BulkRetryTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
@@ -43,9 +43,9 @@ public sealed class BulkRetryTests(TestServers servers)
                 HoldsKey = step == count - 1,
             }),
         ];
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = failed }, Cancelled));
+        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = failed }, TestToken));
         site.Act = async call => Assert.Equal(
-            count, (await call.Services.GetRequiredService<IJobScheduler>().RetryRunsAsync(new(), Cancelled)).GetValueOrThrow());
+            count, (await call.Services.GetRequiredService<IJobScheduler>().RetryRunsAsync(new(), TestToken)).GetValueOrThrow());
 
         (await ManyCommandsContract.SendAsync(site, isInTransaction ? new Book("retry") : new Mail("retry"))).GetValueOrThrow();
 
@@ -73,7 +73,7 @@ public sealed class BulkRetryTests(TestServers servers)
         Ship[] steps = [.. Enumerable.Range(0, count).Select(step => new Ship($"{step % keys}", step))];
         ConcurrentQueue<string> retried = [];
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The carrier is closed."));
-        (await site.Jobs.EnqueueManyAsync(steps, null, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.EnqueueManyAsync(steps, null, TestToken)).GetValueOrThrow();
         await DrainAsync(site, count);
         site.Act = call =>
         {
@@ -81,7 +81,7 @@ public sealed class BulkRetryTests(TestServers servers)
             return Task.CompletedTask;
         };
 
-        Assert.Equal(count, (await site.Jobs.RetryRunsAsync(new(), Cancelled)).GetValueOrThrow());
+        Assert.Equal(count, (await site.Jobs.RetryRunsAsync(new(), TestToken)).GetValueOrThrow());
 
         await DrainAsync(site, count);
         Assert.Equal(

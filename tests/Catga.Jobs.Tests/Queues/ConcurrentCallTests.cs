@@ -13,7 +13,7 @@ public sealed class ConcurrentCallTests(TestServers servers)
 
     private static readonly DateTimeOffset Later = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(StoreKind.MariaDb, "none")]
@@ -32,23 +32,23 @@ public sealed class ConcurrentCallTests(TestServers servers)
     public async Task Concurrent_requests_that_add_the_same_run_all_succeed_and_store_it_once(StoreKind store, string transaction)
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
-        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         Guid[] ids = [.. Enumerable.Range(0, 5).Select(_ => Guid.NewGuid())];
-        (await site.Jobs.CancelAsync(await site.EnqueueAsync(new Mail("canceled"), ids[2]), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.CancelAsync(await site.EnqueueAsync(new Mail("canceled"), ids[2]), TestToken)).GetValueOrThrow();
         Dictionary<string, Func<IJobScheduler, Task<CatgaError?>>> calls = new()
         {
-            ["timer"] = async jobs => (await jobs.SetTimerAsync("order/7", "payment", new Mail("timer"), Later, Cancelled)).Error,
-            ["enqueue"] = async jobs => (await jobs.EnqueueAsync(new Mail("enqueued"), ids[0], Cancelled)).Error,
-            ["delay"] = async jobs => (await jobs.SendAtAsync(new Mail("delayed"), Later, ids[1], Cancelled)).Error,
-            ["replace"] = async jobs => (await jobs.EnqueueAsync(new Mail("replaced"), ids[2], Cancelled)).Error,
-            ["many"] = async jobs => (await jobs.EnqueueManyAsync([new Mail("1"), new Mail("2")], ids[3..], Cancelled)).Error,
+            ["timer"] = async jobs => (await jobs.SetTimerAsync("order/7", "payment", new Mail("timer"), Later, TestToken)).Error,
+            ["enqueue"] = async jobs => (await jobs.EnqueueAsync(new Mail("enqueued"), ids[0], TestToken)).Error,
+            ["delay"] = async jobs => (await jobs.SendAtAsync(new Mail("delayed"), Later, ids[1], TestToken)).Error,
+            ["replace"] = async jobs => (await jobs.EnqueueAsync(new Mail("replaced"), ids[2], TestToken)).Error,
+            ["many"] = async jobs => (await jobs.EnqueueManyAsync([new Mail("1"), new Mail("2")], ids[3..], TestToken)).Error,
         };
         site.Act = async call => call.Error = await calls[call.Text](call.Services.GetRequiredService<IJobScheduler>());
 
         List<string> failures = [];
         foreach (string name in calls.Keys)
         {
-            string?[] errors = await Task.WhenAll(Enumerable.Range(0, Requests).Select(_ => Task.Run(() => TryAsync(name), Cancelled)));
+            string?[] errors = await Task.WhenAll(Enumerable.Range(0, Requests).Select(_ => Task.Run(() => TryAsync(name), TestToken)));
             failures.AddRange(errors.OfType<string>().Distinct(StringComparer.Ordinal).Select(error => $"{name}: {error}"));
         }
 
@@ -77,10 +77,10 @@ public sealed class ConcurrentCallTests(TestServers servers)
         IServiceProvider services, Func<IJobScheduler, Task<CatgaError?>> call, bool beginsTransaction)
     {
         await using IDbContextTransaction? transaction = beginsTransaction
-            ? await services.GetRequiredService<WorkContext>().Database.BeginTransactionAsync(Cancelled)
+            ? await services.GetRequiredService<WorkContext>().Database.BeginTransactionAsync(TestToken)
             : null;
         CatgaError? error = await call(services.GetRequiredService<IJobScheduler>());
-        await (transaction?.CommitAsync(Cancelled) ?? Task.CompletedTask);
+        await (transaction?.CommitAsync(TestToken) ?? Task.CompletedTask);
         return error;
     }
 }

@@ -9,7 +9,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests the warnings for work that is dropped or reordered, and their remedies.</summary>
 public sealed class DroppedWorkTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
@@ -56,7 +56,7 @@ public sealed class DroppedWorkTests(TestServers servers)
 
         Assert.DoesNotContain("was not added", site.Log, StringComparison.Ordinal);
         Assert.Equal(JobRunState.Failed, (await site.FindAsync(id)).State);
-        (await site.Jobs.DiscardRunAsync(id, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.DiscardRunAsync(id, TestToken)).GetValueOrThrow();
         await site.EnqueueAsync(new Book("charge"), id);
         await site.RunUntilIdleAsync();
         Assert.Equal(["charge"], await site.ReadEffectsAsync());
@@ -73,11 +73,11 @@ public sealed class DroppedWorkTests(TestServers servers)
         await site.RunUntilIdleAsync();
         site.Act = static _ => Task.CompletedTask;
 
-        CatgaResult<Guid> again = await site.Jobs.EnqueueAsync(new Book("charge"), id, Cancelled);
-        (await site.Jobs.EnqueueManyAsync([new Book("charge"), new Book("other")], [id, Guid.NewGuid()], Cancelled)).GetValueOrThrow();
+        CatgaResult<Guid> again = await site.Jobs.EnqueueAsync(new Book("charge"), id, TestToken);
+        (await site.Jobs.EnqueueManyAsync([new Book("charge"), new Book("other")], [id, Guid.NewGuid()], TestToken)).GetValueOrThrow();
 
         Assert.Equal(RunErrorCodes.IdOfFailedRun, again.Error?.Code);
-        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.EnqueueAsync(new Book("refund"), id, Cancelled)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.EnqueueAsync(new Book("refund"), id, TestToken)).Error?.Code);
         await site.RunUntilIdleAsync();
         Assert.Equal(["other"], await site.ReadEffectsAsync());
     }
@@ -90,14 +90,14 @@ public sealed class DroppedWorkTests(TestServers servers)
     {
         await using Site site = await StartAsync(store);
         IJobScheduler jobs = site.Replicas[replica].GetRequiredService<IJobScheduler>();
-        Guid id = (await jobs.EnqueueAsync(new Quote("tea", 0), null, Cancelled)).GetValueOrThrow();
+        Guid id = (await jobs.EnqueueAsync(new Quote("tea", 0), null, TestToken)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
-        (await site.Jobs.GetResultAsync<Offer>(id, Cancelled)).GetValueOrThrow();
-        (await jobs.GetResultAsync<Dictionary<string, string>>(id, Cancelled)).GetValueOrThrow();
-        Assert.Equal("tea", (await jobs.GetResultAsync<Book>(id, Cancelled)).GetValueOrThrow().Text);
+        (await site.Jobs.GetResultAsync<Offer>(id, TestToken)).GetValueOrThrow();
+        (await jobs.GetResultAsync<Dictionary<string, string>>(id, TestToken)).GetValueOrThrow();
+        Assert.Equal("tea", (await jobs.GetResultAsync<Book>(id, TestToken)).GetValueOrThrow().Text);
         Assert.DoesNotContain("CATGA7614", site.Log, StringComparison.Ordinal);
 
-        Assert.True((await jobs.GetResultAsync<Ship>(id, Cancelled)).IsSuccess);
+        Assert.True((await jobs.GetResultAsync<Ship>(id, TestToken)).IsSuccess);
 
         Assert.Contains("CATGA7614: The result of WorkNode.Quote is read as Ship", site.Log, StringComparison.Ordinal);
     }

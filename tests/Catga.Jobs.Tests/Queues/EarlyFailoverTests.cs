@@ -32,7 +32,7 @@ public sealed class EarlyFailoverTests : IAsyncDisposable
         _site.Gate.SetResult();
 
         CatgaResult<Unit> answer = await _site.InScopeAsync(services =>
-            services.GetRequiredService<ISender>().SendAsync(new Book("once"), Site.Cancelled).AsTask());
+            services.GetRequiredService<ISender>().SendAsync(new Book("once"), Site.TestToken).AsTask());
 
         Assert.Null(answer.Error);
         Assert.True(_hasFailedOver);

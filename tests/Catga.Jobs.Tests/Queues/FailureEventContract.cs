@@ -10,7 +10,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
 {
     private readonly ConcurrentQueue<object> _events = [];
 
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Fact]
     public async Task Only_a_final_failure_raises_one_event_with_the_command_error_and_tenant()
@@ -28,8 +28,8 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
         Guid refused = await EnqueueAsync(site, new Mail(Text), tenant: "east");
         Guid thrown = await EnqueueAsync(site, new Mail("down"), tenant: "west");
         await EnqueueAsync(site, new Mail("flaky"), tenant: "west");
-        Guid stopped = (await site.Jobs.SendAtAsync(new Mail("later"), site.Clock.GetUtcNow().AddDays(1), null, Cancelled)).GetValueOrThrow();
-        (await site.Jobs.StopRunAsync(stopped, Cancelled)).GetValueOrThrow();
+        Guid stopped = (await site.Jobs.SendAtAsync(new Mail("later"), site.Clock.GetUtcNow().AddDays(1), null, TestToken)).GetValueOrThrow();
+        (await site.Jobs.StopRunAsync(stopped, TestToken)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
 
         Assert.Equal([$"east {refused}", $"west {thrown}"], (await site.ReadEffectsAsync()).Order(StringComparer.Ordinal));
@@ -49,15 +49,15 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
         Guid unwatched = await site.EnqueueAsync(new Book("unwatched"));
         await site.RunUntilIdleAsync();
 
-        CatgaError? refusal = (await site.Jobs.RetryRunAsync(compensated, Cancelled)).Error;
-        int retried = (await site.Jobs.RetryRunsAsync(new(), Cancelled)).GetValueOrThrow();
+        CatgaError? refusal = (await site.Jobs.RetryRunAsync(compensated, TestToken)).Error;
+        int retried = (await site.Jobs.RetryRunsAsync(new(), TestToken)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
 
         Assert.Equal((CatgaErrorCodes.Conflict, 2), (refusal?.Code, retried));
         Assert.Contains(nameof(BackgroundAttribute.AllowsRetryAfterFailureEvent), refusal?.Message, StringComparison.Ordinal);
         Assert.Equivalent(new[] { $" {compensated}", $" {reported}", $" {reported}" }, await site.ReadEffectsAsync(), strict: true);
         Assert.Equal((true, false), ((await site.FindAsync(compensated)).HasFailureEvent, (await site.FindAsync(unwatched)).HasFailureEvent));
-        Assert.True((await site.Jobs.DiscardRunAsync(compensated, Cancelled)).IsSuccess);
+        Assert.True((await site.Jobs.DiscardRunAsync(compensated, TestToken)).IsSuccess);
     }
 
     [Fact]
@@ -67,10 +67,10 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The order is gone."));
         DateTimeOffset now = site.Clock.GetUtcNow();
 
-        (await site.Jobs.SendAtAsync(new Alert("delayed"), now, null, Cancelled)).GetValueOrThrow();
-        (await site.Jobs.SetTimerAsync("order/7", "ship", new Alert("timer"), now, Cancelled)).GetValueOrThrow();
-        (await site.Jobs.SaveJobAsync("nightly", new Alert("job"), new("0 0 29 2 *"), Cancelled)).GetValueOrThrow();
-        (await site.Jobs.RunNowAsync("nightly", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SendAtAsync(new Alert("delayed"), now, null, TestToken)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("order/7", "ship", new Alert("timer"), now, TestToken)).GetValueOrThrow();
+        (await site.Jobs.SaveJobAsync("nightly", new Alert("job"), new("0 0 29 2 *"), TestToken)).GetValueOrThrow();
+        (await site.Jobs.RunNowAsync("nightly", TestToken)).GetValueOrThrow();
         await site.AdvanceUntilAsync("three events", async () => (await site.ReadEffectsAsync()).Length >= 3);
 
         Assert.Equal(
@@ -89,7 +89,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
             Queue = "default", State = JobRunState.Running, Starts = 3, Worker = "crashed",
         };
 
-        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().TryAddAsync(abandoned, Cancelled));
+        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().TryAddAsync(abandoned, TestToken));
         await site.AdvanceUntilAsync("the event", async () => await site.ReadEffectsAsync() is not []);
 
         var failure = (RunFailed<Alert>)_events.First();
@@ -109,11 +109,11 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
             Queue = "mails",
         };
 
-        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().TryAddAsync(unreadable, Cancelled));
+        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().TryAddAsync(unreadable, TestToken));
         await site.WaitForStateAsync(unreadable.Id, JobRunState.Failed);
 
         Assert.False(Assert.Single(await site.FindAsync(new RunSearch())).HasFailureEvent);
-        Assert.True((await site.Jobs.RetryRunAsync(unreadable.Id, Cancelled)).IsSuccess);
+        Assert.True((await site.Jobs.RetryRunAsync(unreadable.Id, TestToken)).IsSuccess);
     }
 
     private protected Site CreateSite(Func<bool>? hasHandlers = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults)
@@ -134,7 +134,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
     private static Task<Guid> EnqueueAsync(Site site, ICommand command, string tenant) => site.InScopeAsync(async services =>
     {
         services.GetRequiredService<Tenant>().Name = tenant;
-        return (await services.GetRequiredService<IJobScheduler>().EnqueueAsync(command, null, Cancelled)).GetValueOrThrow();
+        return (await services.GetRequiredService<IJobScheduler>().EnqueueAsync(command, null, TestToken)).GetValueOrThrow();
     });
 
     [MessageName("alert.v2", FormerNames = [FormerName])]

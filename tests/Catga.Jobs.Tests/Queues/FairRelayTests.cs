@@ -69,7 +69,7 @@ public sealed class FairRelayTests(TestServers servers)
         await using Site site = await StartAsync(StoreKind.Postgres, replicas: 1, parallelism: 4);
         IOutboxStore outbox = site.Replicas[0].GetRequiredService<IOutboxStore>();
         await outbox.AddAsync([("slow", "fails", null)]);
-        await site.UntilAsync("the failure", async () => (await outbox.GetPendingAsync(10, Site.Cancelled)).Count == 0);
+        await site.UntilAsync("the failure", async () => (await outbox.GetPendingAsync(10, Site.TestToken)).Count == 0);
 
         await outbox.AddAsync([.. Enumerable.Range(0, 10).Select(number => ("slow", $"held {number}", (string?)null))]);
         await site.UntilAsync("they hang", () => Task.FromResult(_bus.Begun.Count >= 4));

@@ -11,7 +11,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
 {
     private static readonly AsyncLocal<string> Ambient = new();
 
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(false)]
@@ -20,15 +20,15 @@ public sealed class ImmediateClaimTests(TestServers servers)
     {
         await using Site site = await StartAsync(limit: 2);
         if (isPaused)
-            (await site.Jobs.PauseQueueAsync("default", Cancelled)).GetValueOrThrow();
+            (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
         Dictionary<string, string> headers = new() { ["tenant"] = "north's \"shop\"" };
         JobRun run = Create(site, "same") with { Headers = headers, Caller = "Ada", TraceParent = "parent" };
         JobRun other = run with { Id = Guid.NewGuid() };
 
         JobRun? returned = null;
         await site.UntilAsync("a free slot", async () => FindSlot(site) is { } slot
-            && (returned = await Store(site).TryAddAndClaimAsync(run, slot, Cancelled)) is not null);
-        Assert.True(await Store(site).TryAddAsync(other, Cancelled));
+            && (returned = await Store(site).TryAddAndClaimAsync(run, slot, TestToken)) is not null);
+        Assert.True(await Store(site).TryAddAsync(other, TestToken));
         Store(site).Announce("default");
         await site.WaitForCallsAsync(isPaused ? 0 : 2);
 
@@ -46,7 +46,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
     {
         await using Site site = await StartAsync(limit: 1);
         site.Gate.SetResult();
-        Assert.True(await Store(site).TryAddAsync(Create(site, "older"), Cancelled));
+        Assert.True(await Store(site).TryAddAsync(Create(site, "older"), TestToken));
 
         await site.EnqueueAsync(new Book("newer"));
 
@@ -83,7 +83,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
         Ambient.Value = "of the caller";
         await site.EnqueueAsync(new Book("once"));
 
-        Assert.Null(await seen.Task.WaitAsync(Cancelled));
+        Assert.Null(await seen.Task.WaitAsync(TestToken));
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
 
         async Task<JobRun?> StoreWithoutResponseAsync(NewRunClaimRequest request)
         {
-            isStored = await Store(site).TryAddAsync(run.Claim(request.Worker, request.Node, run.DueAt), Cancelled);
+            isStored = await Store(site).TryAddAsync(run.Claim(request.Worker, request.Node, run.DueAt), TestToken);
             return null;
         }
     }
@@ -131,7 +131,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
         {
             await mayStore.Task;
             JobRun claimed = run.Claim(request.Worker, request.Node, run.DueAt);
-            Assert.True(await Store(site).TryAddAsync(claimed, Cancelled));
+            Assert.True(await Store(site).TryAddAsync(claimed, TestToken));
             return claimed with { Version = 1 };
         }
     }

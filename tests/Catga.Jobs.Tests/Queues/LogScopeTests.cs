@@ -50,7 +50,7 @@ public sealed class LogScopeTests(TestServers servers)
         MessageEnvelope message = new() { Id = Guid.NewGuid(), Name = "scoped.ordered", Payload = "{}"u8.ToArray() };
 
         await Assert.ThrowsAsync<AggregateException>(async () => await site.Replicas[0].GetRequiredService<IMessageReceiver>()
-            .ReceiveAsync(message, new() { Origin = "orders", FailedAttempts = 1 }, Site.Cancelled));
+            .ReceiveAsync(message, new() { Origin = "orders", FailedAttempts = 1 }, Site.TestToken));
 
         Assert.Equal(
             [$"messaging.message.id={message.Id} messaging.destination.name=scoped.ordered catga.delivery.origin=orders catga.attempt=2"],
@@ -93,7 +93,7 @@ public sealed class LogScopeTests(TestServers servers)
         site.Act = async call =>
         {
             if (call.Text == "hello")
-                await call.Services.GetRequiredService<IMessageBus>().PublishAsync(message, Site.Cancelled);
+                await call.Services.GetRequiredService<IMessageBus>().PublishAsync(message, Site.TestToken);
             Log(call.Services, $"Handled {call.Text}");
         };
 
@@ -129,7 +129,7 @@ public sealed class LogScopeTests(TestServers servers)
 
         Assert.True(await site.FindAsync(id) is { State: JobRunState.Failed, Starts: 3 });
         IOutboxOperations outbox = site.Replicas[0].GetRequiredService<IOutboxOperations>();
-        await site.AdvanceUntilAsync("an empty outbox", async () => (await outbox.GetStatusAsync(Site.Cancelled)).Pending == 0);
+        await site.AdvanceUntilAsync("an empty outbox", async () => (await outbox.GetStatusAsync(Site.TestToken)).Pending == 0);
         Assert.Equal(2, deliveries);
     }
 

@@ -11,7 +11,7 @@ public abstract class ManyCommandsContract(TestServers servers, StoreKind store)
 {
     protected TestServers Servers => servers;
 
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Fact]
     public async Task Commands_enqueued_together_join_the_transaction_and_keep_their_order_queues_and_tenant()
@@ -50,7 +50,7 @@ public abstract class ManyCommandsContract(TestServers servers, StoreKind store)
         await site.StartAsync();
         Guid[] ids = [.. Enumerable.Range(0, 4).Select(_ => Guid.NewGuid())];
         await site.EnqueueAsync(new Mail("cancelled"), ids[2]);
-        (await site.Jobs.CancelAsync(ids[2], Cancelled)).GetValueOrThrow();
+        (await site.Jobs.CancelAsync(ids[2], TestToken)).GetValueOrThrow();
 
         Assert.Equal([ids[0], ids[1], ids[0]], (await EnqueueAsync(["a", "b", "a"], ids[0], ids[1], ids[0])).GetValueOrThrow());
         Assert.True((await EnqueueAsync(["b", "c"], ids[1], ids[2])).IsSuccess);
@@ -59,7 +59,7 @@ public abstract class ManyCommandsContract(TestServers servers, StoreKind store)
         Assert.Equal(CatgaErrorCodes.Invalid, (await EnqueueAsync(["d", "e"], ids[3], Guid.Empty)).Error?.Code);
         Assert.Equal(ClusterErrorCodes.TooLarge, (await EnqueueAsync(["d", new('x', 1_000)], ids[3], Guid.NewGuid())).Error?.Code);
         Assert.Empty((await EnqueueAsync([])).GetValueOrThrow());
-        await Assert.ThrowsAsync<ArgumentException>(() => site.Jobs.EnqueueManyAsync([new Mail("d")], ids, Cancelled).AsTask());
+        await Assert.ThrowsAsync<ArgumentException>(() => site.Jobs.EnqueueManyAsync([new Mail("d")], ids, TestToken).AsTask());
 
         Assert.Equal(ids[..3], (await site.FindAsync(new RunSearch { State = JobRunState.Waiting })).Select(run => run.Id));
         Assert.Empty(await site.FindAsync(new RunSearch { State = JobRunState.Cancelled }));
@@ -67,7 +67,7 @@ public abstract class ManyCommandsContract(TestServers servers, StoreKind store)
         async Task<CatgaResult<IReadOnlyList<Guid>>> EnqueueAsync(string[] texts, params Guid[] chosen)
         {
             CatgaResult<IReadOnlyList<Guid>> result = default;
-            async Task CallAsync(IJobScheduler jobs) => result = await jobs.EnqueueManyAsync(texts.Select(text => new Mail(text)), chosen, Cancelled);
+            async Task CallAsync(IJobScheduler jobs) => result = await jobs.EnqueueManyAsync(texts.Select(text => new Mail(text)), chosen, TestToken);
             site.Act = call => CallAsync(call.Services.GetRequiredService<IJobScheduler>());
             await (isInHandler ? SendAsync(site, new Book("sender")) : CallAsync(site.Jobs));
             return result;
@@ -83,7 +83,7 @@ public abstract class ManyCommandsContract(TestServers servers, StoreKind store)
         CatgaResult<IReadOnlyList<Guid>>[] results = await Task.WhenAll(site.Replicas.Select((replica, number) => Task.Run(async () =>
         {
             Guid[] own = number == 0 ? ids[..50] : [.. ids[10..].Reverse()];
-            return await replica.GetRequiredService<IJobScheduler>().EnqueueManyAsync(own.Select(id => new Mail($"{id}")), own, Cancelled);
+            return await replica.GetRequiredService<IJobScheduler>().EnqueueManyAsync(own.Select(id => new Mail($"{id}")), own, TestToken);
         })));
 
         Assert.All(results, result => Assert.Null(result.Error));
@@ -91,7 +91,7 @@ public abstract class ManyCommandsContract(TestServers servers, StoreKind store)
     }
 
     internal static Task<CatgaResult<Unit>> SendAsync(Site site, ICommand command) =>
-        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(command, Cancelled).AsTask());
+        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(command, TestToken).AsTask());
 }
 
 [Trait("Suite", "Full")]
@@ -137,7 +137,7 @@ public sealed class ManyCommandsOnTheReplicatedStore(TestServers servers) : Many
         site.Act = call => Assert.ThrowsAsync<Store.StoreException>(
             () => call.Services.GetRequiredService<IJobScheduler>().EnqueueManyAsync(many).AsTask());
 
-        Assert.Equal(ClusterErrorCodes.TooLarge, (await site.Jobs.EnqueueManyAsync(many, null, Site.Cancelled)).Error?.Code);
+        Assert.Equal(ClusterErrorCodes.TooLarge, (await site.Jobs.EnqueueManyAsync(many, null, Site.TestToken)).Error?.Code);
         Assert.True((await SendAsync(site, new Book("sender"))).IsSuccess);
 
         Assert.Empty(await site.FindAsync(new RunSearch()));

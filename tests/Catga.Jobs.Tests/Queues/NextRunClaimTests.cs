@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>When a run commits, it also claims the next run with the same key.</summary>
 public sealed class NextRunClaimTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Replicated)]
@@ -16,12 +16,12 @@ public sealed class NextRunClaimTests(TestServers servers)
     {
         await using Site site = await StartAsync(new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 1) });
         ICommand[] commands = [new Ship("a", 0), new Ship("a", 1), new Ship("a", 2), new Book("plain"), new Ship("a", 3), new Ship("b", 0), new Ship("a", 4)];
-        (await site.Jobs.PauseQueueAsync("default", Cancelled)).GetValueOrThrow();
-        (await site.Jobs.EnqueueManyAsync(commands, null, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
+        (await site.Jobs.EnqueueManyAsync(commands, null, TestToken)).GetValueOrThrow();
         await site.AdvanceUntilAsync("the blocked runs", async () => (await site.ReadQueueAsync("default")).Blocked == 4);
 
         site.Gate.SetResult();
-        (await site.Jobs.ResumeQueueAsync("default", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.ResumeQueueAsync("default", TestToken)).GetValueOrThrow();
 
         Assert.Empty(await site.RunUntilIdleAsync());
         Assert.Equal(["ship a 0", "ship a 1", "ship a 2", "plain", "ship a 3", "ship b 0", "ship a 4"], await site.ReadEffectsAsync());
@@ -36,14 +36,14 @@ public sealed class NextRunClaimTests(TestServers servers)
         await using Site site = await StartAsync(new(servers, store, defaults: 2));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 4);
 
-        (await site.Jobs.StopRunAsync(ids[0], Cancelled)).GetValueOrThrow();
+        (await site.Jobs.StopRunAsync(ids[0], TestToken)).GetValueOrThrow();
         site.Act = async _ => (await site.Jobs.PauseQueueAsync("default")).GetValueOrThrow();
         site.Gate.SetResult();
         await site.WaitForStateAsync(ids[1], JobRunState.Succeeded);
 
         Assert.Equal(0, (await site.FindAsync(ids[2])).Starts);
         site.Act = static _ => Task.CompletedTask;
-        (await site.Jobs.ResumeQueueAsync("default", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.ResumeQueueAsync("default", TestToken)).GetValueOrThrow();
         Assert.Empty(await site.RunUntilIdleAsync());
         Assert.Equal(["ship a 1", "ship a 2", "ship a 3"], await site.ReadEffectsAsync());
     }
@@ -53,13 +53,13 @@ public sealed class NextRunClaimTests(TestServers servers)
     {
         await using Site site = await StartAsync(new(servers, StoreKind.Replicated, defaults: 2));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 3);
-        (await site.Jobs.PauseQueueAsync("default", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
         site.Gate.SetResult();
         await site.AdvanceUntilAsync("the key", async () => (await site.FindAsync(ids[1])).HoldsKey);
 
         // No worker learns of this cancellation, so the run still holds its key when it is replaced.
         JobRun canceled = Planning.JobPlanner.Cancel(await site.FindAsync(ids[1]), site.Clock.GetUtcNow());
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [canceled] }, Cancelled));
+        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [canceled] }, TestToken));
         await site.EnqueueAsync(new Book("replacement"), ids[1]);
 
         Assert.True((await site.FindAsync(ids[2])).HoldsKey);
@@ -90,7 +90,7 @@ public sealed class NextRunClaimTests(TestServers servers)
     private static async Task<IReadOnlyList<Guid>> BlockAsync(Site site, int count)
     {
         IReadOnlyList<Guid> ids =
-            (await site.Jobs.EnqueueManyAsync(Enumerable.Range(0, count).Select(step => new Ship("a", step)), null, Cancelled)).GetValueOrThrow();
+            (await site.Jobs.EnqueueManyAsync(Enumerable.Range(0, count).Select(step => new Ship("a", step)), null, TestToken)).GetValueOrThrow();
         await site.WaitForCallsAsync(1);
         await site.UntilAsync("the blocked runs", async () => (await site.ReadQueueAsync("default")).Blocked == count - 1);
         return ids;

@@ -42,7 +42,7 @@ public sealed class OrderedEventTests(TestServers servers)
             VALUES ({Guid.NewGuid()}, 'notice', 'application/json', {JsonSerializer.SerializeToUtf8Bytes(new { text = "order:older" })},
                 'order', '2026-01-01', '2026-01-01', 0, 0, false)
             """,
-            Site.Cancelled));
+            Site.TestToken));
 
         await SendAsync(site, "order:newer");
 
@@ -100,10 +100,10 @@ public sealed class OrderedEventTests(TestServers servers)
     private static string TextOf(MessageEnvelope message) => JsonElement.Parse(message.Payload.Span).GetProperty("text").GetString()!;
 
     private static Task<CatgaResult<Unit>> SendAsync(Site site, string text) =>
-        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(new Book(text), Site.Cancelled).AsTask());
+        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(new Book(text), Site.TestToken).AsTask());
 
     private static Task<int> ExecuteAsync(Site site, string statement) =>
-        site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, Site.Cancelled));
+        site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, Site.TestToken));
 
     private string[] TextsOf(string key) => [.. _bus.Attempts.Where(message => message.Key == key).Select(TextOf)];
 

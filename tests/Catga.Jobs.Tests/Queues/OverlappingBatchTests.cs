@@ -29,7 +29,7 @@ public sealed class OverlappingBatchTests(TestServers servers)
         Assert.Equal(ids, (await site.FindAsync(new RunSearch())).Select(run => run.Id).Order());
 
         async Task<CatgaError?> EnqueueAsync(Guid[] own) =>
-            (await site.Jobs.EnqueueManyAsync(own.Select(id => new Mail($"{id}")), own, Site.Cancelled)).Error;
+            (await site.Jobs.EnqueueManyAsync(own.Select(id => new Mail($"{id}")), own, Site.TestToken)).Error;
     }
 
     /// <summary>Holds the first call, which has locked its run, until the second one has inserted its probe rows.</summary>

@@ -14,7 +14,7 @@ public sealed class OverlappingTimerTests(TestServers servers)
 
     private readonly ConcurrentQueue<Call> _partnerCalls = [];
 
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Fact]
     public async Task A_warning_names_the_command_whose_runs_pile_up_and_a_cancellation_warns_of_them()
@@ -26,7 +26,7 @@ public sealed class OverlappingTimerTests(TestServers servers)
         await FireAsync(site, times: 1);
 
         Assert.Contains("CATGA7612: Timer runs of WorkNode.Mail pile up", site.Log, StringComparison.Ordinal);
-        (await site.Jobs.CancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.CancelTimerAsync("feed/7", "poll", TestToken)).GetValueOrThrow();
         Assert.Contains("CATGA7608", site.Log, StringComparison.Ordinal);
         site.Gate.SetResult();
         await site.RunUntilIdleAsync();
@@ -41,7 +41,7 @@ public sealed class OverlappingTimerTests(TestServers servers)
 
         await FireAsync(site, times: 12);
         await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("unrelated")), JobRunState.Succeeded);
-        (await site.Jobs.CancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.CancelTimerAsync("feed/7", "poll", TestToken)).GetValueOrThrow();
         site.Gate.SetResult();
 
         await WaitForHandlersAsync(site);
@@ -53,7 +53,7 @@ public sealed class OverlappingTimerTests(TestServers servers)
         "the end of the attempts", () => Task.FromResult(site.Replicas[0].GetRequiredService<ActiveRuns>().All.Count == 0));
 
     private static async Task SetAsync(Site site, IJobScheduler jobs) =>
-        (await jobs.SetTimerAsync("feed/7", "poll", new Mail("poll"), site.Clock.GetUtcNow() + Period, Cancelled)).GetValueOrThrow();
+        (await jobs.SetTimerAsync("feed/7", "poll", new Mail("poll"), site.Clock.GetUtcNow() + Period, TestToken)).GetValueOrThrow();
 
     // The test starts each firing, so that none begins while it waits for something else.
     private async Task FireAsync(Site site, int times)
@@ -62,7 +62,7 @@ public sealed class OverlappingTimerTests(TestServers servers)
         {
             int before = _partnerCalls.Count;
             JobRun next = Assert.Single(await site.FindAsync(new RunSearch { State = JobRunState.Waiting }));
-            (await site.Jobs.StartRunAsync(next.Id, Cancelled)).GetValueOrThrow();
+            (await site.Jobs.StartRunAsync(next.Id, TestToken)).GetValueOrThrow();
             await site.AdvanceUntilAsync("the call", () => Task.FromResult(_partnerCalls.Count > before));
             site.Clock.Advance(TimeSpan.FromSeconds(6));
         }

@@ -11,7 +11,7 @@ public sealed class OwnTransactionTests(TestServers servers)
 {
     private static readonly string[] Texts = ["undone", "kept"];
 
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
@@ -26,9 +26,9 @@ public sealed class OwnTransactionTests(TestServers servers)
         {
             await using AsyncServiceScope scope = site.Replicas[0].CreateAsyncScope();
             await using IDbContextTransaction transaction =
-                await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.BeginTransactionAsync(Cancelled);
+                await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.BeginTransactionAsync(TestToken);
             await WriteAsync(scope.ServiceProvider, text);
-            await (text == "kept" ? transaction.CommitAsync(Cancelled) : transaction.RollbackAsync(Cancelled));
+            await (text == "kept" ? transaction.CommitAsync(TestToken) : transaction.RollbackAsync(TestToken));
         }
 
         await CheckAsync(site);
@@ -77,10 +77,10 @@ public sealed class OwnTransactionTests(TestServers servers)
     {
         WorkContext context = scope.GetRequiredService<WorkContext>();
         context.Add(new Effect(Guid.NewGuid(), $"{text} row", "caller", Began: 0, Ended: 0));
-        await context.SaveChangesAsync(Cancelled);
+        await context.SaveChangesAsync(TestToken);
         IJobScheduler jobs = scope.GetRequiredService<IJobScheduler>();
-        (await jobs.EnqueueAsync(new Book($"{text} enqueued"), Guid.NewGuid(), Cancelled)).GetValueOrThrow();
-        (await jobs.SendAtAsync(new Book($"{text} delayed"), DateTimeOffset.UnixEpoch, null, Cancelled))
+        (await jobs.EnqueueAsync(new Book($"{text} enqueued"), Guid.NewGuid(), TestToken)).GetValueOrThrow();
+        (await jobs.SendAtAsync(new Book($"{text} delayed"), DateTimeOffset.UnixEpoch, null, TestToken))
             .GetValueOrThrow();
     }
 
@@ -88,7 +88,7 @@ public sealed class OwnTransactionTests(TestServers servers)
     {
         await site.AdvanceUntilAsync(
             "the runs",
-            async () => (await site.Jobs.ReadQueuesAsync(Cancelled)).Value.All(queue => queue.Waiting + queue.Running == 0));
+            async () => (await site.Jobs.ReadQueuesAsync(TestToken)).Value.All(queue => queue.Waiting + queue.Running == 0));
         Assert.Equal(
             ["kept delayed", "kept enqueued", "kept row"], (await site.ReadEffectsAsync()).Order(StringComparer.Ordinal));
     }

@@ -6,7 +6,7 @@ namespace Catga.Jobs.Tests.Queues;
 
 public sealed class PausedQueueTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite, false, Traits = ["Suite", "Full"])]
@@ -26,21 +26,21 @@ public sealed class PausedQueueTests(TestServers servers)
         Guid taken = await site.EnqueueAsync(new Mail("taken"));
         await site.WakeUntilAsync("the first call", () => Task.FromResult(!site.Calls.IsEmpty));
 
-        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
-        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         Guid waiting = await site.EnqueueAsync(new Mail("waiting"));
         site.Gate.SetResult();
         await site.WaitForStateAsync(taken, JobRunState.Succeeded);
 
         // Each replica polls, and cleans up its coordination records twice, before this run of another queue is due.
         DateTimeOffset later = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddSeconds(35);
-        Guid other = (await site.Jobs.SendAtAsync(new Export("other"), later, null, Cancelled)).GetValueOrThrow();
+        Guid other = (await site.Jobs.SendAtAsync(new Export("other"), later, null, TestToken)).GetValueOrThrow();
         await site.AdvanceUntilAsync("the other run", async () => (await site.FindAsync(other)).EndedAt is not null, steps: 4);
 
         Assert.Equal(0, (await site.FindAsync(waiting)).Starts);
         Assert.True(await site.ReadQueueAsync("mails") is { IsPaused: true, Waiting: 1, Problem: null });
         Assert.Single(site.Log.Split('\n'), line => line.Contains("paused the queue mails", StringComparison.Ordinal));
-        (await site.Jobs.ResumeQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.ResumeQueueAsync("mails", TestToken)).GetValueOrThrow();
         await site.WaitForStateAsync(waiting, JobRunState.Succeeded);
         Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
     }
@@ -53,7 +53,7 @@ public sealed class PausedQueueTests(TestServers servers)
     {
         await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
 
-        CatgaError? error = (await site.Jobs.PauseQueueAsync(name, Cancelled)).Error;
+        CatgaError? error = (await site.Jobs.PauseQueueAsync(name, TestToken)).Error;
 
         Assert.Equal(CatgaErrorCodes.NotFound, error?.Code);
         Assert.Contains("mails", error!.Message, StringComparison.Ordinal);
@@ -63,13 +63,13 @@ public sealed class PausedQueueTests(TestServers servers)
     public async Task A_replica_that_ignores_the_pause_is_reported()
     {
         await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
-        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         JobRun run = await site.FindAsync(await site.EnqueueAsync(new Mail("hello")));
 
         // An older release stores this after it has claimed the run.
         DateTimeOffset later = run.DueAt.AddSeconds(10);
         JobRun ended = run with { State = JobRunState.Succeeded, Starts = 1, Node = "old-pod", BeganAt = later, EndedAt = later };
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [ended] }, Cancelled));
+        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [ended] }, TestToken));
 
         await site.AdvanceUntilAsync(
             "the warning", () => Task.FromResult(site.Log.Contains("is paused, but old-pod has started", StringComparison.Ordinal)), steps: 4);

@@ -8,7 +8,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>What an enqueued command does on every store, with two replicas and either version of the defaults.</summary>
 public abstract class QueueContract(TestServers servers, StoreKind store, int defaults = 2)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Fact]
     public async Task Commands_belong_to_the_transaction_that_enqueues_them_and_take_effect_once()
@@ -94,7 +94,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
             await site.ReadQueueAsync("default") is { Retried: 1, Blocked: 11, Due: 0, Running: 0, Waiting: 11 });
         string[] before = await site.ReadEffectsAsync();
         site.Gate.SetResult();
-        int retried = (await site.Jobs.RetryRunsAsync(new() { IsRetried = true }, Cancelled)).Value;
+        int retried = (await site.Jobs.RetryRunsAsync(new() { IsRetried = true }, TestToken)).Value;
 
         Assert.Empty(await site.RunUntilIdleAsync());
         Assert.Equal(("ship b 0", 1), (Assert.Single(before), retried));
@@ -139,7 +139,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
         });
 
         await site.EnqueueAsync(new Book("first"), id);
-        CatgaResult<Guid> other = await site.Jobs.EnqueueAsync(new Book("second"), id, Cancelled);
+        CatgaResult<Guid> other = await site.Jobs.EnqueueAsync(new Book("second"), id, TestToken);
 
         Assert.Empty(await site.RunUntilIdleAsync());
         Assert.Equal(
@@ -166,8 +166,8 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
             Assert.Single(await site.FindAsync(new RunSearch { State = JobRunState.Failed, Text = "JüRGEN+1" }));
         JobRun refused = Assert.Single(await site.FindAsync(new RunSearch { Queue = "mails", Text = "%" }));
         site.Gate.SetResult();
-        int retried = (await site.Jobs.RetryRunsAsync(new() { Text = "the line is" }, Cancelled)).Value;
-        int discarded = (await site.Jobs.DiscardRunsAsync(new() { Name = refused.Message }, Cancelled)).Value;
+        int retried = (await site.Jobs.RetryRunsAsync(new() { Text = "the line is" }, TestToken)).Value;
+        int discarded = (await site.Jobs.DiscardRunsAsync(new() { Name = refused.Message }, TestToken)).Value;
 
         Assert.Equal(
             ((ids[0], 3), (ids[1], 1), 1, 1),
@@ -206,7 +206,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
         await site.AdvanceUntilAsync(
             "the progress", async () => (await site.FindAsync(id)).Progress == new RunProgress(40, "page 2"));
 
-        Assert.True((await site.Jobs.StopRunAsync(id, Cancelled)).IsSuccess);
+        Assert.True((await site.Jobs.StopRunAsync(id, TestToken)).IsSuccess);
 
         await site.WaitForStateAsync(id, JobRunState.Cancelled);
         Assert.All(
@@ -219,7 +219,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
         await using Site site = await new Site(servers, store, defaults).StartAsync();
 
         CatgaResult<Guid> refused =
-            await site.Jobs.EnqueueAsync(new Mail(new('x', 300_000)), cancellationToken: Cancelled);
+            await site.Jobs.EnqueueAsync(new Mail(new('x', 300_000)), cancellationToken: TestToken);
         await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => site.EnqueueAsync(new Mail(new('x', 250_000)))));
 
         Assert.Equal("catga.too_large", refused.Error?.Code);
@@ -233,17 +233,17 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
         await using Site site = await new Site(servers, store, defaults).StartAsync();
         DateTimeOffset soon = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddSeconds(2);
 
-        Guid later = (await site.Jobs.SendAtAsync(new Export("later"), soon, cancellationToken: Cancelled)).Value;
+        Guid later = (await site.Jobs.SendAtAsync(new Export("later"), soon, cancellationToken: TestToken)).Value;
         Guid never =
-            (await site.Jobs.SendAtAsync(new Export("never"), soon.AddDays(1), cancellationToken: Cancelled)).Value;
-        Assert.True((await site.Jobs.CancelAsync(never, Cancelled)).IsSuccess);
-        Assert.True((await site.Jobs.SaveJobAsync("often", new Export("job"), new("00:00:02"), Cancelled)).IsSuccess);
+            (await site.Jobs.SendAtAsync(new Export("never"), soon.AddDays(1), cancellationToken: TestToken)).Value;
+        Assert.True((await site.Jobs.CancelAsync(never, TestToken)).IsSuccess);
+        Assert.True((await site.Jobs.SaveJobAsync("often", new Export("job"), new("00:00:02"), TestToken)).IsSuccess);
         await site.WaitForStateAsync(later, JobRunState.Succeeded);
         await site.AdvanceUntilAsync(
             "two runs", async () => (await site.ReadEffectsAsync()).Count(text => text == "export job") >= 2);
 
         Assert.All(
-            (await site.Jobs.ReadRunsAsync("often", cancellationToken: Cancelled)).Value,
+            (await site.Jobs.ReadRunsAsync("often", cancellationToken: TestToken)).Value,
             run => Assert.Equal("exports", run.Queue));
         Assert.True(await site.FindAsync(later) is { Queue: "exports" } run && run.BeganAt >= soon);
     }
@@ -261,7 +261,7 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
     }
 
     private static Task<CatgaResult<Unit>> SendAsync(Site site, ICommand command) =>
-        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(command, Cancelled).AsTask());
+        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(command, TestToken).AsTask());
 }
 
 public sealed class QueuesOnSqlite(TestServers servers) : QueueContract(servers, StoreKind.Sqlite);

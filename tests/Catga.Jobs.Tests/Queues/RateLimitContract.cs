@@ -8,7 +8,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Rate limits and holds, on every store.</summary>
 public abstract class RateLimitContract(TestServers servers, StoreKind store)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Fact]
     public async Task A_rate_limit_follows_the_test_clock_and_idle_time_allows_no_burst()
@@ -83,8 +83,8 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
         Assert.Single(site.Calls, call => call.Text == "partner");
         Assert.DoesNotMatch("Error:|threw an exception|failed", site.Log);
         Guid id = Assert.Single(await site.FindAsync(new RunSearch { Queue = "mails" })).Id;
-        (await site.Jobs.ResumeQueueAsync("mails", Cancelled)).GetValueOrThrow();
-        (await site.Jobs.StartRunAsync(id, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.ResumeQueueAsync("mails", TestToken)).GetValueOrThrow();
+        (await site.Jobs.StartRunAsync(id, TestToken)).GetValueOrThrow();
         await site.WaitForStateAsync(id, JobRunState.Succeeded);
         Assert.True(await site.FindAsync(id) is { Starts: 1, Failures: 0 });
     }
@@ -97,7 +97,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
             call.Error = call.Text == "rejected" ? call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.Zero) : null);
         await site.StartAsync(replicas: 1);
 
-        IReadOnlyList<Guid> ids = (await site.Jobs.EnqueueManyAsync([new Mail("rejected"), new Mail("next")], null, Cancelled)).GetValueOrThrow();
+        IReadOnlyList<Guid> ids = (await site.Jobs.EnqueueManyAsync([new Mail("rejected"), new Mail("next")], null, TestToken)).GetValueOrThrow();
 
         await site.WaitForStateAsync(ids[1], JobRunState.Succeeded);
         Assert.Equal(0, (await site.FindAsync(ids[0])).Failures);
@@ -111,10 +111,10 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
         await site.EnqueueAsync(new Mail("held"));
         await site.RunUntilIdleAsync();
 
-        (await site.Jobs.PauseQueueAsync("mails", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         site.Act = static _ => Task.CompletedTask;
         DateTimeOffset later = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddSeconds(10);
-        Guid other = (await site.Jobs.SendAtAsync(new Export("other"), later, null, Cancelled)).GetValueOrThrow();
+        Guid other = (await site.Jobs.SendAtAsync(new Export("other"), later, null, TestToken)).GetValueOrThrow();
         await site.WaitForStateAsync(other, JobRunState.Succeeded);
 
         Assert.True(await site.ReadQueueAsync("mails") is { IsPaused: true, HeldUntil: null, Waiting: 1 });

@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>The results of enqueued commands, on every store.</summary>
 public abstract class ResultContract(TestServers servers, StoreKind store)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(true)]
@@ -24,7 +24,7 @@ public abstract class ResultContract(TestServers servers, StoreKind store)
         const string Text = "<Müller & \"Söhne\"> 😀\n'; --";
         Guid good = await EnqueueAsync(Text);
         Task<CatgaResult<Offer>>[] waits =
-            [.. site.Replicas.Select(each => each.GetRequiredService<IJobScheduler>().WaitForResultAsync<Offer>(good, Cancelled).AsTask())];
+            [.. site.Replicas.Select(each => each.GetRequiredService<IJobScheduler>().WaitForResultAsync<Offer>(good, TestToken).AsTask())];
         Assert.Equal(RunErrorCodes.Pending, (await ReadAsync(good)).Error?.Code);
 
         // On SQLite, the transaction of a waiting handler would block the next calls.
@@ -47,14 +47,14 @@ public abstract class ResultContract(TestServers servers, StoreKind store)
         Assert.All(await site.FindAsync(new RunSearch()), run => Assert.Null(run.Result));
 
         site.Act = static _ => Task.CompletedTask;
-        (await site.Jobs.RetryRunAsync(refused, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.RetryRunAsync(refused, TestToken)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
         Assert.Equal("invalid", (await ReadAsync(refused)).GetValueOrThrow().Text);
 
         async Task<Guid> EnqueueAsync(string text, int length = 0) => (await site.Jobs.EnqueueAsync<Offer>(
-            hasTransaction ? new Quote(text, length) : new Estimate(text, length), null, Cancelled)).GetValueOrThrow();
+            hasTransaction ? new Quote(text, length) : new Estimate(text, length), null, TestToken)).GetValueOrThrow();
 
-        Task<CatgaResult<Offer>> ReadAsync(Guid id) => site.Jobs.GetResultAsync<Offer>(id, Cancelled).AsTask();
+        Task<CatgaResult<Offer>> ReadAsync(Guid id) => site.Jobs.GetResultAsync<Offer>(id, TestToken).AsTask();
     }
 
     [Fact]
@@ -62,17 +62,17 @@ public abstract class ResultContract(TestServers servers, StoreKind store)
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
         DateTimeOffset later = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddDays(1);
-        Guid id = (await site.Jobs.SendAtAsync(new Quote("later", 0), later, null, Cancelled)).GetValueOrThrow();
+        Guid id = (await site.Jobs.SendAtAsync(new Quote("later", 0), later, null, TestToken)).GetValueOrThrow();
         site.Act = call => Assert.ThrowsAsync<InvalidOperationException>(
             () => call.Services.GetRequiredService<IJobScheduler>().WaitForResultAsync<Offer>(id).AsTask());
         using CancellationTokenSource impatient = new();
         Task left = site.Jobs.WaitForResultAsync<Offer>(id, impatient.Token).AsTask();
-        Task<CatgaResult<Offer>> stays = site.Jobs.WaitForResultAsync<Offer>(id, Cancelled).AsTask();
+        Task<CatgaResult<Offer>> stays = site.Jobs.WaitForResultAsync<Offer>(id, TestToken).AsTask();
 
         Assert.True((await ManyCommandsContract.SendAsync(site, new Book("waits"))).IsSuccess);
         await impatient.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
-        (await site.Jobs.StopRunAsync(id, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.StopRunAsync(id, TestToken)).GetValueOrThrow();
 
         await site.AdvanceUntilAsync("the wait", () => Task.FromResult(stays.IsCompleted));
         Assert.Equal(RunErrorCodes.Stopped, (await stays).Error?.Code);

@@ -11,7 +11,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>A fault around a handler must neither lose nor duplicate its work.</summary>
 public sealed class RunFaultTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Postgres)]
@@ -33,11 +33,11 @@ public sealed class RunFaultTests(TestServers servers)
         await using (AsyncServiceScope scope = site.Replicas[1].CreateAsyncScope())
         {
             DatabaseFacade database = scope.ServiceProvider.GetRequiredService<WorkContext>().Database;
-            await database.BeginTransactionAsync(Cancelled);
+            await database.BeginTransactionAsync(TestToken);
             IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
             for (int number = 0; number < 10; number++)
-                (await jobs.EnqueueAsync(new Book($"{number}"), cancellationToken: Cancelled)).GetValueOrThrow();
-            await database.CommitTransactionAsync(Cancelled);
+                (await jobs.EnqueueAsync(new Book($"{number}"), cancellationToken: TestToken)).GetValueOrThrow();
+            await database.CommitTransactionAsync(TestToken);
         }
 
         var clock = (FakeTimeProvider)site.Replicas[0].GetRequiredService<TimeProvider>();
@@ -70,7 +70,7 @@ public sealed class RunFaultTests(TestServers servers)
 
         Guid id = isEnqueued
             ? await site.EnqueueAsync(new Book("once"))
-            : (await site.Jobs.SendAtAsync(new Book("once"), DateTimeOffset.UnixEpoch, null, Cancelled)).Value;
+            : (await site.Jobs.SendAtAsync(new Book("once"), DateTimeOffset.UnixEpoch, null, TestToken)).Value;
         await site.AdvanceUntilAsync("the end", async () => (await site.FindAsync(id)).EndedAt is not null);
 
         Assert.Equal(JobRunState.Succeeded, (await site.FindAsync(id)).State);

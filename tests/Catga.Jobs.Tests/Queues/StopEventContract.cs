@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests the events for runs that are stopped or discarded, on every store.</summary>
 public abstract class StopEventContract(TestServers servers, StoreKind store)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Fact]
     public async Task Each_stop_raises_one_event_for_the_tenant_of_its_run_and_a_cancellation_raises_none()
@@ -16,15 +16,15 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
         Guid single = await ScheduleAsync(site, "single", "east");
         Guid canceled = await ScheduleAsync(site, "canceled", "east");
         await ScheduleAsync(site, "bulk", "west");
-        (await site.Jobs.SetTimerAsync("order/7", "mail", new Mail("timer"), site.Clock.GetUtcNow().AddDays(1), Cancelled)).GetValueOrThrow();
-        (await site.Jobs.PauseQueueAsync("default", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("order/7", "mail", new Mail("timer"), site.Clock.GetUtcNow().AddDays(1), TestToken)).GetValueOrThrow();
+        (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
 
-        (await site.Jobs.CancelAsync(canceled, Cancelled)).GetValueOrThrow();
-        (await site.Jobs.CancelTimerAsync("order/7", "mail", Cancelled)).GetValueOrThrow();
-        (await site.Jobs.StopRunAsync(single, Cancelled)).GetValueOrThrow();
-        (await site.Jobs.StopRunAsync(single, Cancelled)).GetValueOrThrow();
-        int stopped = (await site.Jobs.StopRunsAsync(new(), Cancelled)).GetValueOrThrow();
-        (await site.Jobs.ResumeQueueAsync("default", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.CancelAsync(canceled, TestToken)).GetValueOrThrow();
+        (await site.Jobs.CancelTimerAsync("order/7", "mail", TestToken)).GetValueOrThrow();
+        (await site.Jobs.StopRunAsync(single, TestToken)).GetValueOrThrow();
+        (await site.Jobs.StopRunAsync(single, TestToken)).GetValueOrThrow();
+        int stopped = (await site.Jobs.StopRunsAsync(new(), TestToken)).GetValueOrThrow();
+        (await site.Jobs.ResumeQueueAsync("default", TestToken)).GetValueOrThrow();
 
         Assert.Equal(1, stopped);
         Assert.Equal(["east stopped single", "west stopped bulk"], await ReadEffectsAsync(site));
@@ -42,7 +42,7 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
         Guid id = await site.EnqueueAsync(new Mail("running"));
         await site.WaitForCallsAsync(1);
 
-        (await site.Jobs.StopRunAsync(id, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.StopRunAsync(id, TestToken)).GetValueOrThrow();
         Assert.Single(await site.FindAsync(new RunSearch()));
         site.Gate.SetResult();
         await site.WaitForStateAsync(id, JobRunState.Cancelled);
@@ -60,8 +60,8 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
         await site.EnqueueAsync(new Export("compensated"));
         await site.RunUntilIdleAsync();
 
-        (await site.Jobs.DiscardRunAsync(single, Cancelled)).GetValueOrThrow();
-        int discarded = (await site.Jobs.DiscardRunsAsync(new(), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.DiscardRunAsync(single, TestToken)).GetValueOrThrow();
+        int discarded = (await site.Jobs.DiscardRunsAsync(new(), TestToken)).GetValueOrThrow();
 
         Assert.Equal(2, discarded);
         Assert.Equal([" discarded bulk", " discarded single", " failed compensated"], await ReadEffectsAsync(site));
@@ -95,7 +95,7 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
     {
         services.GetRequiredService<Tenant>().Name = tenant;
         return (await services.GetRequiredService<IJobScheduler>()
-            .SendAtAsync(new Mail(text), site.Clock.GetUtcNow().AddDays(1), null, Cancelled)).GetValueOrThrow();
+            .SendAtAsync(new Mail(text), site.Clock.GetUtcNow().AddDays(1), null, TestToken)).GetValueOrThrow();
     });
 
     private Task<Site> StartAsync(int replicas = 2) => new Site(servers, store, defaults: 2)

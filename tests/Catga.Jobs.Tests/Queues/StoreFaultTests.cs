@@ -13,7 +13,7 @@ namespace Catga.Jobs.Tests.Queues;
 [Trait("Suite", "Full")]
 public sealed class StoreFaultTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData("utf8mb3", "InvalidOperationException: Keine Tür ?")]
@@ -39,14 +39,14 @@ public sealed class StoreFaultTests(TestServers servers)
             More = static services => services.AddSchedule(new Mail("nightly"), new JobSchedule("0 3 * * *")),
         };
         await site.StartAsync(replicas: 1);
-        await site.UntilAsync("the job", async () => (await site.Jobs.ReadJobsAsync(null, 1, Cancelled)).GetValueOrThrow().Count == 1);
+        await site.UntilAsync("the job", async () => (await site.Jobs.ReadJobsAsync(null, 1, TestToken)).GetValueOrThrow().Count == 1);
         await ExecuteAsync(site, """DELETE FROM "CatgaJobs" """);
         DeclaredJobs declared = site.Replicas[0].GetRequiredService<DeclaredJobs>();
         IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
 
-        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => declared.SaveAsync(store, declared.Names, Cancelled)));
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => declared.SaveAsync(store, declared.Names, TestToken)));
 
-        Assert.Single((await site.Jobs.ReadJobsAsync(null, 10, Cancelled)).GetValueOrThrow());
+        Assert.Single((await site.Jobs.ReadJobsAsync(null, 10, TestToken)).GetValueOrThrow());
         Assert.DoesNotContain("INSERT", site.Log, StringComparison.Ordinal);
     }
 
@@ -63,7 +63,7 @@ public sealed class StoreFaultTests(TestServers servers)
 
         await WaitForHealthAsync(site, "rejects the result of a WorkNode.Mail run");
         Assert.Contains($"store the result of the run {refused}", site.Log, StringComparison.Ordinal);
-        (await site.Jobs.StopRunAsync(refused, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.StopRunAsync(refused, TestToken)).GetValueOrThrow();
         await site.WaitForStateAsync(refused, JobRunState.Cancelled);
         await WaitForHealthAsync(site, "No work is stalled");
         Assert.Equal(2, site.Calls.Count);
@@ -104,7 +104,7 @@ public sealed class StoreFaultTests(TestServers servers)
         {
             await using WorkContext context =
                 new(new DbContextOptionsBuilder<WorkContext>().UseMySql($"{server};Database={name}", MariaDbServer.Version).Options);
-            await context.Database.EnsureCreatedAsync(Cancelled);
+            await context.Database.EnsureCreatedAsync(TestToken);
             await ExecuteAsync(server, $"CREATE USER '{name}'@'localhost'; GRANT ALL ON {name}.* TO '{name}'@'localhost'");
         }
 
@@ -187,17 +187,17 @@ public sealed class StoreFaultTests(TestServers servers)
     }
 
     private static Task<int> ExecuteAsync(Site site, string statement) =>
-        site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, Cancelled));
+        site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, TestToken));
 
     private static async Task ExecuteAsync(string server, string statements)
     {
         await using MySqlConnection connection = new(server);
-        await connection.OpenAsync(Cancelled);
+        await connection.OpenAsync(TestToken);
         await using MySqlCommand command = new(statements, connection);
-        await command.ExecuteNonQueryAsync(Cancelled);
+        await command.ExecuteNonQueryAsync(TestToken);
     }
 
     private static Task WaitForHealthAsync(Site site, string text) => site.AdvanceUntilAsync(text, async () =>
-        (await site.Replicas[0].GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled))
+        (await site.Replicas[0].GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken))
             .Entries["catga-work"].Description!.Contains(text, StringComparison.Ordinal));
 }

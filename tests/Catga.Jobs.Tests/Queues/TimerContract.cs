@@ -8,7 +8,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Named timers, on every store.</summary>
 public abstract class TimerContract(TestServers servers, StoreKind store)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Fact]
     public async Task Timers_are_set_moved_and_canceled_with_the_transaction()
@@ -16,8 +16,8 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
         DateTimeOffset now = NowOf(site);
         foreach (string name in (string[])["moved", "canceled", "kept"])
-            (await site.Jobs.SetTimerAsync("order/7", name, new Book(name), now.AddSeconds(20), Cancelled)).GetValueOrThrow();
-        (await site.Jobs.SetTimerAsync("order/8", "canceled", new Book("other"), now.AddSeconds(20), Cancelled)).GetValueOrThrow();
+            (await site.Jobs.SetTimerAsync("order/7", name, new Book(name), now.AddSeconds(20), TestToken)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("order/8", "canceled", new Book("other"), now.AddSeconds(20), TestToken)).GetValueOrThrow();
         site.Act = async call =>
         {
             IJobScheduler jobs = call.Services.GetRequiredService<IJobScheduler>();
@@ -59,7 +59,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
                 (await jobs.SetTimerAsync("order/7", "reminder", new Book(call.Text + "!"), NowOf(site))).GetValueOrThrow();
         };
 
-        (await site.Jobs.SetTimerAsync("order/7", "reminder", new Book("!"), NowOf(site), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("order/7", "reminder", new Book("!"), NowOf(site), TestToken)).GetValueOrThrow();
 
         Assert.Empty(await site.RunUntilIdleAsync());
         Assert.Equal(["!", "!!", "!!!", "!!!!"], await site.ReadEffectsAsync());
@@ -73,12 +73,12 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
         site.Act = call => call.Text == "old" ? site.Gate.Task : Task.CompletedTask;
-        (await site.Jobs.SetTimerAsync("order/7", "payment", new Book("old"), NowOf(site), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("order/7", "payment", new Book("old"), NowOf(site), TestToken)).GetValueOrThrow();
         await site.WaitForCallsAsync(1);
 
         (isMoved
-            ? await site.Jobs.SetTimerAsync("order/7", "payment", new Book("new"), NowOf(site), Cancelled)
-            : await site.Jobs.CancelTimerAsync("order/7", "payment", Cancelled)).GetValueOrThrow();
+            ? await site.Jobs.SetTimerAsync("order/7", "payment", new Book("new"), NowOf(site), TestToken)
+            : await site.Jobs.CancelTimerAsync("order/7", "payment", TestToken)).GetValueOrThrow();
         site.Gate.SetResult();
 
         Execution.ActiveRuns process = site.Replicas[0].GetRequiredService<Execution.ActiveRuns>();
@@ -112,7 +112,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             call.Error = call.Text == "!" && run.Attempt == 1 ? CatgaError.Unavailable("Later.") : null;
             ends.Enqueue(call.Text);
         };
-        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("!"), NowOf(site), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("!"), NowOf(site), TestToken)).GetValueOrThrow();
         await site.WakeUntilAsync("the last timer", async () => await site.FindAsync(new RunSearch { Text = "!!!!!" }) is [_]);
 
         // Several heartbeats pass, and the workers compare their runs with the store.
@@ -125,7 +125,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         Assert.Contains(
             Assert.Single(await site.FindAsync(new RunSearch { State = JobRunState.Waiting })).Id,
             Planning.RunIds.OfTimer("feed/7", "poll")[..2]);
-        Assert.True((await site.Jobs.TryCancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow());
+        Assert.True((await site.Jobs.TryCancelTimerAsync("feed/7", "poll", TestToken)).GetValueOrThrow());
         site.Gate.SetResult();
 
         await site.WakeUntilAsync(
@@ -140,13 +140,13 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
         Guid[] ids = Planning.RunIds.OfTimer("feed/7", "poll");
         site.Act = _ => site.Gate.Task;
-        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site), TestToken)).GetValueOrThrow();
         await site.WaitForCallsAsync(1);
         JobRun planned = await site.FindAsync(ids[0]) with { Id = ids[1], Version = 0, State = JobRunState.Waiting };
 
-        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), TestToken)).GetValueOrThrow();
 
-        Assert.False(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [planned] }, Cancelled));
+        Assert.False(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [planned] }, TestToken));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
     {
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
         Guid[] ids = Planning.RunIds.OfTimer("feed/7", "poll");
-        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site).AddDays(1), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site).AddDays(1), TestToken)).GetValueOrThrow();
         JobRun waiting = await site.FindAsync(ids[0]);
         JobRun[] runs =
         [
@@ -164,7 +164,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         site.Act = async call => (await call.Services.GetRequiredService<IJobScheduler>()
             .SetTimerAsync("feed/7", "poll", new Mail("next"), NowOf(site).AddDays(1), call.Cancelled)).GetValueOrThrow();
 
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = runs }, Cancelled));
+        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = runs }, TestToken));
 
         await site.WaitForStateAsync(ids[1], JobRunState.Succeeded);
         Assert.Equal(ids.Order(), (await site.FindAsync(new RunSearch { Queue = "mails" })).Select(run => run.Id).Order());
@@ -181,14 +181,14 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         {
             await site.Gate.Task;
             setAgain.SetResult(await call.Services.GetRequiredService<IJobScheduler>()
-                .SetTimerAsync("feed/7", "poll", new Mail("next"), NowOf(site).AddDays(1), Cancelled));
+                .SetTimerAsync("feed/7", "poll", new Mail("next"), NowOf(site).AddDays(1), TestToken));
         };
-        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), TestToken)).GetValueOrThrow();
         await site.WakeUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
 
         (moves
-            ? await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)
-            : await site.Jobs.CancelTimerAsync("feed/7", "poll", Cancelled)).GetValueOrThrow();
+            ? await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), TestToken)
+            : await site.Jobs.CancelTimerAsync("feed/7", "poll", TestToken)).GetValueOrThrow();
         site.Gate.SetResult();
 
         Assert.True((await setAgain.Task).IsSuccess);
@@ -205,12 +205,12 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         site.Act = async call =>
         {
             await site.Gate.Task;
-            canceled.SetResult(await call.Services.GetRequiredService<IJobScheduler>().CancelTimerAsync("feed/7", "poll", Cancelled));
+            canceled.SetResult(await call.Services.GetRequiredService<IJobScheduler>().CancelTimerAsync("feed/7", "poll", TestToken));
         };
-        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("first"), NowOf(site), TestToken)).GetValueOrThrow();
         await site.WakeUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
 
-        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), TestToken)).GetValueOrThrow();
         site.Gate.SetResult();
 
         Assert.True((await canceled.Task).IsSuccess);
@@ -226,15 +226,15 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
         await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
         site.Act = _ => site.Gate.Task;
         ICommand command = hasTransaction ? new Book("expired") : new Mail("expired");
-        (await site.Jobs.SetTimerAsync("order/7", "payment", command, NowOf(site), Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SetTimerAsync("order/7", "payment", command, NowOf(site), TestToken)).GetValueOrThrow();
         await site.WakeUntilAsync("the start", () => Task.FromResult(!site.Calls.IsEmpty));
 
-        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "payment", Cancelled)).GetValueOrThrow());
+        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "payment", TestToken)).GetValueOrThrow());
 
         site.Gate.SetResult();
         await site.WaitForStateAsync(Planning.RunIds.OfTimer("order/7", "payment")[0], JobRunState.Succeeded);
-        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "payment", Cancelled)).GetValueOrThrow());
-        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "unknown", Cancelled)).GetValueOrThrow());
+        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "payment", TestToken)).GetValueOrThrow());
+        Assert.False((await site.Jobs.TryCancelTimerAsync("order/7", "unknown", TestToken)).GetValueOrThrow());
     }
 
     [Fact]
@@ -257,7 +257,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             await Task.WhenAll(some.Select(async order =>
             {
                 DateTimeOffset time = NowOf(site).AddDays(order == "10" ? 1 : 0);
-                (await site.Jobs.SetTimerAsync(order, "payment", new Book($"{order} expired"), time, Cancelled)).GetValueOrThrow();
+                (await site.Jobs.SetTimerAsync(order, "payment", new Book($"{order} expired"), time, TestToken)).GetValueOrThrow();
                 _ = await ManyCommandsContract.SendAsync(site, new Book($"{order} paid"));
             }));
         }

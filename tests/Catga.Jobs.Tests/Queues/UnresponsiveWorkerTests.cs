@@ -40,6 +40,6 @@ public sealed class UnresponsiveWorkerTests(TestServers servers)
         await site.UntilAsync("the rows of the process name both leases", () => site.InScopeAsync(async services =>
             await services.GetRequiredService<WorkContext>().Database
                 .SqlQuery<long>($"""SELECT "Token" AS "Value" FROM "CatgaFences" WHERE "Resource" LIKE 'process/%'""")
-                .ToArrayAsync(Site.Cancelled) is [1, 1]));
+                .ToArrayAsync(Site.TestToken) is [1, 1]));
     }
 }

@@ -10,7 +10,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests workers that freeze, crash or stop, and queues and commands that are renamed.</summary>
 public sealed class WorkerTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     // If the other replica does not end the session of the frozen worker, only the fence refuses the commit.
     [Theory]
@@ -54,7 +54,7 @@ public sealed class WorkerTests(TestServers servers)
         Guid id = await site.EnqueueAsync(new Book("too late"));
         await site.WaitForCallsAsync(1);
 
-        Assert.True((await site.Jobs.StopRunAsync(id, Cancelled)).IsSuccess);
+        Assert.True((await site.Jobs.StopRunAsync(id, TestToken)).IsSuccess);
         site.Gate.SetResult();
         await site.WaitForStateAsync(id, JobRunState.Cancelled);
 
@@ -110,13 +110,13 @@ public sealed class WorkerTests(TestServers servers)
         JobRun[] unknown = [.. Enumerable.Range(0, 30).Select(_ => Stored("default", "Old.Name"))];
         JobRun moved = Stored("old-queue", "WorkNode.Book");
         await site.Replicas[0].GetRequiredService<IJobStore>()
-            .SaveAsync(new() { Runs = [.. unknown, moved] }, Cancelled);
+            .SaveAsync(new() { Runs = [.. unknown, moved] }, TestToken);
 
         await site.WaitForStateAsync(await site.EnqueueAsync(new Book("new")), JobRunState.Succeeded);
         await site.WaitForStateAsync(moved.Id, JobRunState.Succeeded);
 
         Assert.Contains("Old.Name", (await site.ReadQueueAsync("default")).Problem, StringComparison.Ordinal);
-        Assert.Equal(30, (await site.Jobs.StopRunsAsync(new() { Name = "Old.Name" }, Cancelled)).Value);
+        Assert.Equal(30, (await site.Jobs.StopRunsAsync(new() { Name = "Old.Name" }, TestToken)).Value);
         Assert.Null((await site.ReadQueueAsync("default")).Problem);
     }
 
@@ -135,7 +135,7 @@ public sealed class WorkerTests(TestServers servers)
         await site.UntilAsync("the health check", async () =>
         {
             clock.Advance(TimeSpan.FromSeconds(20));
-            return (await health.CheckHealthAsync(check => check.Name == "catga-work", Cancelled)).Entries["catga-work"]
+            return (await health.CheckHealthAsync(check => check.Name == "catga-work", TestToken)).Entries["catga-work"]
                 .Description!
                 .Contains("Runs are due in the queue mails, but no replica is processing them.", StringComparison.Ordinal);
         });
@@ -154,7 +154,7 @@ public sealed class WorkerTests(TestServers servers)
             "the block", async () => await site.ReadQueueAsync("default") is { Retried: 1, Blocked: 1 });
 
         await site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database
-            .ExecuteSqlAsync($"DELETE FROM CatgaWork WHERE Id = {holder}", Cancelled));
+            .ExecuteSqlAsync($"DELETE FROM CatgaWork WHERE Id = {holder}", TestToken));
 
         await site.WaitForStateAsync(blocked, JobRunState.Succeeded);
         Assert.Equal(["ship a 1"], await site.ReadEffectsAsync());
@@ -167,7 +167,7 @@ public sealed class WorkerTests(TestServers servers)
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
         JobRun[] suspects =
             [.. Enumerable.Range(0, 3).Select(_ => Stored("mails", "WorkNode.Mail") with { Starts = 2 })];
-        await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = suspects }, Cancelled);
+        await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = suspects }, TestToken);
 
         await site.EnqueueAsync(new Mail("innocent"));
         await site.WaitForCallsAsync(2);

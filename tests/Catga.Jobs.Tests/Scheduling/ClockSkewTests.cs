@@ -8,7 +8,7 @@ namespace Catga.Jobs.Tests.Scheduling;
 /// <summary>A replica plans a job while its clock is ahead.</summary>
 public sealed class ClockSkewTests(TestServers servers)
 {
-    private static CancellationToken Cancelled => Site.Cancelled;
+    private static CancellationToken TestToken => Site.TestToken;
 
     [Theory]
     [InlineData("*/10 * * * * *", JobRunState.Succeeded, Traits = ["Suite", "Full"])]
@@ -17,17 +17,17 @@ public sealed class ClockSkewTests(TestServers servers)
     {
         await using Site site = await StartAsync(schedule);
         IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
-        JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], Cancelled));
+        JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
         DateTimeOffset ahead = site.Clock.GetUtcNow().AddSeconds(125);
         Assert.True(JobTiming.TryRead(job.Schedule, job.TimeZone, ahead, out JobTiming? timing, out _));
         JobChanges plan = JobPlanner.Plan(job, timing, ahead, isBusy: false)!;
         JobRun run = plan.Runs[^1] with { State = early, Queue = "default", EndedAt = early == JobRunState.Waiting ? null : ahead };
-        Assert.True(await store.SaveAsync(plan with { Runs = [plan.Runs[0], run] }, Cancelled));
+        Assert.True(await store.SaveAsync(plan with { Runs = [plan.Runs[0], run] }, TestToken));
 
         await site.AdvanceUntilAsync("the first run", () => Task.FromResult(!site.Calls.IsEmpty), steps: 2);
         Assert.True(site.Clock.GetUtcNow() < run.DueAt);
         await site.AdvanceUntilAsync("the end of the gap", async () => (await ReadAsync()).Any(each => each.DueAt > run.DueAt), steps: 4);
-        (await site.Jobs.PauseAsync("sweep", Cancelled)).GetValueOrThrow();
+        (await site.Jobs.PauseAsync("sweep", TestToken)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
 
         Assert.Contains("The job sweep was not due again until", site.Log, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class ClockSkewTests(TestServers servers)
             (await ReadAsync()).Count(each => each.State == JobRunState.Succeeded) - (early == JobRunState.Succeeded ? 1 : 0),
             (await site.ReadEffectsAsync()).Length);
 
-        async Task<IReadOnlyList<JobRun>> ReadAsync() => (await site.Jobs.ReadRunsAsync("sweep", 50, Cancelled)).GetValueOrThrow();
+        async Task<IReadOnlyList<JobRun>> ReadAsync() => (await site.Jobs.ReadRunsAsync("sweep", 50, TestToken)).GetValueOrThrow();
     }
 
     [Fact]
@@ -43,8 +43,8 @@ public sealed class ClockSkewTests(TestServers servers)
     {
         await using Site site = await StartAsync("00:00:10");
         IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
-        JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], Cancelled));
-        Assert.True(await store.SaveAsync(new() { Jobs = [job with { NextRun = job.NextRun!.Value.AddHours(2) }] }, Cancelled));
+        JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
+        Assert.True(await store.SaveAsync(new() { Jobs = [job with { NextRun = job.NextRun!.Value.AddHours(2) }] }, TestToken));
 
         await site.AdvanceUntilAsync(
             "the warning", () => Task.FromResult(site.Log.Contains("is later than their schedule: sweep", StringComparison.Ordinal)), steps: 4);
@@ -56,7 +56,7 @@ public sealed class ClockSkewTests(TestServers servers)
     {
         Site site = await new Site(servers, StoreKind.Sqlite, defaults: 2).StartAsync(replicas: 1);
         JobSchedule times = new(schedule);
-        (await site.Jobs.SaveJobAsync("sweep", new Book("sweep"), times, Cancelled)).GetValueOrThrow();
+        (await site.Jobs.SaveJobAsync("sweep", new Book("sweep"), times, TestToken)).GetValueOrThrow();
         return site;
     }
 }

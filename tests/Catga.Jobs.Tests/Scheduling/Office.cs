@@ -18,7 +18,7 @@ internal sealed class Office(Action<DbContextOptionsBuilder>? database) : IAsync
     private IHost? _host;
     private TestCluster? _cluster;
 
-    internal static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    internal static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     internal Func<string, CancellationToken, Task<CatgaError?>> Act { get; set; } =
         static (_, _) => Task.FromResult<CatgaError?>(null);
@@ -48,7 +48,7 @@ internal sealed class Office(Action<DbContextOptionsBuilder>? database) : IAsync
         HostApplicationBuilder builder = Host.CreateApplicationBuilder(["--environment=Production"]);
         Register(builder.Services.AddSingleton<TimeProvider>(Clock));
         _host = builder.Build();
-        await _host.StartAsync(Cancelled);
+        await _host.StartAsync(TestToken);
         return this;
     }
 
@@ -56,25 +56,25 @@ internal sealed class Office(Action<DbContextOptionsBuilder>? database) : IAsync
     internal async Task<Office> StartClusterAsync()
     {
         _cluster = await TestCluster.StartAsync(
-            services => Register(database is null ? services.AddReplicatedStore() : services), nodes: 2, Cancelled);
+            services => Register(database is null ? services.AddReplicatedStore() : services), nodes: 2, TestToken);
         return this;
     }
 
-    internal Task StopAsync() => _host!.StopAsync(Cancelled);
+    internal Task StopAsync() => _host!.StopAsync(TestToken);
 
     internal async Task<CatgaResult<Unit>> SendAsync(ICommand command)
     {
         await using AsyncServiceScope scope = Services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(command, Cancelled);
+        return await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(command, TestToken);
     }
 
     internal async Task<Guid> SendLaterAsync(ICommand command, TimeSpan delay = default, Guid? id = null) =>
-        (await Jobs.SendAtAsync(command, Clock.GetUtcNow() + delay, id, Cancelled)).GetValueOrThrow();
+        (await Jobs.SendAtAsync(command, Clock.GetUtcNow() + delay, id, TestToken)).GetValueOrThrow();
 
-    internal async Task<JobRun?> FindAsync(Guid id) => (await Store.FindRunsAsync([id], Cancelled)).SingleOrDefault();
+    internal async Task<JobRun?> FindAsync(Guid id) => (await Store.FindRunsAsync([id], TestToken)).SingleOrDefault();
 
     internal async Task<int> CountAsync(JobRunState state) =>
-        (await Store.FindRunsAsync(state, 10_000, Cancelled)).Count;
+        (await Store.FindRunsAsync(state, 10_000, TestToken)).Count;
 
     /// <summary>Describes a delayed command that an earlier version of the application has stored.</summary>
     internal JobRun Stored(string message, string content) => new()

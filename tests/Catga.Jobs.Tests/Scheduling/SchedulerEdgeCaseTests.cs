@@ -14,14 +14,14 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
 
     private readonly string _file = Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db");
 
-    private static CancellationToken Cancelled => Office.Cancelled;
+    private static CancellationToken TestToken => Office.TestToken;
 
     [Fact]
     public async Task An_id_that_was_cancelled_can_be_scheduled_again()
     {
         await using Office office = await new Office(Sqlite).StartAsync();
         Guid id = await office.SendLaterAsync(new Note("old"), Hour);
-        Assert.True((await office.Jobs.CancelAsync(id, Cancelled)).IsSuccess);
+        Assert.True((await office.Jobs.CancelAsync(id, TestToken)).IsSuccess);
 
         await office.SendLaterAsync(new Note("new"), id: id);
 
@@ -47,7 +47,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
         Assert.Equal(
             (CatgaErrorCodes.Invalid, JobRunState.Waiting),
             (result.Error?.Code, (await office.FindAsync(reminder))!.State));
-        Assert.Empty((await office.Jobs.ReadJobsAsync(cancellationToken: Cancelled)).Value);
+        Assert.Empty((await office.Jobs.ReadJobsAsync(cancellationToken: TestToken)).Value);
     }
 
     [Theory]
@@ -84,12 +84,12 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
         await office.StartAsync();
         JobRun failed =
             office.Stored("office.note", "{}") with { State = JobRunState.Failed, EndedAt = office.Clock.GetUtcNow() };
-        await office.Store.SaveAsync(new() { Runs = [failed] }, Cancelled);
+        await office.Store.SaveAsync(new() { Runs = [failed] }, TestToken);
 
         for (int number = 0; number < 10; number++)
         {
             await office.SendLaterAsync(new Note("fine"));
-            (await office.Jobs.CancelAsync(await office.SendLaterAsync(new Note("never"), Hour), Cancelled))
+            (await office.Jobs.CancelAsync(await office.SendLaterAsync(new Note("never"), Hour), TestToken))
                 .GetValueOrThrow();
         }
 
@@ -109,7 +109,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     {
         await using Office office = await new Office(hasDatabase ? Sqlite : null).StartClusterAsync();
 
-        (await office.Jobs.SaveJobAsync("bills", new Bill(Guid.NewGuid(), 5), new("00:00:01"), Cancelled))
+        (await office.Jobs.SaveJobAsync("bills", new Bill(Guid.NewGuid(), 5), new("00:00:01"), TestToken))
             .GetValueOrThrow();
         await office.UntilAsync(
             "three runs", async () => await office.CountAsync(JobRunState.Succeeded) >= 3, step: 0.2);
@@ -124,7 +124,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     {
         await using Office office = await new Office(null).StartAsync();
 
-        Assert.True((await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule), Cancelled)).IsSuccess);
+        Assert.True((await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule), TestToken)).IsSuccess);
 
         Assert.Contains(expected, office.Log, StringComparison.Ordinal);
     }
@@ -139,7 +139,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
         await using Office office = await new Office(null).StartAsync();
 
         CatgaResult<Unit> saved =
-            await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule!), Cancelled);
+            await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule!), TestToken);
 
         Assert.EndsWith(expected, saved.Error?.Message, StringComparison.Ordinal);
     }
@@ -152,7 +152,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
         JobRun removed =
             office.Stored("office.bill", $$"""{"messageId":"{{Guid.NewGuid()}}","amountInCents":7,"note":"x"}""");
 
-        await office.Store.SaveAsync(new() { Runs = [renamed, removed] }, Cancelled);
+        await office.Store.SaveAsync(new() { Runs = [renamed, removed] }, TestToken);
         await office.UntilAsync(
             "both ends",
             async () =>
@@ -219,12 +219,12 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
         await using WebApplication app = builder.Build();
 
         CatgaResult<Unit> saved = await app.Services.GetRequiredService<IJobScheduler>()
-            .SaveJobAsync("early", new Note("early"), new("00:00:01"), Cancelled);
-        await app.StartAsync(Cancelled);
+            .SaveJobAsync("early", new Note("early"), new("00:00:01"), TestToken);
+        await app.StartAsync(TestToken);
 
         Assert.Null(saved.Error);
         await office.WaitForAsync("early");
-        await app.StopAsync(Cancelled);
+        await app.StopAsync(TestToken);
     }
 
     private static Task OutsideAsync(Func<Task> work)

@@ -8,7 +8,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
 {
     private readonly string _file = Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db");
 
-    private static CancellationToken Cancelled => Office.Cancelled;
+    private static CancellationToken TestToken => Office.TestToken;
 
     [Fact]
     [Trait("Suite", "Full")]
@@ -16,7 +16,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     {
         await using Office office = await new Office(Sqlite).StartAsync();
         await office.Store.SaveAsync(
-            new() { Runs = [.. Enumerable.Range(0, 150).Select(_ => office.Stored("office.old", "{}"))] }, Cancelled);
+            new() { Runs = [.. Enumerable.Range(0, 150).Select(_ => office.Stored("office.old", "{}"))] }, TestToken);
 
         await office.SendLaterAsync(new Note("known"));
 
@@ -51,7 +51,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
         string mail = new('x', 20_000);
         DateTimeOffset time = office.Clock.GetUtcNow().AddHours(1);
         for (int number = 0; number < 60; number++)
-            Assert.True((await office.Jobs.SendAtAsync(new Note(mail), time, cancellationToken: Cancelled)).IsSuccess);
+            Assert.True((await office.Jobs.SendAtAsync(new Note(mail), time, cancellationToken: TestToken)).IsSuccess);
 
         office.Clock.Advance(TimeSpan.FromHours(1));
 
@@ -67,7 +67,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
         office.Act = static (_, _) => throw new InvalidOperationException(new('ü', 2_000_000));
 
         CatgaResult<Guid> larger = await office.Jobs.SendAtAsync(
-            new Note(new('x', 600_000)), office.Clock.GetUtcNow(), cancellationToken: Cancelled);
+            new Note(new('x', 600_000)), office.Clock.GetUtcNow(), cancellationToken: TestToken);
         Guid id = await office.SendLaterAsync(new Note(new('x', (512 * 1024) - 500)));
         await office.UntilAsync(
             "the failure", async () => await office.FindAsync(id) is { State: JobRunState.Failed }, step: 5);
@@ -116,7 +116,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
             {
                 Runs = [.. Enumerable.Range(0, 300).Select(_ => office.Stored("office.note", """{"text":"long"}"""))],
             },
-            Cancelled);
+            TestToken);
 
         await office.WaitForAsync("long", times: 9, step: 0.2);
         int running = await office.CountAsync(JobRunState.Running);
@@ -157,7 +157,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
         IClusterCoordinator leader = office.Cluster.Leader.Services.GetRequiredService<IClusterCoordinator>();
         CancellationToken ending = leader.Status.LeadershipTerm!.Ending;
 
-        Task handingOver = leader.HandOverAsync(cancellationToken: Cancelled).AsTask();
+        Task handingOver = leader.HandOverAsync(cancellationToken: TestToken).AsTask();
         await office.UntilAsync("the hand-over", () => Task.FromResult(ending.IsCancellationRequested));
         await office.FindAsync(id);
         office.Gate.SetResult();

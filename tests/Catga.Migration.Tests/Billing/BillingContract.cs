@@ -27,7 +27,7 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     private readonly List<IHost> _replicas = [];
     private ShopService? _shop;
 
-    private protected static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private protected static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private protected ShopService Shop => _shop!;
 
@@ -87,10 +87,10 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     {
         IHost replica = OldBilling.Create(Database, broker.Address, Bank);
         await using (AsyncServiceScope scope = replica.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<OldContext>().Database.EnsureCreatedAsync(Cancelled);
+            await scope.ServiceProvider.GetRequiredService<OldContext>().Database.EnsureCreatedAsync(TestToken);
         await StartAsync(replica);
         await replica.Services.GetRequiredService<IBusControl>()
-            .WaitForHealthStatus(BusHealthStatus.Healthy, Cancelled);
+            .WaitForHealthStatus(BusHealthStatus.Healthy, TestToken);
         return replica;
     }
 
@@ -98,7 +98,7 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     {
         IHost replica = NewBilling.Create(Database, broker.Address, Bank);
         await using (AsyncServiceScope scope = replica.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<NewContext>().CreateCatgaTablesAsync(Cancelled);
+            await scope.ServiceProvider.GetRequiredService<NewContext>().CreateCatgaTablesAsync(TestToken);
         return await StartAsync(replica);
     }
 
@@ -108,26 +108,26 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
     private protected async Task DeleteQueuesAsync(params string[] queues)
     {
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
         foreach (string queue in queues)
-            await channel.QueueDeleteAsync(queue, cancellationToken: Cancelled);
+            await channel.QueueDeleteAsync(queue, cancellationToken: TestToken);
     }
 
     /// <summary>Counts the messages that wait in some queues.</summary>
     private protected async Task<long> CountAsync(params string[] queues)
     {
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
         long count = 0;
         foreach (string queue in queues)
-            count += await channel.MessageCountAsync(queue, Cancelled);
+            count += await channel.MessageCountAsync(queue, TestToken);
         return count;
     }
 
     private async Task<IHost> StartAsync(IHost replica)
     {
         _replicas.Add(replica);
-        await replica.StartAsync(Cancelled);
+        await replica.StartAsync(TestToken);
         return replica;
     }
 
@@ -169,11 +169,11 @@ public sealed class BillingAfterMassTransit(TestBroker broker) : BillingContract
 
         async Task PlaceAsync(Guid[] some)
         {
-            int expected = 2 * (await billing.Invoices.CountAsync(Cancelled) + some.Length);
-            await Parallel.ForEachAsync(some, Cancelled, async (order, _) => await Shop.PlaceAsync(order, 19.99m));
+            int expected = 2 * (await billing.Invoices.CountAsync(TestToken) + some.Length);
+            await Parallel.ForEachAsync(some, TestToken, async (order, _) => await Shop.PlaceAsync(order, 19.99m));
             foreach (Guid order in some)
                 await WaitForAsync($"invoice {order}");
-            await Poll.UntilAsync("All entries exist.", async () => await billing.Entries.CountAsync(Cancelled) >= expected);
+            await Poll.UntilAsync("All entries exist.", async () => await billing.Entries.CountAsync(TestToken) >= expected);
         }
     }
 
@@ -183,7 +183,7 @@ public sealed class BillingAfterMassTransit(TestBroker broker) : BillingContract
         await DeleteQueuesAsync("pay-invoice");
         IHost billing = await StartNewAsync();
         await Poll.UntilAsync("The service is connected.", async () =>
-            (await billing.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled)).Status
+            (await billing.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken)).Status
                 == HealthStatus.Healthy);
         var order = Guid.NewGuid();
 

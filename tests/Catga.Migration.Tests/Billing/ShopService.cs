@@ -9,7 +9,7 @@ namespace Catga.Migration.Tests.Billing;
 /// <summary>The service that places and ships orders. It keeps using MassTransit.</summary>
 internal sealed class ShopService(IHost host) : IAsyncDisposable
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>What the service has received.</summary>
     internal ConcurrentQueue<string> Received => host.Services.GetRequiredService<ConcurrentQueue<string>>();
@@ -33,12 +33,12 @@ internal sealed class ShopService(IHost host) : IAsyncDisposable
         });
         builder.Services.Configure<MassTransitHostOptions>(options => options.WaitUntilStarted = true);
         IHost host = builder.Build();
-        await host.StartAsync(Cancelled);
+        await host.StartAsync(TestToken);
         return new(host);
     }
 
     internal Task PlaceAsync(Guid order, decimal total) =>
-        host.Services.GetRequiredService<IBus>().Publish(new OrderPlaced(order, total), Cancelled);
+        host.Services.GetRequiredService<IBus>().Publish(new OrderPlaced(order, total), TestToken);
 
     internal async Task PayAsync(Guid order)
     {
@@ -46,7 +46,7 @@ internal sealed class ShopService(IHost host) : IAsyncDisposable
             await host.Services.GetRequiredService<IBus>().GetSendEndpoint(new Uri("queue:pay-invoice"));
 
         // If the broker refuses the queue, MassTransit tries again for ever.
-        await billing.Send(new PayInvoice(order, "4711"), Cancelled).WaitAsync(TimeSpan.FromMinutes(1), Cancelled);
+        await billing.Send(new PayInvoice(order, "4711"), TestToken).WaitAsync(TimeSpan.FromMinutes(1), TestToken);
     }
 
     public async ValueTask DisposeAsync()

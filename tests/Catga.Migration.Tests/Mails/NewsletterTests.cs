@@ -26,7 +26,7 @@ public sealed class NewsletterTests : IAsyncLifetime, IMailServer
     private readonly List<IHost> _hosts = [];
     private PostgresServer? _server;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Connection => $"{_server!.Connection};Database=news";
 
@@ -127,8 +127,8 @@ public sealed class NewsletterTests : IAsyncLifetime, IMailServer
         IHost host = builder.Build();
         _hosts.Add(host);
         await using (AsyncServiceScope scope = host.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<NewsContext>().Database.EnsureCreatedAsync(Cancelled);
-        await host.StartAsync(Cancelled);
+            await scope.ServiceProvider.GetRequiredService<NewsContext>().Database.EnsureCreatedAsync(TestToken);
+        await host.StartAsync(TestToken);
         return host;
     }
 }

@@ -13,7 +13,7 @@ public sealed class RedisBusTests : IAsyncLifetime
     private readonly List<IHost> _replicas = [];
     private RedisServer? _redis;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
@@ -23,7 +23,7 @@ public sealed class RedisBusTests : IAsyncLifetime
         {
             IHost replica = ShopService.Create(_redis.Address, _printer);
             _replicas.Add(replica);
-            await replica.StartAsync(Cancelled);
+            await replica.StartAsync(TestToken);
         }
     }
 
@@ -67,7 +67,7 @@ public sealed class RedisBusTests : IAsyncLifetime
     }
 
     private async Task PlaceAsync(string item) =>
-        await _replicas[0].Services.GetRequiredService<ISender>().SendAsync(new PlaceOrder(item), Cancelled);
+        await _replicas[0].Services.GetRequiredService<ISender>().SendAsync(new PlaceOrder(item), TestToken);
 
     private Task WaitForAsync(int count) =>
         Poll.UntilAsync($"{count} items are printed.", () => _printer.Items.Count >= count);

@@ -8,16 +8,16 @@ namespace Catga.RabbitMQ.Tests.Broker;
 /// <summary>The queue of another service that does not use Catga.</summary>
 internal sealed class Receiver(IConnection connection, IChannel channel, string queue) : IAsyncDisposable
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>Connects a new queue to the exchange of a service.</summary>
     internal static async Task<Receiver> StartAsync(TestBroker broker, TestService service, string routingKey)
     {
         await service.WaitForHealthAsync(HealthStatus.Healthy);
         IConnection connection = await broker.ConnectAsync();
-        IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-        QueueDeclareOk queue = await channel.QueueDeclareAsync(cancellationToken: Cancelled);
-        await channel.QueueBindAsync(queue.QueueName, service.Name, routingKey, cancellationToken: Cancelled);
+        IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
+        QueueDeclareOk queue = await channel.QueueDeclareAsync(cancellationToken: TestToken);
+        await channel.QueueBindAsync(queue.QueueName, service.Name, routingKey, cancellationToken: TestToken);
         return new(connection, channel, queue.QueueName);
     }
 
@@ -27,7 +27,7 @@ internal sealed class Receiver(IConnection connection, IChannel channel, string 
         BasicGetResult? message = null;
         await Poll.UntilAsync(
             $"a message in {queue}",
-            async () => (message = await channel.BasicGetAsync(queue, autoAck: true, Cancelled)) is not null);
+            async () => (message = await channel.BasicGetAsync(queue, autoAck: true, TestToken)) is not null);
         return message!;
     }
 

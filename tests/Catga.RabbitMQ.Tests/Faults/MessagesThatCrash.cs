@@ -16,7 +16,7 @@ public sealed class MessagesThatCrash(TestBroker broker) : IDisposable
     private readonly string _queue = $"crash-{Guid.NewGuid():N}";
     private readonly string _log = Path.GetTempFileName();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Failed => $"{_queue}.failed";
 
@@ -32,7 +32,7 @@ public sealed class MessagesThatCrash(TestBroker broker) : IDisposable
         string kind, int poison, bool keepsOrder)
     {
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(new(true, true), Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(new(true, true), TestToken);
         await FillAsync(channel, kind, [1, 2, 3, .. Enumerable.Range(-poison, poison), .. Enumerable.Range(4, Sound - 3)], keepsOrder);
         string[] settings =
             [$"Broker={broker.Address}", $"Queue={_queue}", "Exchange=amq.topic", "DeclaresTopology=false", $"KeepsOrder={keepsOrder}"];
@@ -46,7 +46,7 @@ public sealed class MessagesThatCrash(TestBroker broker) : IDisposable
             $"RabbitMQ {HeaderReader.ToText(connection.ServerProperties!["version"])}, {kind}, {poison} poison: {crashes} crashes");
         Assert.Equal(Enumerable.Range(1, Sound), keepsOrder ? ReadHandled() : ReadHandled().Order());
         HashSet<int> dead = [];
-        while (await channel.BasicGetAsync(Failed, autoAck: true, Cancelled) is { } message)
+        while (await channel.BasicGetAsync(Failed, autoAck: true, TestToken) is { } message)
         {
             dead.Add(int.Parse(message.Body.Span, CultureInfo.InvariantCulture));
             Assert.StartsWith("The process exited several times", message.BasicProperties.ReadText("catga-error"));
@@ -62,7 +62,7 @@ public sealed class MessagesThatCrash(TestBroker broker) : IDisposable
                 worker.Start(writers: 0);
             }
 
-            return ReadHandled().Length + await channel.MessageCountAsync(Failed, Cancelled) >= Sound + poison;
+            return ReadHandled().Length + await channel.MessageCountAsync(Failed, TestToken) >= Sound + poison;
         }
     }
 
@@ -78,7 +78,7 @@ public sealed class MessagesThatCrash(TestBroker broker) : IDisposable
         {
             Dictionary<string, object?> arguments = new() { [Headers.XQueueType] = kind };
             await channel.QueueDeclareAsync(
-                queue, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: Cancelled);
+                queue, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: TestToken);
         }
 
         foreach (int number in numbers)
@@ -87,7 +87,7 @@ public sealed class MessagesThatCrash(TestBroker broker) : IDisposable
             {
                 MessageId = $"{number}", Headers = hasKey ? new Dictionary<string, object?> { ["catga-key"] = "all" } : null,
             };
-            await channel.BasicPublishAsync("", _queue, mandatory: true, properties, Encoding.UTF8.GetBytes($"{number}"), Cancelled);
+            await channel.BasicPublishAsync("", _queue, mandatory: true, properties, Encoding.UTF8.GetBytes($"{number}"), TestToken);
         }
     }
 }

@@ -30,7 +30,7 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
         _broker = new(Directory.CreateDirectory(Path.Combine(_folder, "broker")).FullName);
     }
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
@@ -107,10 +107,10 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
     private async Task CreateAsync(string service)
     {
         await using AccountContext context = AccountContext.Open(ConnectionOf(service));
-        await context.Database.EnsureCreatedAsync(Cancelled);
+        await context.Database.EnsureCreatedAsync(TestToken);
         context.Accounts.AddRange(Enumerable.Range(0, AccountContext.AccountsOfService)
             .Select(number => new Account { Id = $"{service}-{number}" }));
-        await context.SaveChangesAsync(Cancelled);
+        await context.SaveChangesAsync(TestToken);
         for (int number = 1; number <= 2; number++)
         {
             string log = Path.Combine(_folder, $"{service}-{number}.log");
@@ -132,7 +132,7 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
         {
             if (!killsOnTime)
                 await WaitForEntriesAsync();
-            await timer.WaitForNextTickAsync(Cancelled);
+            await timer.WaitForNextTickAsync(TestToken);
 
             // Alternate between the services and between their replicas.
             Replica replica = _replicas[(kill * 2 % 4) + (kill / 2 % 2)];
@@ -162,20 +162,20 @@ public sealed class ServicesUnderFaults : IAsyncLifetime
     private async Task<Account[]> ReadAccountsAsync(string service)
     {
         await using AccountContext context = AccountContext.Open(ConnectionOf(service));
-        return await context.Accounts.ToArrayAsync(Cancelled);
+        return await context.Accounts.ToArrayAsync(TestToken);
     }
 
     private async Task<int> CountAsync(string service)
     {
         await using AccountContext context = AccountContext.Open(ConnectionOf(service));
-        return await context.Entries.CountAsync(Cancelled);
+        return await context.Entries.CountAsync(TestToken);
     }
 
     /// <summary>Returns the numbers that a service has received, in their order.</summary>
     private async Task<Dictionary<string, int[]>> ReadCopiedAsync(string service)
     {
         await using AccountContext context = AccountContext.Open(ConnectionOf(service));
-        return (await context.Entries.OrderBy(entry => entry.Id).ToArrayAsync(Cancelled))
+        return (await context.Entries.OrderBy(entry => entry.Id).ToArrayAsync(TestToken))
             .GroupBy(entry => entry.Account)
             .ToDictionary(account => account.Key, account => account.Select(entry => entry.Number).ToArray());
     }

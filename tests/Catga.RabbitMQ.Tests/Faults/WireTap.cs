@@ -8,27 +8,27 @@ internal sealed class WireTap(BrokerServer broker, string exchange)
 {
     private const string Queue = "wire";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     internal async Task OpenAsync()
     {
         await using IConnection connection = await ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-        await channel.ExchangeDeclareAsync(exchange, ExchangeType.Topic, durable: true, cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
+        await channel.ExchangeDeclareAsync(exchange, ExchangeType.Topic, durable: true, cancellationToken: TestToken);
         Dictionary<string, object?> quorum = new() { [Headers.XQueueType] = "quorum" };
         await channel.QueueDeclareAsync(
-            Queue, durable: true, exclusive: false, autoDelete: false, quorum, cancellationToken: Cancelled);
-        await channel.QueueBindAsync(Queue, exchange, "#", cancellationToken: Cancelled);
+            Queue, durable: true, exclusive: false, autoDelete: false, quorum, cancellationToken: TestToken);
+        await channel.QueueBindAsync(Queue, exchange, "#", cancellationToken: TestToken);
     }
 
     /// <summary>Counts the messages, and those that were published before.</summary>
     internal async Task<(int All, int Repeated)> CountAsync()
     {
         await using IConnection connection = await ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
         HashSet<string?> ids = [];
         int all = 0;
-        while (await channel.BasicGetAsync(Queue, autoAck: true, Cancelled) is { } message)
+        while (await channel.BasicGetAsync(Queue, autoAck: true, TestToken) is { } message)
         {
             all++;
             ids.Add(message.BasicProperties.MessageId);
@@ -38,5 +38,5 @@ internal sealed class WireTap(BrokerServer broker, string exchange)
     }
 
     private Task<IConnection> ConnectAsync() =>
-        new ConnectionFactory { Uri = broker.AddressOf(BrokerServer.User) }.CreateConnectionAsync(Cancelled);
+        new ConnectionFactory { Uri = broker.AddressOf(BrokerServer.User) }.CreateConnectionAsync(TestToken);
 }

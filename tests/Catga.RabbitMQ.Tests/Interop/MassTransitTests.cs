@@ -14,7 +14,7 @@ namespace Catga.RabbitMQ.Tests.Interop;
 [Collection(nameof(SharedExchanges))]
 public sealed class MassTransitTests(TestBroker broker)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Messages_arrive_whole_in_both_directions_and_each_side_retries_them_and_reports_failures()
@@ -23,7 +23,7 @@ public sealed class MassTransitTests(TestBroker broker)
         await using Warehouse warehouse = await Warehouse.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 
-        await Parallel.ForEachAsync(orders, Cancelled, async (order, cancellationToken) =>
+        await Parallel.ForEachAsync(orders, TestToken, async (order, cancellationToken) =>
         {
             await shop.PublishAsync(new PlacedOrder(order, AmountOf(order), PaymentOf(order)));
             await warehouse.Bus.Publish(
@@ -37,7 +37,7 @@ public sealed class MassTransitTests(TestBroker broker)
         await ExpectAsync(shop.Get<Journal>(), orders.SelectMany(LinesOfTheShop));
         await ExpectAsync(warehouse.Journal, orders.SelectMany(LinesOfTheWarehouse));
         await Poll.UntilAsync("the failed messages are put aside", async () =>
-            await shop.Get<IFailedDeliveries>().CountAsync(Cancelled) == orders.Count(OrderNumbers.AlwaysFails));
+            await shop.Get<IFailedDeliveries>().CountAsync(TestToken) == orders.Count(OrderNumbers.AlwaysFails));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class MassTransitTests(TestBroker broker)
         await using Warehouse warehouse = await Warehouse.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 
-        await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, Cancelled);
+        await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, TestToken);
 
         await ExpectAsync(shop.Get<Journal>(), ["sorry 7", "news B-7"]);
     }
@@ -62,9 +62,9 @@ public sealed class MassTransitTests(TestBroker broker)
             services => services.AddSingleton<IMessageReceiver>(receiver));
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
 
-        await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, Cancelled);
+        await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, TestToken);
         await Poll.UntilAsync("the message has failed, and was sent again", async () =>
-            await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: Cancelled) == 1);
+            await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: TestToken) == 1);
 
         await ExpectAsync(receiver.Journal, ["problem 0", "news 0", "news 1", "news 2"]);
     }

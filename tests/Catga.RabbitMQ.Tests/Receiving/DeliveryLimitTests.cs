@@ -20,7 +20,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
     private IConnection _connection = null!;
     private IChannel _channel = null!;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Failed => $"{_queue}.failed";
 
@@ -28,7 +28,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
     {
         _connection = await broker.ConnectAsync();
         _channel = await _connection.CreateChannelAsync(
-            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), Cancelled);
+            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), TestToken);
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
@@ -67,7 +67,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         Guid[] sent = await SendAsync(Failed, Looks + 1);
 
         foreach (Guid id in sent[1..].Reverse())
-            Assert.True((await shop.Get<IFailedDeliveries>().DiscardAsync(id, Cancelled)).IsSuccess);
+            Assert.True((await shop.Get<IFailedDeliveries>().DiscardAsync(id, TestToken)).IsSuccess);
 
         Assert.Equal(sent[..1], await ReadAsync(shop));
     }
@@ -85,7 +85,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         for (int attempt = 0; attempt < Looks; attempt++)
         {
             await Assert.ThrowsAnyAsync<PublishException>(
-                () => shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: Cancelled).AsTask());
+                () => shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: TestToken).AsTask());
         }
 
         Assert.Equal(sent, await ReadAsync(shop));
@@ -102,7 +102,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
 
         await Assert.ThrowsAnyAsync<OperationInterruptedException>(() => ReadAsync(shop));
 
-        Assert.Equal(1u, await _channel.MessageCountAsync(Failed, Cancelled));
+        Assert.Equal(1u, await _channel.MessageCountAsync(Failed, TestToken));
     }
 
     [Fact]
@@ -123,12 +123,12 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         await SendAsync(_queue, 1);
         await Poll.UntilAsync("the next message", () => journal.Lines.Length > Messages);
         for (int filler = 0; filler <= Messages; filler++)
-            await _channel.BasicGetAsync(Failed, autoAck: true, Cancelled);
+            await _channel.BasicGetAsync(Failed, autoAck: true, TestToken);
 
         await Poll.UntilAsync(
-            "all messages have moved", async () => await _channel.MessageCountAsync(Failed, Cancelled) >= Messages);
+            "all messages have moved", async () => await _channel.MessageCountAsync(Failed, TestToken) >= Messages);
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
-        IReadOnlyList<FailedDelivery> failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, Cancelled);
+        IReadOnlyList<FailedDelivery> failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, TestToken);
         Assert.Equal(sent.Order(), failed.Select(message => message.Id).Order());
         Assert.All(failed, message => Assert.Contains("is closed", message.LastError, StringComparison.Ordinal));
         Assert.Equal(Messages + 1, journal.Lines.Length);
@@ -147,7 +147,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         Guid[] sent = await SendAsync(_queue, 1);
 
         await Poll.UntilAsync("the message has failed", async () =>
-            journal.Lines.Length > 2 || await _channel.MessageCountAsync(Failed, Cancelled) == 1);
+            journal.Lines.Length > 2 || await _channel.MessageCountAsync(Failed, TestToken) == 1);
         Assert.Equal(2, journal.Lines.Length);
         Assert.Equal(sent, await ReadAsync(shop));
     }
@@ -156,16 +156,16 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
     private static async Task LookAsync(TestService shop)
     {
         for (int max = 1; max <= Looks; max++)
-            await shop.Get<IFailedDeliveries>().GetFailedAsync(max, Cancelled);
+            await shop.Get<IFailedDeliveries>().GetFailedAsync(max, TestToken);
     }
 
     private static async Task<Guid[]> ReadAsync(TestService shop) =>
-        [.. (await shop.Get<IFailedDeliveries>().GetFailedAsync(50, Cancelled)).Select(message => message.Id)];
+        [.. (await shop.Get<IFailedDeliveries>().GetFailedAsync(50, TestToken)).Select(message => message.Id)];
 
     private async Task<TestService> StartAsync(
         Action<RabbitMqOptions>? configure = null, Action<IServiceCollection>? more = null)
     {
-        await _channel.ExchangeDeclareAsync(_queue, ExchangeType.Topic, durable: true, cancellationToken: Cancelled);
+        await _channel.ExchangeDeclareAsync(_queue, ExchangeType.Topic, durable: true, cancellationToken: TestToken);
         TestService shop = await TestService.StartAsync(
             broker,
             bus =>
@@ -193,7 +193,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
             exclusive: false,
             autoDelete: false,
             new Dictionary<string, object?>(arguments, StringComparer.Ordinal) { [Headers.XQueueType] = "quorum" },
-            cancellationToken: Cancelled);
+            cancellationToken: TestToken);
 
     // A quorum queue accepts one message more than its limit.
     private async Task FillAsync(string queue) => await SendAsync(queue, Messages + 1);
@@ -205,7 +205,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         {
             BasicProperties properties = new() { MessageId = $"{id}", Type = "bank.paid" };
             await _channel.BasicPublishAsync(
-                "", queue, mandatory: true, properties, """{"orderId":7}"""u8.ToArray(), Cancelled);
+                "", queue, mandatory: true, properties, """{"orderId":7}"""u8.ToArray(), TestToken);
         }
 
         return ids;

@@ -15,7 +15,7 @@ public sealed class FailedMessagesTests(TestBroker broker)
     // Since version 4.0, the broker deletes a message after so many deliveries, if the queue sets no other limit.
     private const int DeliveryLimit = 20;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_operator_reads_why_a_message_has_failed()
@@ -45,16 +45,16 @@ public sealed class FailedMessagesTests(TestBroker broker)
         IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
         shop.Get<Bank>().Repair();
 
-        Assert.True((await failed.DiscardAsync(discarded, Cancelled)).IsSuccess);
-        Assert.True((await failed.SendAgainAsync(repeated, Cancelled)).IsSuccess);
-        CatgaResult<Unit> again = await failed.DiscardAsync(discarded, Cancelled);
+        Assert.True((await failed.DiscardAsync(discarded, TestToken)).IsSuccess);
+        Assert.True((await failed.SendAgainAsync(repeated, TestToken)).IsSuccess);
+        CatgaResult<Unit> again = await failed.DiscardAsync(discarded, TestToken);
 
         await Poll.UntilAsync(
             "the repeated message", () => shop.Get<Journal>().Lines[^1].StartsWith("2 ", StringComparison.Ordinal));
         Assert.Equal(CatgaErrorCodes.NotFound, again.Error?.Code);
-        Assert.Equal([kept], (await failed.GetFailedAsync(10, Cancelled)).Select(message => message.Id));
-        Assert.Equal(1, await failed.DiscardAllAsync(Cancelled));
-        Assert.Empty(await failed.GetFailedAsync(10, Cancelled));
+        Assert.Equal([kept], (await failed.GetFailedAsync(10, TestToken)).Select(message => message.Id));
+        Assert.Equal(1, await failed.DiscardAllAsync(TestToken));
+        Assert.Empty(await failed.GetFailedAsync(10, TestToken));
     }
 
     [Fact]
@@ -68,9 +68,9 @@ public sealed class FailedMessagesTests(TestBroker broker)
 
         // A different maximum makes the service read the queue again.
         for (int max = 2; max < DeliveryLimit * 2; max++)
-            await shop.Get<IFailedDeliveries>().GetFailedAsync(max, Cancelled);
+            await shop.Get<IFailedDeliveries>().GetFailedAsync(max, TestToken);
 
-        FailedDelivery message = Assert.Single(await shop.Get<IFailedDeliveries>().GetFailedAsync(1, Cancelled));
+        FailedDelivery message = Assert.Single(await shop.Get<IFailedDeliveries>().GetFailedAsync(1, TestToken));
         Assert.Equal((id, failedAt), (message.Id, message.FailedAt));
         Assert.Contains("The bank is closed.", message.LastError);
     }
@@ -82,7 +82,7 @@ public sealed class FailedMessagesTests(TestBroker broker)
             broker, more: services => services.AddSingleton<IMessageReceiver, NoReceiver>());
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
 
-        Assert.Empty(await shop.Get<IFailedDeliveries>().GetFailedAsync(10, Cancelled));
+        Assert.Empty(await shop.Get<IFailedDeliveries>().GetFailedAsync(10, TestToken));
     }
 
     [Fact]
@@ -117,8 +117,8 @@ public sealed class FailedMessagesTests(TestBroker broker)
     private async Task DeclareAsync(string name)
     {
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-        await channel.ExchangeDeclareAsync(name, "topic", durable: true, cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
+        await channel.ExchangeDeclareAsync(name, "topic", durable: true, cancellationToken: TestToken);
         Dictionary<string, object?> arguments = new()
         {
             [Headers.XQueueType] = "quorum", ["x-delivery-limit"] = DeliveryLimit,
@@ -126,10 +126,10 @@ public sealed class FailedMessagesTests(TestBroker broker)
         foreach (string queue in new[] { name, $"{name}.failed" })
         {
             await channel.QueueDeclareAsync(
-                queue, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: Cancelled);
+                queue, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: TestToken);
         }
 
-        await channel.QueueBindAsync(name, name, "#", cancellationToken: Cancelled);
+        await channel.QueueBindAsync(name, name, "#", cancellationToken: TestToken);
     }
 
     private async Task<Guid> SendAsync(TestService shop, string content)
@@ -138,14 +138,14 @@ public sealed class FailedMessagesTests(TestBroker broker)
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
         await using IConnection connection = await broker.ConnectAsync();
         await using IChannel channel = await connection.CreateChannelAsync(
-            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), Cancelled);
+            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), TestToken);
         await channel.BasicPublishAsync(
             shop.Name,
             "bank.paid",
             mandatory: true,
             new BasicProperties { MessageId = $"{id}", AppId = "bank" },
             Encoding.UTF8.GetBytes(content),
-            Cancelled);
+            TestToken);
         return id;
     }
 
@@ -154,7 +154,7 @@ public sealed class FailedMessagesTests(TestBroker broker)
         IReadOnlyList<FailedDelivery> failed = [];
         await Poll.UntilAsync(
             $"{count} failed messages",
-            async () => (failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, Cancelled)).Count == count);
+            async () => (failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, TestToken)).Count == count);
         return failed;
     }
 

@@ -17,7 +17,7 @@ public sealed class InterruptedMoveTests(TestBroker broker)
     private readonly string _name = $"shop-{Guid.NewGuid():N}";
     private readonly GatedReceiver _receiver = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>While the first message is still being handled, each later message must be acknowledged individually.</summary>
     [Theory]
@@ -45,7 +45,7 @@ public sealed class InterruptedMoveTests(TestBroker broker)
         await using TestService shop = await StartAsync(parallelMessages: 1);
         await SendAllAsync(shop);
         IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
-        await Poll.UntilAsync("all messages have failed", async () => await failed.CountAsync(Cancelled) == Messages);
+        await Poll.UntilAsync("all messages have failed", async () => await failed.CountAsync(TestToken) == Messages);
         _receiver.IsOpen = true;
 
         for (int attempt = 0; attempt < 10; attempt++)
@@ -84,12 +84,12 @@ public sealed class InterruptedMoveTests(TestBroker broker)
     private async Task<int> CountHandledAndFailedAsync(TestService shop)
     {
         IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
-        await failed.CountAsync(Cancelled); // This waits for the callers before it.
+        await failed.CountAsync(TestToken); // This waits for the callers before it.
         await shop.PublishAsync(new OrderPlaced(0, 1), Last);
         await Poll.UntilAsync("the last message", () => _receiver.Handled.Contains(Last));
         int count = 0;
         await Poll.UntilAsync("no message is missing", async () =>
-            (count = _receiver.Handled.Count(key => key != Last) + await failed.CountAsync(Cancelled)) >= Messages);
+            (count = _receiver.Handled.Count(key => key != Last) + await failed.CountAsync(TestToken)) >= Messages);
         return count;
     }
 

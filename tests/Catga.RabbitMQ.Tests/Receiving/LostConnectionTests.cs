@@ -17,7 +17,7 @@ public sealed class LostConnectionTests(TestBroker broker) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-mq-db-").FullName;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Each_order_gets_one_parcel_although_the_connection_is_lost_again_and_again()
@@ -50,7 +50,7 @@ public sealed class LostConnectionTests(TestBroker broker) : IDisposable
 
         await Poll.UntilAsync("every order has a parcel", async () => await CountParcelsAsync(shop) >= orders);
         Assert.Equal(orders, await CountParcelsAsync(shop));
-        Assert.Equal(0, await shop.Get<IFailedDeliveries>().CountAsync(Cancelled));
+        Assert.Equal(0, await shop.Get<IFailedDeliveries>().CountAsync(TestToken));
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -69,20 +69,20 @@ public sealed class LostConnectionTests(TestBroker broker) : IDisposable
 
     private static async Task InterruptAsync(TestService shop)
     {
-        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled);
+        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(TestToken);
         session.End(new IOException("A test has interrupted the connection."));
     }
 
     private static async Task<CatgaResult<Unit>> SendAsync(TestService shop, PlaceOrder order)
     {
         await using AsyncServiceScope scope = shop.Services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(order, Cancelled);
+        return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(order, TestToken);
     }
 
     private static async Task<int> CountParcelsAsync(TestService shop)
     {
         await using AsyncServiceScope scope = shop.Services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<ShopContext>().Parcels.CountAsync(Cancelled);
+        return await scope.ServiceProvider.GetRequiredService<ShopContext>().Parcels.CountAsync(TestToken);
     }
 }
 

@@ -17,7 +17,7 @@ public sealed class PoisonedMessageTests(TestBroker broker)
     private const string Id = "0199a0a0-0000-7000-8000-000000000007";
     private const string Paid = """["urn:message:bank.paid"]""";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static TheoryData<string, string?, string> Envelopes => new()
     {
@@ -69,9 +69,9 @@ public sealed class PoisonedMessageTests(TestBroker broker)
         await using TestService shop = await TestService.StartAsync(
             broker, configure, services => services.AddSingleton(new Bank { Failures = int.MaxValue }));
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
-        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled);
+        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(TestToken);
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
 
         await channel.BasicPublishAsync(
             exchange: "",
@@ -79,12 +79,12 @@ public sealed class PoisonedMessageTests(TestBroker broker)
             mandatory: true,
             new BasicProperties { MessageId = id, Type = "bank.paid", Headers = headers },
             Encoding.UTF8.GetBytes(content),
-            Cancelled);
+            TestToken);
 
         IFailedDeliveries failed = shop.Get<IFailedDeliveries>();
         await Poll.UntilAsync("the message is put aside", async () =>
-            session.Ended.IsCompleted || await failed.CountAsync(Cancelled) > 0);
-        IReadOnlyList<FailedDelivery> found = await failed.GetFailedAsync(10, Cancelled).InTimeAsync();
+            session.Ended.IsCompleted || await failed.CountAsync(TestToken) > 0);
+        IReadOnlyList<FailedDelivery> found = await failed.GetFailedAsync(10, TestToken).InTimeAsync();
         Assert.Null(session.Ended.Exception);
         return Assert.Single(found);
     }

@@ -22,7 +22,7 @@ public sealed class ReceivingTests(TestBroker broker)
 
     private readonly Guid _id = Guid.NewGuid();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("bank.paid", """{"OrderId":7}""", "7 {0} from bank in queue {1}")]
@@ -66,7 +66,7 @@ public sealed class ReceivingTests(TestBroker broker)
 
         await Poll.UntilAsync("the third attempt", () => shop.Get<Journal>().Lines.Length == 3);
         Assert.Equal(["failed", "failed"], shop.Get<Journal>().Lines[..2]);
-        Assert.Equal(0, await shop.Get<IFailedDeliveries>().CountAsync(Cancelled));
+        Assert.Equal(0, await shop.Get<IFailedDeliveries>().CountAsync(TestToken));
     }
 
     [Fact]
@@ -89,12 +89,12 @@ public sealed class ReceivingTests(TestBroker broker)
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
         await WaitForFailedAsync(failed, 1);
         shop.Get<Bank>().Repair();
-        int sent = await failed.SendAgainAsync(cancellationToken: Cancelled);
+        int sent = await failed.SendAgainAsync(cancellationToken: TestToken);
         await Poll.UntilAsync("the message that was sent again", () => shop.Get<Journal>().Lines.Length == 3);
 
         Assert.Equal(1, sent);
         Assert.StartsWith("7 ", shop.Get<Journal>().Lines[^1]);
-        Assert.Equal(0, await failed.CountAsync(Cancelled));
+        Assert.Equal(0, await failed.CountAsync(TestToken));
     }
 
     [Theory]
@@ -129,12 +129,12 @@ public sealed class ReceivingTests(TestBroker broker)
         await using TestService shop = await StartAsync(failures: 1);
         BasicProperties properties = new() { MessageId = $"{_id}", Type = "bank.paid" };
         BasicDeliverEventArgs delivery =
-            new("", 1, false, shop.Name, "bank.paid", properties, """{"orderId":7}"""u8.ToArray(), Cancelled);
+            new("", 1, false, shop.Name, "bank.paid", properties, """{"orderId":7}"""u8.ToArray(), TestToken);
         long longAgo = Stopwatch.GetTimestamp() - (10 * 60 * Stopwatch.Frequency);
         ReceivedDelivery arrival = new(
             delivery, shop.Get<ConsumedQueueRegistry>().Find(shop.Name)!, Key: null, longAgo, ChannelEnd: new TaskCompletionSource().Task);
 
-        FailedMessageReplacement? replacement = await shop.Get<RetryingMessageProcessor>().HandleAsync(arrival, Cancelled);
+        FailedMessageReplacement? replacement = await shop.Get<RetryingMessageProcessor>().HandleAsync(arrival, TestToken);
 
         Assert.Equal(shop.Name, replacement?.Copy?.RoutingKey);
     }
@@ -146,24 +146,24 @@ public sealed class ReceivingTests(TestBroker broker)
         await using (TestService former = await TestService.StartAsync(broker, name: name))
             await former.WaitForHealthAsync(HealthStatus.Healthy);
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
         BasicProperties properties = new() { MessageId = $"{_id}" };
         await channel.BasicPublishAsync(
-            name, "bank.closed", mandatory: true, properties, """{"month":"May"}"""u8.ToArray(), Cancelled);
+            name, "bank.closed", mandatory: true, properties, """{"month":"May"}"""u8.ToArray(), TestToken);
 
         // The end of a process closes its channel, which returns the message.
         int deliveries = 0;
-        while (await channel.MessageCountAsync($"{name}.failed", Cancelled) == 0)
+        while (await channel.MessageCountAsync($"{name}.failed", TestToken) == 0)
         {
             Assert.InRange(deliveries, 0, 50);
-            await using IChannel ending = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-            if (await ending.BasicGetAsync(name, autoAck: false, Cancelled) is not null)
+            await using IChannel ending = await connection.CreateChannelAsync(cancellationToken: TestToken);
+            if (await ending.BasicGetAsync(name, autoAck: false, TestToken) is not null)
                 deliveries++;
         }
 
         await using TestService shop = await TestService.StartAsync(broker, name: name);
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
-        await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: Cancelled);
+        await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: TestToken);
 
         await Poll.UntilAsync("the message that was sent again", () => shop.Get<Journal>().Lines.Length == 1);
         Assert.Equal(21, deliveries);
@@ -174,11 +174,11 @@ public sealed class ReceivingTests(TestBroker broker)
     {
         await using TestService shop = await StartAsync();
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
 
-        BrokerSession first = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled);
+        BrokerSession first = await shop.Get<BrokerConnection>().GetSessionAsync(TestToken);
 
-        await channel.QueueDeleteAsync(shop.Name, cancellationToken: Cancelled);
+        await channel.QueueDeleteAsync(shop.Name, cancellationToken: TestToken);
         IOException reason = await Assert.ThrowsAsync<IOException>(() => first.Ended.InTimeAsync());
         await shop.WaitForSessionAfterAsync(first);
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
@@ -199,20 +199,20 @@ public sealed class ReceivingTests(TestBroker broker)
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
         await using IConnection connection = await broker.ConnectAsync(Sender);
         await using IChannel channel = await connection.CreateChannelAsync(
-            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), Cancelled);
+            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), TestToken);
         await channel.BasicPublishAsync(
             shop.Name,
             routingKey ?? name!,
             mandatory: true,
             new BasicProperties { MessageId = hasId ? $"{_id}" : null, Type = name, AppId = "bank", UserId = Sender },
             Encoding.UTF8.GetBytes(content),
-            Cancelled);
+            TestToken);
     }
 
     private static Task WaitForFailedAsync(IFailedDeliveries failed, int count)
     {
         long found = 0;
         return Poll.UntilAsync(
-            $"{count} failed messages", async () => (found = await failed.CountAsync(Cancelled)) == count);
+            $"{count} failed messages", async () => (found = await failed.CountAsync(TestToken)) == count);
     }
 }

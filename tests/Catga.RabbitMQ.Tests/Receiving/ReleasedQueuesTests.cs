@@ -22,7 +22,7 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-released-queues-").FullName;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [EveryRelease(With = "queues")]
@@ -40,7 +40,7 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
     {
         SharedExchanges.Require();
         await RestoreAsync(JsonElement.Parse(
-            await File.ReadAllTextAsync(Path.Combine(release.Data, $"{name}.json"), Cancelled)));
+            await File.ReadAllTextAsync(Path.Combine(release.Data, $"{name}.json"), TestToken)));
         Dictionary<string, string> settings = new(StringComparer.Ordinal)
         {
             ["RabbitMq"] = $"{broker.Address}",
@@ -56,12 +56,12 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
             await exchange.RepeatAsync(node.Http);
         foreach (string path in (string[])["/failed-messages/send", "/announcements/today"])
         {
-            using HttpResponseMessage answer = await node.Http.PostAsync(path, content: null, Cancelled);
+            using HttpResponseMessage answer = await node.Http.PostAsync(path, content: null, TestToken);
             answer.EnsureSuccessStatusCode();
         }
 
         string[] notes = await Poll.UntilAsync("all messages are handled", async () =>
-            await node.Http.GetFromJsonAsync<string[]>("/notes", Cancelled) is { Length: >= 4 } all ? all : null);
+            await node.Http.GetFromJsonAsync<string[]>("/notes", TestToken) is { Length: >= 4 } all ? all : null);
         Assert.Equal(["fails-for-good", "fails-once", "today", "waits"], notes.Order(StringComparer.Ordinal));
     }
 
@@ -70,27 +70,27 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
     {
         await using IConnection connection = await broker.ConnectAsync();
         await using IChannel channel = await connection.CreateChannelAsync(
-            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), Cancelled);
+            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), TestToken);
         foreach (Declaration each in Read("exchanges"))
         {
             await channel.ExchangeDeclareAsync(
                 each.Name, each.Type, each.Durable, each.AutoDelete, Convert(each.Arguments),
-                cancellationToken: Cancelled);
+                cancellationToken: TestToken);
         }
 
         foreach (Declaration each in Read("queues"))
         {
             await channel.QueueDeclareAsync(
                 each.Name, each.Durable, exclusive: false, each.AutoDelete, Convert(each.Arguments),
-                cancellationToken: Cancelled);
+                cancellationToken: TestToken);
         }
 
         foreach (Declaration each in Read("bindings"))
         {
             await (each.DestinationType is "queue"
-                ? channel.QueueBindAsync(each.Destination, each.Source, each.RoutingKey, cancellationToken: Cancelled)
+                ? channel.QueueBindAsync(each.Destination, each.Source, each.RoutingKey, cancellationToken: TestToken)
                 : channel.ExchangeBindAsync(
-                    each.Destination, each.Source, each.RoutingKey, cancellationToken: Cancelled));
+                    each.Destination, each.Source, each.RoutingKey, cancellationToken: TestToken));
         }
 
         foreach (QueuedMessage message in data.GetProperty("messages")
@@ -99,7 +99,7 @@ public sealed class ReleasedQueuesTests(TestBroker broker) : IDisposable
             BasicProperties properties = new(message.Properties) { Headers = Convert(message.Headers) };
             await channel.BasicPublishAsync(
                 message.Exchange, message.RoutingKey, mandatory: true, properties, Encoding.UTF8.GetBytes(message.Body),
-                Cancelled);
+                TestToken);
         }
 
         Declaration[] Read(string kind) => data.GetProperty(kind).Deserialize<Declaration[]>(Declaration.Json)!;

@@ -15,7 +15,7 @@ public sealed class SendingTests(TestBroker broker)
 {
     private const string Name = "shop.order-placed";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_message_of_the_outbox_arrives_as_JSON_with_its_metadata_as_properties()
@@ -24,7 +24,7 @@ public sealed class SendingTests(TestBroker broker)
         await using Receiver receiver = await Receiver.StartAsync(broker, shop, Name);
         using Activity request = new Activity("request").Start();
 
-        _ = await shop.Get<IMediator>().SendAsync(new PlaceOrder(7), Cancelled);
+        _ = await shop.Get<IMediator>().SendAsync(new PlaceOrder(7), TestToken);
         BasicGetResult message = await receiver.ReceiveAsync();
 
         Assert.Equal("""{"orderId":7,"total":9.99}""", Encoding.UTF8.GetString(message.Body.Span));
@@ -42,8 +42,8 @@ public sealed class SendingTests(TestBroker broker)
     {
         string exchange = $"events-{Guid.NewGuid():N}";
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-        await channel.ExchangeDeclareAsync(exchange, "direct", durable: false, cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
+        await channel.ExchangeDeclareAsync(exchange, "direct", durable: false, cancellationToken: TestToken);
         await using TestService shop = await TestService.StartAsync(
             broker,
             bus =>
@@ -95,7 +95,7 @@ public sealed class SendingTests(TestBroker broker)
     public async Task A_message_that_is_too_large_for_the_broker_is_refused_and_does_not_end_the_session()
     {
         await using TestService shop = await TestService.StartAsync(broker, bus => bus.RequiresQueue = false);
-        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled);
+        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(TestToken);
         MonthClosed large = new(new('a', TestBroker.MaxMessageBytes));
 
         InvalidOperationException[] refusals =
@@ -119,7 +119,7 @@ public sealed class SendingTests(TestBroker broker)
             bus.Exchange = $"closed-{Guid.NewGuid():N}";
             bus.RequiresQueue = false;
         });
-        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled).InTimeAsync();
+        BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(TestToken).InTimeAsync();
 
         BusUnavailableException refusal =
             await Assert.ThrowsAsync<BusUnavailableException>(() => shop.PublishAsync(new MonthClosed("May")));
@@ -137,13 +137,13 @@ public sealed class SendingTests(TestBroker broker)
     {
         string exchange = $"taken-{Guid.NewGuid():N}";
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-        await channel.ExchangeDeclareAsync(exchange, "direct", durable: false, cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
+        await channel.ExchangeDeclareAsync(exchange, "direct", durable: false, cancellationToken: TestToken);
 
         await using TestService shop =
             await TestService.StartAsync(broker, bus => bus.RequiresQueue = false, name: exchange);
         await shop.WaitForHealthAsync(HealthStatus.Unhealthy, "inequivalent arg");
-        await channel.ExchangeDeleteAsync(exchange, cancellationToken: Cancelled);
+        await channel.ExchangeDeleteAsync(exchange, cancellationToken: TestToken);
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
 
         await shop.PublishAsync(new OrderPlaced(7, 1));
@@ -180,14 +180,14 @@ public sealed class SendingTests(TestBroker broker)
             broker, bus => (bus.DeclaresTopology, bus.RequiresQueue) = (false, false));
         await shop.WaitForHealthAsync(HealthStatus.Unhealthy, "no exchange");
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
 
-        await channel.ExchangeDeclareAsync(shop.Name, "topic", durable: true, cancellationToken: Cancelled);
+        await channel.ExchangeDeclareAsync(shop.Name, "topic", durable: true, cancellationToken: TestToken);
         foreach (string queue in (string[])[$"{shop.Name}.failed", shop.Name])
         {
             await shop.WaitForHealthAsync(HealthStatus.Unhealthy, $"no queue '{queue}'");
             await channel.QueueDeclareAsync(
-                queue, durable: true, exclusive: false, autoDelete: false, cancellationToken: Cancelled);
+                queue, durable: true, exclusive: false, autoDelete: false, cancellationToken: TestToken);
         }
 
         await shop.WaitForHealthAsync(HealthStatus.Healthy);

@@ -11,7 +11,7 @@ namespace Catga.RabbitMQ.Tests.Sending;
 [Trait("Kind", "RealTime")]
 public sealed class StoppingWhileSending(TestBroker broker)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("the relay")]
@@ -21,10 +21,10 @@ public sealed class StoppingWhileSending(TestBroker broker)
         await using TestService shop = await TestService.StartAsync(broker);
         string queue = $"{shop.Name}-copies";
         await using IConnection connection = await broker.ConnectAsync();
-        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: Cancelled);
-        _ = await shop.Get<BrokerConnection>().GetSessionAsync(Cancelled);
-        await channel.QueueDeclareAsync(queue, durable: true, exclusive: false, autoDelete: false, cancellationToken: Cancelled);
-        await channel.QueueBindAsync(queue, shop.Name, "#", cancellationToken: Cancelled);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: TestToken);
+        _ = await shop.Get<BrokerConnection>().GetSessionAsync(TestToken);
+        await channel.QueueDeclareAsync(queue, durable: true, exclusive: false, autoDelete: false, cancellationToken: TestToken);
+        await channel.QueueBindAsync(queue, shop.Name, "#", cancellationToken: TestToken);
         using CancellationTokenSource relay = new();
         int published = 0;
         Task sending = Task.WhenAll(Enumerable.Range(0, 50).Select(async order =>
@@ -37,9 +37,9 @@ public sealed class StoppingWhileSending(TestBroker broker)
         }));
         await Poll.UntilAsync("messages are published", () => Volatile.Read(ref published) > 200);
 
-        await (stopped == "the relay" ? relay.CancelAsync() : shop.Get<BrokerConnection>().StopAsync(Cancelled));
+        await (stopped == "the relay" ? relay.CancelAsync() : shop.Get<BrokerConnection>().StopAsync(TestToken));
 
         await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        Assert.Equal((uint)published, await channel.QueueDeleteAsync(queue, cancellationToken: Cancelled));
+        Assert.Equal((uint)published, await channel.QueueDeleteAsync(queue, cancellationToken: TestToken));
     }
 }

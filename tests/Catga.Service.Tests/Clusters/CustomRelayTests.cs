@@ -15,7 +15,7 @@ namespace Catga.Service.Tests.Clusters;
 
 public sealed class CustomRelayTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("database", false)]
@@ -34,7 +34,7 @@ public sealed class CustomRelayTests(Databases databases)
 
         await service.WaitForAsync($"placed {order}");
         await Poll.UntilAsync("an empty outbox", async () =>
-            (await service.Services.Get<IOutboxOperations>().GetStatusAsync(Cancelled)).Pending == 0);
+            (await service.Services.Get<IOutboxOperations>().GetStatusAsync(TestToken)).Pending == 0);
         Assert.DoesNotContain(
             service.Services.GetServices<IHostedService>(),
             hosted => hosted.GetType().Name is "LeasedRelay" or "OutboxProcessor" or "OutboxRelayService");
@@ -48,12 +48,12 @@ public sealed class CustomRelayTests(Databases databases)
     public async Task Fetching_and_marking_beside_the_built_in_relay_warns_once_and_never_throws(string store)
     {
         await using TestService service = await StartAsync(services => AddStore(services, store), "Catga:WarningsAsErrors=CATGA7211");
-        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
+        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), TestToken);
         Assert.DoesNotContain("CATGA7211: ", service.Log, StringComparison.Ordinal);
 
-        await service.Services.Get<IOutboxStore>().GetPendingAsync(max: 1, Cancelled);
-        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
-        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
+        await service.Services.Get<IOutboxStore>().GetPendingAsync(max: 1, TestToken);
+        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), TestToken);
+        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), TestToken);
 
         Assert.Single(service.Warnings.Split('\n'), line => line.Contains("CATGA7211: ", StringComparison.Ordinal));
     }
@@ -66,10 +66,10 @@ public sealed class CustomRelayTests(Databases databases)
         await using TestService service = await StartAsync(services => AddStore(services, store));
         IOutboxStore outbox = service.Services.Get<IOutboxStore>();
         MessageEnvelope delayed = new() { Id = Guid.NewGuid(), Name = "later", Payload = "{}"u8.ToArray() };
-        (await outbox.AppendAsync([new(delayed, TimeSpan.FromDays(1))], Cancelled)).GetValueOrThrow();
+        (await outbox.AppendAsync([new(delayed, TimeSpan.FromDays(1))], TestToken)).GetValueOrThrow();
 
-        await outbox.GetPendingAsync(max: 10, Cancelled);
-        (await ((IListedOutbox)outbox).List.StopAsync(delayed.Id, Cancelled)).GetValueOrThrow();
+        await outbox.GetPendingAsync(max: 10, TestToken);
+        (await ((IListedOutbox)outbox).List.StopAsync(delayed.Id, TestToken)).GetValueOrThrow();
 
         Assert.DoesNotMatch("CATGA721[12]", service.Log);
     }
@@ -130,9 +130,9 @@ public sealed class CustomRelayTests(Databases databases)
         await AnnounceAsync(service);
 
         for (int attempt = 0; attempt < 2; attempt++)
-            await service.Services.Get<IMessageBus>().PublishAsync((await outbox.GetPendingAsync(max: 1, Cancelled))[0], Cancelled);
+            await service.Services.Get<IMessageBus>().PublishAsync((await outbox.GetPendingAsync(max: 1, TestToken))[0], TestToken);
 
-        Assert.Equal(2, (await outbox.GetPendingAsync(max: 10, Cancelled)).Count);
+        Assert.Equal(2, (await outbox.GetPendingAsync(max: 10, TestToken)).Count);
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class CustomRelayTests(Databases databases)
         listener.SetMeasurementEventCallback<long>((_, count, _, _) => own.Value?.Add(count));
         listener.EnableMeasurementEvents(CatgaInstruments.OutboxPublished);
 
-        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), Cancelled);
+        await service.Services.Get<IOutboxStore>().MarkProcessedAsync(Guid.NewGuid(), TestToken);
 
         Assert.Equal([1], own.Value);
     }

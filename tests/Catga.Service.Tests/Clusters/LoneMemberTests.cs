@@ -11,7 +11,7 @@ namespace Catga.Service.Tests.Clusters;
 [Trait("Kind", "Elections")]
 public sealed class LoneMemberTests(Databases databases)
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false, HealthStatus.Healthy)]
@@ -23,14 +23,14 @@ public sealed class LoneMemberTests(Databases databases)
         await using (TestService member = Create(ports[1], ports, hasLevel))
         {
             await Task.WhenAll(other.StartAsync(), member.StartAsync());
-            await other.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Canceled);
+            await other.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
         }
 
         await using TestService lone = await Create(ports[1], members: [], hasLevel).StartAsync();
 
         await Poll.UntilAsync("the warning", () => lone.CountWarnings("CATGA2025") > 0);
         HealthCheckService checks = lone.Services.Get<HealthCheckService>();
-        await Poll.UntilAsync($"the status {health}", async () => (await checks.CheckHealthAsync(Canceled)).Status == health);
+        await Poll.UntilAsync($"the status {health}", async () => (await checks.CheckHealthAsync(TestToken)).Status == health);
         Assert.Equal(1, lone.CountWarnings("CATGA2025"));
         Assert.Equal(0, other.CountWarnings("CATGA2025"));
     }

@@ -28,7 +28,7 @@ public sealed class BackgroundAccessTests(Databases databases)
     // Preview 6 returns this location to user 1 for the key "one", in every tenant.
     private const string Released = "/shop/reports/1053827d-6bc3-47f2-aba6-67567fc5ad1e";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(South)]
@@ -72,7 +72,7 @@ public sealed class BackgroundAccessTests(Databases databases)
         string location = await PostAsync(web, South);
 
         int removed = await web.InScopeAsync(services => services.Get<ExportContext>().Database
-            .ExecuteSqlRawAsync("DELETE FROM CatgaWork WHERE Caller = 'north'", Cancelled));
+            .ExecuteSqlRawAsync("DELETE FROM CatgaWork WHERE Caller = 'north'", TestToken));
 
         Assert.Equal((1, location), (removed, await PostAsync(web, South)));
     }
@@ -96,7 +96,7 @@ public sealed class BackgroundAccessTests(Databases databases)
         TestService[] nodes = [.. ports.Select(port => CreateNode(port, ports))];
         await using TestService first = nodes[0], second = nodes[1];
         await Task.WhenAll(nodes.Select(node => node.StartAsync()));
-        await Task.WhenAll(nodes.Select(async node => await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled)));
+        await Task.WhenAll(nodes.Select(async node => await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken)));
         TestService follower = nodes.First(node => !node.Services.Get<IClusterCoordinator>().IsLeader);
 
         await AssertSeparateAsync(follower, North, South);
@@ -186,8 +186,8 @@ public sealed class BackgroundAccessTests(Databases databases)
         using (request)
         {
             request.Headers.Add("X-Login", login);
-            using HttpResponseMessage response = await web.Http.SendAsync(request, Cancelled);
-            return new(response.StatusCode, response.Headers.Location?.OriginalString, await response.Content.ReadAsStringAsync(Cancelled));
+            using HttpResponseMessage response = await web.Http.SendAsync(request, TestToken);
+            return new(response.StatusCode, response.Headers.Location?.OriginalString, await response.Content.ReadAsStringAsync(TestToken));
         }
     }
 
@@ -196,7 +196,7 @@ public sealed class BackgroundAccessTests(Databases databases)
         {
             Register = services => Add<TCommand>(services, hasTenants)
                 .AddDbContext<ExportContext>(databases.Create(isPostgres: false)).UseDatabase<ExportContext>(),
-            Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
+            Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
             Map = Map<TCommand>,
         };
 

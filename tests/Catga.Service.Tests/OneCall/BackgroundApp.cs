@@ -10,7 +10,7 @@ namespace Catga.Service.Tests.OneCall;
 /// <summary>Creates services with background endpoints, and reads their JSON as a client does.</summary>
 internal static class BackgroundApp
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     internal static TestService Create(
         Action<DbContextOptionsBuilder> database, Action<IServiceCollection> register, Action<WebApplication> map, params string[] settings) =>
@@ -21,7 +21,7 @@ internal static class BackgroundApp
                 register(services.AddDbContext<ExportContext>(database));
                 services.UseDatabase<ExportContext>();
             },
-            Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
+            Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
             Map = map,
         };
 
@@ -36,14 +36,14 @@ internal static class BackgroundApp
         using HttpRequestMessage request = new(HttpMethod.Post, path) { Content = content };
         if (key is not null)
             request.Headers.Add("Idempotency-Key", key);
-        using HttpResponseMessage response = await web.Http.SendAsync(request, Cancelled);
-        return new(response.StatusCode, await response.Content.ReadAsStringAsync(Cancelled), response.Headers.Location);
+        using HttpResponseMessage response = await web.Http.SendAsync(request, TestToken);
+        return new(response.StatusCode, await response.Content.ReadAsStringAsync(TestToken), response.Headers.Location);
     }
 
     internal static async Task<JsonElement> ReadStatusAsync(this TestService web, Reply accepted)
     {
         Assert.Equal(HttpStatusCode.Accepted, accepted.Status);
-        return JsonElement.Parse(await web.Http.GetStringAsync(accepted.Location, Cancelled));
+        return JsonElement.Parse(await web.Http.GetStringAsync(accepted.Location, TestToken));
     }
 
     internal static async Task<JsonElement> WaitForEndAsync(this TestService web, Reply accepted)

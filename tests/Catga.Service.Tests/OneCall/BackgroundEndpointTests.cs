@@ -10,7 +10,7 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class BackgroundEndpointTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Only_the_user_who_starts_a_command_sees_its_progress_and_its_result()
@@ -79,7 +79,7 @@ public sealed class BackgroundEndpointTests(Databases databases)
     private static async Task<BackgroundStatus<string>> ReadAsync(TestService web, string? user, Uri location)
     {
         using HttpResponseMessage response = await SendAsync(web, user, new(HttpMethod.Get, location));
-        return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<BackgroundStatus<string>>(Cancelled))!;
+        return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<BackgroundStatus<string>>(TestToken))!;
     }
 
     private static async Task<HttpResponseMessage> SendAsync(TestService web, string? user, HttpRequestMessage request)
@@ -88,7 +88,7 @@ public sealed class BackgroundEndpointTests(Databases databases)
         {
             if (user is not null)
                 request.Headers.Add("X-User", user);
-            return await web.Http.SendAsync(request, Cancelled);
+            return await web.Http.SendAsync(request, TestToken);
         }
     }
 
@@ -96,7 +96,7 @@ public sealed class BackgroundEndpointTests(Databases databases)
     {
         Register = services => services.AddSingleton(gate).AddDbContext<ExportContext>(databases.Create(isPostgres: false))
             .AddRequestHandler<Export, string, ExportHandler>().UseDatabase<ExportContext>(),
-        Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
+        Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
         Map = static app =>
         {
             app.Use(static (context, next) =>

@@ -18,7 +18,7 @@ public sealed class BackgroundInputTests(Databases databases)
 {
     private const string Validates = "Catga:Http:ValidatesBeforeEnqueue=true";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("""{"title":"tea","copies":0}""")]
@@ -32,7 +32,7 @@ public sealed class BackgroundInputTests(Databases databases)
 
         Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.BadRequest), (now.Status, later.Status));
         Assert.Equal(WithoutTrace(now), WithoutTrace(later));
-        Assert.Empty((await web.Services.Get<IJobScheduler>().FindRunsAsync(new(), Cancelled)).GetValueOrThrow());
+        Assert.Empty((await web.Services.Get<IJobScheduler>().FindRunsAsync(new(), TestToken)).GetValueOrThrow());
 
         static string WithoutTrace(Reply reply) => string.Join(',', reply.Json.EnumerateObject().Where(member => member.Name is not "traceId"));
     }

@@ -9,7 +9,7 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class BackgroundOverrideTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_attribute_that_overrides_a_convention_of_MapBackground_itself_still_applies_and_is_reported()
@@ -20,7 +20,7 @@ public sealed class BackgroundOverrideTests(Databases databases)
                 .AddRequestHandler<Open, string, IgnoredMemberTests.QueuedHandler<Open>>()
                 .AddAuthorization(static options => options.FallbackPolicy = options.DefaultPolicy)
                 .UseDatabase<ExportContext>(),
-            Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
+            Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
             Map = static app =>
             {
                 app.MapBackground<Open>("/own").RequireAuthorization();
@@ -31,7 +31,7 @@ public sealed class BackgroundOverrideTests(Databases databases)
             },
         }.StartAsync();
 
-        using HttpResponseMessage response = await web.Http.PostAsJsonAsync("/own", new Open("csv"), Cancelled);
+        using HttpResponseMessage response = await web.Http.PostAsJsonAsync("/own", new Open("csv"), TestToken);
 
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         Assert.Equal(

@@ -18,7 +18,7 @@ public sealed class BackgroundResultTests(Databases databases)
 
     private static readonly Price Tea = new("tea", 3);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public Task An_ErrorOr_is_reported_as_MapPost_returns_it() => CompareAsync<ErrorOr<Price>>(Tea, Error.NotFound(), Unwraps);
@@ -78,7 +78,7 @@ public sealed class BackgroundResultTests(Databases databases)
     {
         await using TestService web = await Create(3, 0, "Catga:Jobs:QueueLimits:default=0").StartAsync();
         (Guid pending, Guid canceled) = ((await web.PostAsync("/later", Succeeds)).RunId, (await web.PostAsync("/later", Succeeds)).RunId);
-        (await web.Services.Get<IJobScheduler>().CancelAsync(canceled, Cancelled)).GetValueOrThrow();
+        (await web.Services.Get<IJobScheduler>().CancelAsync(canceled, TestToken)).GetValueOrThrow();
 
         HttpStatusCode[] statuses = [await GetAsync(pending), await GetAsync(canceled), await GetAsync(Guid.NewGuid())];
 
@@ -86,7 +86,7 @@ public sealed class BackgroundResultTests(Databases databases)
 
         async Task<HttpStatusCode> GetAsync(Guid id)
         {
-            using HttpResponseMessage response = await web.Http.GetAsync(new Uri($"/results/{id}", UriKind.Relative), Cancelled);
+            using HttpResponseMessage response = await web.Http.GetAsync(new Uri($"/results/{id}", UriKind.Relative), TestToken);
             return response.StatusCode;
         }
     }
@@ -121,10 +121,10 @@ public sealed class BackgroundResultTests(Databases databases)
         Assert.Equal(("succeeded", value.Body is "" ? "null" : value.Body), (succeeded.Text("state"), succeeded.Raw("result")));
         Assert.Equal(("failed", "null"), (failed.Text("state"), failed.Raw("result")));
         Assert.Equal(problem.Json.Text("code"), failed.GetProperty("error").Text("code"));
-        Assert.Equal(value.Body, await web.Http.GetStringAsync(new Uri($"/results/{first.RunId}", UriKind.Relative), Cancelled));
+        Assert.Equal(value.Body, await web.Http.GetStringAsync(new Uri($"/results/{first.RunId}", UriKind.Relative), TestToken));
         Assert.Equal(
             problem.Json.Text("code"),
-            (await web.Services.Get<IJobScheduler>().WaitForResultAsync<TResponse>(second.RunId, Cancelled)).Error?.Code);
+            (await web.Services.Get<IJobScheduler>().WaitForResultAsync<TResponse>(second.RunId, TestToken)).Error?.Code);
         Assert.Equal((0, 0), (web.CountWarnings("CATGA7512"), web.CountWarnings("CATGA7610")));
     }
 

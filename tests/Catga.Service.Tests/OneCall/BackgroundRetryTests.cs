@@ -13,7 +13,7 @@ public sealed class BackgroundRetryTests(Databases databases)
     private const string Conflict = """{"code":"catga.conflict","message":"The day is locked.","details":null}""";
     private const string Hidden = """{"code":"catga.handler_failed","message":"The command failed because of an internal error.","details":null}""";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false)]
@@ -35,7 +35,7 @@ public sealed class BackgroundRetryTests(Databases databases)
         await using TestService first = CreateNode(ports[0]);
         await using TestService second = CreateNode(ports[1]);
         await Task.WhenAll(first.StartAsync(), second.StartAsync());
-        await first.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled);
+        await first.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
 
         await FollowRetriesAsync(first.Services.Get<IClusterCoordinator>().IsLeader ? second : first);
 
@@ -58,7 +58,7 @@ public sealed class BackgroundRetryTests(Databases databases)
         Reply accepted = await web.PostAsync("/days", "{}");
         await WaitForFailuresAsync(web, accepted, 1);
 
-        (await web.Services.Get<IJobScheduler>().StopRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow();
+        (await web.Services.Get<IJobScheduler>().StopRunAsync(accepted.RunId, TestToken)).GetValueOrThrow();
 
         JsonElement status = await web.ReadStatusAsync(accepted);
         Assert.Equal(RunErrorCodes.Stopped, status.GetProperty("error").Text("code"));
@@ -105,9 +105,9 @@ public sealed class BackgroundRetryTests(Databases databases)
             Assert.Equal(
                 $$"""{"state":"waiting","progress":null,"result":null,"error":null,"lastError":{{error}}}""",
                 (await web.ReadStatusAsync(accepted)).GetRawText());
-            Assert.Equal(RunErrorCodes.Pending, (await jobs.GetResultAsync<string>(accepted.RunId, Cancelled)).Error?.Code);
-            Assert.Null((await jobs.FindRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow().Headers);
-            (await jobs.StartRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow();
+            Assert.Equal(RunErrorCodes.Pending, (await jobs.GetResultAsync<string>(accepted.RunId, TestToken)).Error?.Code);
+            Assert.Null((await jobs.FindRunAsync(accepted.RunId, TestToken)).GetValueOrThrow().Headers);
+            (await jobs.StartRunAsync(accepted.RunId, TestToken)).GetValueOrThrow();
         }
 
         Assert.Equal(
@@ -115,7 +115,7 @@ public sealed class BackgroundRetryTests(Databases databases)
     }
 
     private static Task WaitForFailuresAsync(TestService web, Reply accepted, int count) => Poll.UntilAsync("the failure", async () =>
-        (await web.Services.Get<IJobScheduler>().FindRunAsync(accepted.RunId, Cancelled)).GetValueOrThrow().Failures >= count);
+        (await web.Services.Get<IJobScheduler>().FindRunAsync(accepted.RunId, TestToken)).GetValueOrThrow().Failures >= count);
 
     private static void AddHandler(IServiceCollection services) =>
         services.AddScoped<IContextHook, HeaderJournal>().AddRequestHandler<Close, string, CloseHandler>();

@@ -10,7 +10,7 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class DefaultTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false, "Production")]
@@ -29,7 +29,7 @@ public sealed class DefaultTests(Databases databases)
 
         (HttpStatusCode Status, string Body) first = await PostAsync(order);
         using StringContent broken = new("{\"count\":\"many\"}", Encoding.UTF8, "application/json");
-        using HttpResponseMessage unreadable = await service.Http.PostAsync("/orders", broken, Cancelled);
+        using HttpResponseMessage unreadable = await service.Http.PostAsync("/orders", broken, TestToken);
 
         Assert.Equal(first, await PostAsync(order));
         Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync(new(Guid.NewGuid(), "tea", Count: 0))).Status);
@@ -39,13 +39,13 @@ public sealed class DefaultTests(Databases databases)
         Assert.Equal(1, await service.CountOrdersAsync());
         await service.WaitForAsync($"placed {first.Body.Trim('"')}", $"reminded {first.Body.Trim('"')}");
         Assert.Equal(2, service.Journal.Count);
-        Assert.Contains("The database answers", await service.Http.GetStringAsync("/health/ready", Cancelled), StringComparison.Ordinal);
+        Assert.Contains("The database answers", await service.Http.GetStringAsync("/health/ready", TestToken), StringComparison.Ordinal);
         Assert.Contains($"Jobs: planned in the process that holds their lease; schedules: {typeof(CloseDay)}", service.Log, StringComparison.Ordinal);
 
         async Task<(HttpStatusCode Status, string Body)> PostAsync(PlaceOrder command)
         {
-            using HttpResponseMessage answer = await service.Http.PostAsJsonAsync("/orders", command, Cancelled);
-            return (answer.StatusCode, await answer.Content.ReadAsStringAsync(Cancelled));
+            using HttpResponseMessage answer = await service.Http.PostAsJsonAsync("/orders", command, TestToken);
+            return (answer.StatusCode, await answer.Content.ReadAsStringAsync(TestToken));
         }
     }
 
@@ -79,7 +79,7 @@ public sealed class DefaultTests(Databases databases)
         {
             Assert.Null(services.Get<ShopContext>().Database.CurrentTransaction);
             services.Get<ShopContext>().Orders.Add(new() { Item = "tea" });
-            return services.Get<ShopContext>().SaveChangesAsync(Cancelled);
+            return services.Get<ShopContext>().SaveChangesAsync(TestToken);
         }));
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => service.SendAsync(
             Work.That(static services => services.Get<ShopContext>().Orders.Add(new() { Item = "coffee" }))));
@@ -106,8 +106,8 @@ public sealed class DefaultTests(Databases databases)
         {
             ShopContext shop = services.Get<ShopContext>();
             shop.Orders.Add(new() { Item = "tea" });
-            await shop.SaveChangesAsync(Cancelled);
-            await Record.ExceptionAsync(() => shop.Database.ExecuteSqlRawAsync("SELECT 1 / 0", Cancelled));
+            await shop.SaveChangesAsync(TestToken);
+            await Record.ExceptionAsync(() => shop.Database.ExecuteSqlRawAsync("SELECT 1 / 0", TestToken));
         })));
 
         Assert.Contains("create a savepoint", failure.Message, StringComparison.Ordinal);
@@ -121,7 +121,7 @@ public sealed class DefaultTests(Databases databases)
         await using TestService service = await With(static services => services.AddWork()).StartAsync();
 
         InvalidOperationException failure = await Assert.ThrowsAsync<InvalidOperationException>(() => service.SendAsync(
-            Work.Of(static services => services.Get<ShopContext>().Database.BeginTransactionAsync(Cancelled))));
+            Work.Of(static services => services.Get<ShopContext>().Database.BeginTransactionAsync(TestToken))));
 
         Assert.Contains("[NotTransactional]", failure.Message, StringComparison.Ordinal);
     }
@@ -136,7 +136,7 @@ public sealed class DefaultTests(Databases databases)
         await service.SendAsync(Work.That(static services => services.Get<IOutbox>().Enqueue(new OrderPlaced(Guid.NewGuid()))));
 
         OutboxMessage dead = await Poll.UntilAsync("a dead letter", async () =>
-            await service.Services.Get<IOutboxDeadLetters>().GetDeadAsync(1, Cancelled) is [{ } letter] ? letter : null);
+            await service.Services.Get<IOutboxDeadLetters>().GetDeadAsync(1, TestToken) is [{ } letter] ? letter : null);
         Assert.Contains("did not save their changes in ShopContext", dead.LastError, StringComparison.Ordinal);
     }
 
@@ -146,9 +146,9 @@ public sealed class DefaultTests(Databases databases)
         await using TestService service = await With(static services => services.AddWork()).StartAsync();
 
         await service.InScopeAsync(static services =>
-            services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE CatgaOutbox", Cancelled));
+            services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE CatgaOutbox", TestToken));
 
-        using HttpResponseMessage health = await service.Http.GetAsync("/health/ready", Cancelled);
+        using HttpResponseMessage health = await service.Http.GetAsync("/health/ready", TestToken);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, health.StatusCode);
     }
 

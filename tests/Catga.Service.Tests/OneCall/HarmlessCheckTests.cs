@@ -8,7 +8,7 @@ namespace Catga.Service.Tests.OneCall;
 /// <summary>A check that only feeds a warning changes no result.</summary>
 public sealed class HarmlessCheckTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_entity_is_reported_once_when_its_message_is_stored_and_not_when_it_is_sent_directly()
@@ -62,7 +62,7 @@ public sealed class HarmlessCheckTests(Databases databases)
         CatgaResult<int> result = await web.InScopeAsync(services =>
         {
             services.Get<ParcelContext>().ChangeTracker.DetectingAllChanges += (_, _) => throw new FormatException();
-            return services.Get<ISender>().SendAsync(new Count(), Cancelled).AsTask();
+            return services.Get<ISender>().SendAsync(new Count(), TestToken).AsTask();
         });
 
         Assert.Null(result.Error);
@@ -79,7 +79,7 @@ public sealed class HarmlessCheckTests(Databases databases)
         ParcelContext database = scope.ServiceProvider.Get<ParcelContext>();
         bool isRead = false;
         database.ChangeTracker.DetectingAllChanges += (_, _) => isRead = true;
-        await using IAsyncEnumerator<Parcel> rows = database.Parcels.AsAsyncEnumerable().GetAsyncEnumerator(Cancelled);
+        await using IAsyncEnumerator<Parcel> rows = database.Parcels.AsAsyncEnumerable().GetAsyncEnumerator(TestToken);
         if (isBusy)
             await rows.MoveNextAsync();
 
@@ -89,7 +89,7 @@ public sealed class HarmlessCheckTests(Databases databases)
     }
 
     private static async Task<Guid> EnqueueAsync(IServiceProvider services, ICommand command) =>
-        (await services.Get<IJobScheduler>().EnqueueAsync(command, cancellationToken: Cancelled)).GetValueOrThrow();
+        (await services.Get<IJobScheduler>().EnqueueAsync(command, cancellationToken: TestToken)).GetValueOrThrow();
 
     private Task<TestService> StartAsync(params string[] settings) => new TestService(settings)
     {
@@ -101,7 +101,7 @@ public sealed class HarmlessCheckTests(Databases databases)
             .AddNotificationHandler<Shipped, ParcelHandler>()
             .AddRequestHandler<Sort, Unit, SortHandler>()
             .WithDatabase<ParcelContext>(),
-        Prepare = static services => services.Get<ParcelContext>().Database.EnsureCreatedAsync(Cancelled),
+        Prepare = static services => services.Get<ParcelContext>().Database.EnsureCreatedAsync(TestToken),
         IsWorker = true,
     }.StartAsync();
 

@@ -18,7 +18,7 @@ public sealed class IgnoredValueTests(Databases databases)
 {
     private const string Refuses = "Catga:WarningsAsErrors=CATGA7514";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Each_lost_member_is_reported_once_and_a_service_from_an_older_template_still_accepts_the_command()
@@ -42,7 +42,7 @@ public sealed class IgnoredValueTests(Databases databases)
         Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, "/nested/south"));
 
         Assert.Single(await web.InScopeAsync(async services =>
-            (await services.Get<IJobScheduler>().FindRunsAsync(new(), Cancelled)).GetValueOrThrow()));
+            (await services.Get<IJobScheduler>().FindRunsAsync(new(), TestToken)).GetValueOrThrow()));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class IgnoredValueTests(Databases databases)
         TestService[] nodes = [.. ports.Select(port => CreateNode(port, ports))];
         await using TestService first = nodes[0], second = nodes[1];
         await Task.WhenAll(nodes.Select(node => node.StartAsync()));
-        await Task.WhenAll(nodes.Select(async node => await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled)));
+        await Task.WhenAll(nodes.Select(async node => await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken)));
 
         foreach (TestService node in nodes)
         {
@@ -113,7 +113,7 @@ public sealed class IgnoredValueTests(Databases databases)
         await using TestService leader = CreateNode(ports[0], ports, Refuses);
         await using TestService follower = CreateNode(ports[1], ports, Refuses, "Cluster:Standby=true");
         await Task.WhenAll(leader.StartAsync(), follower.StartAsync());
-        await follower.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled);
+        await follower.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
 
         Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(follower, "/sent/north"));
     }
@@ -123,14 +123,14 @@ public sealed class IgnoredValueTests(Databases databases)
 
     private static async Task<HttpStatusCode> PostAsync(TestService web, string path)
     {
-        using HttpResponseMessage response = await web.Http.PostAsJsonAsync(path, new { format = "csv" }, Cancelled);
+        using HttpResponseMessage response = await web.Http.PostAsJsonAsync(path, new { format = "csv" }, TestToken);
         return response.StatusCode;
     }
 
     private TestService Create(params string[] settings) => new(["Catga:Defaults=2", .. settings])
     {
         Register = services => Add(services).AddDbContext<ExportContext>(databases.Create(isPostgres: false)).UseDatabase<ExportContext>(),
-        Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(Cancelled),
+        Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
         Map = Map,
     };
 

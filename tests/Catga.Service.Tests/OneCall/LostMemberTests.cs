@@ -11,7 +11,7 @@ namespace Catga.Service.Tests.OneCall;
 [Trait("Kind", "Elections")]
 public sealed class LostMemberTests(Databases databases)
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(Way.Stored)]
@@ -41,7 +41,7 @@ public sealed class LostMemberTests(Databases databases)
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => node.SendAsync(new Save(way, Total: 6)));
 
         Assert.StartsWith("CATGA7118", refusal.Message, StringComparison.Ordinal);
-        Assert.False((await node.Services.Get<IReplicatedStore>().ReadAsync(cancellationToken: Canceled)).GetValueOrThrow().TryGet("saved", out int _));
+        Assert.False((await node.Services.Get<IReplicatedStore>().ReadAsync(cancellationToken: TestToken)).GetValueOrThrow().TryGet("saved", out int _));
         Assert.Null((await node.SendAsync(new Save(way, Total: 0))).Error);
     }
 
@@ -80,7 +80,7 @@ public sealed class LostMemberTests(Databases databases)
 
         foreach (TestService node in (TestService[])[first, second])
         {
-            await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Canceled);
+            await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
             Assert.StartsWith("CATGA7118", await RefusalOfAsync(node, new() { Total = 6 }), StringComparison.Ordinal);
             Assert.StartsWith("CATGA7119", await RefusalOfAsync(node, new() { Tenant = "north" }), StringComparison.Ordinal);
             Assert.Null((await node.SendAsync(new Order([new()]))).Error);

@@ -8,7 +8,7 @@ namespace Catga.Service.Tests.OneCall;
 /// <summary>A service whose modules have contexts of their own.</summary>
 public sealed class ModuleTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false, false)]
@@ -24,17 +24,17 @@ public sealed class ModuleTests(Databases databases)
         CatgaResult<Unit> refused = await service.SendAsync(new Work(static async services =>
         {
             AddRows(services);
-            await services.Get<StockContext>().SaveChangesAsync(Cancelled);
-            await services.Get<ShopContext>().SaveChangesAsync(Cancelled);
+            await services.Get<StockContext>().SaveChangesAsync(TestToken);
+            await services.Get<ShopContext>().SaveChangesAsync(TestToken);
             return CatgaError.Conflict("The item is sold out.");
         }));
         int reserved = await service.InScopeAsync(async services =>
         {
             // This context exists before the transaction, and is used after it.
             StockContext stock = services.Get<StockContext>();
-            Assert.Equal(0, await stock.Reservations.CountAsync(Cancelled));
-            (await services.Get<ISender>().SendAsync(Work.That(AddRowsAndEvent), Cancelled)).GetValueOrThrow();
-            return await stock.Reservations.CountAsync(Cancelled);
+            Assert.Equal(0, await stock.Reservations.CountAsync(TestToken));
+            (await services.Get<ISender>().SendAsync(Work.That(AddRowsAndEvent), TestToken)).GetValueOrThrow();
+            return await stock.Reservations.CountAsync(TestToken);
         });
 
         Assert.Equal(CatgaErrorCodes.Conflict, refused.Error?.Code);
@@ -59,12 +59,12 @@ public sealed class ModuleTests(Databases databases)
             Work.Of(services =>
             {
                 AddRows(services);
-                return saves ? services.Get<StockContext>().SaveChangesAsync(Cancelled) : Task.CompletedTask;
+                return saves ? services.Get<StockContext>().SaveChangesAsync(TestToken) : Task.CompletedTask;
             })));
 
         Assert.Contains("handler changed StockContext", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(0, await service.CountOrdersAsync());
-        Assert.Equal(0, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(Cancelled)));
+        Assert.Equal(0, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(TestToken)));
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class ModuleTests(Databases databases)
 
         await service.SendAsync(Work.That(static services => services.Get<ShopContext>().Orders.Add(new() { Item = "tea" })));
 
-        Assert.Equal(1, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(Cancelled)));
+        Assert.Equal(1, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(TestToken)));
     }
 
     [Theory]
@@ -110,7 +110,7 @@ public sealed class ModuleTests(Databases databases)
         {
             await using var shop = (ShopContext)services.Get<IShop>();
             shop.Orders.Add(new() { Item = "coffee" });
-            await shop.SaveChangesAsync(Cancelled);
+            await shop.SaveChangesAsync(TestToken);
             return CatgaError.Conflict("The item is sold out.");
         }));
 
@@ -127,7 +127,7 @@ public sealed class ModuleTests(Databases databases)
 
         await service.SendAsync(Work.That(AddRows));
 
-        Assert.Equal(1, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(Cancelled)));
+        Assert.Equal(1, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(TestToken)));
     }
 
     private static void AddRows(IServiceProvider services)
@@ -138,8 +138,8 @@ public sealed class ModuleTests(Databases databases)
 
     private static async Task CreateTablesAsync(IServiceProvider services)
     {
-        await services.Get<ShopContext>().Database.EnsureCreatedAsync(Cancelled);
-        await services.Get<StockContext>().GetService<IRelationalDatabaseCreator>().CreateTablesAsync(Cancelled);
+        await services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken);
+        await services.Get<StockContext>().GetService<IRelationalDatabaseCreator>().CreateTablesAsync(TestToken);
     }
 
     private static TestService Create(

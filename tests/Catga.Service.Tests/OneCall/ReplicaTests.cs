@@ -10,7 +10,7 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class ReplicaTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("Production")]
@@ -41,7 +41,7 @@ public sealed class ReplicaTests(Databases databases)
         Action<DbContextOptionsBuilder> database = databases.Create(isPostgres: true);
         await using TestService worker = await new TestService("environment=Development") { Register = Register, IsWorker = true }.StartAsync();
         await using TestService web = await new TestService("Cluster:Lease=00:01:00") { Register = Register }.StartAsync();
-        await worker.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(Cancelled);
+        await worker.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
 
         Guid id = (await worker.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"))).Value;
 
@@ -144,8 +144,8 @@ public sealed class ReplicaTests(Databases databases)
         {
             Register = services => services.AddDbContext<TContext>(database).AddWork().UseDatabase<TContext>(),
             Prepare = static services => services.Get<TContext>() is PrefixedContext second
-                ? second.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(Cancelled)
-                : services.Get<TContext>().Database.EnsureCreatedAsync(Cancelled),
+                ? second.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(TestToken)
+                : services.Get<TContext>().Database.EnsureCreatedAsync(TestToken),
         };
 
     private sealed class PrefixedContext(DbContextOptions<PrefixedContext> options) : DbContext(options)

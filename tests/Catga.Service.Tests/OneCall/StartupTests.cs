@@ -11,7 +11,7 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class StartupTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("DROP TABLE \"CatgaOutbox\"", "CatgaOutbox", false)]
@@ -174,8 +174,8 @@ public sealed class StartupTests(Databases databases)
         Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres)).AddShop().UseDatabase<ShopContext>(),
         Prepare = async services =>
         {
-            await services.Get<ShopContext>().Database.EnsureCreatedAsync(Cancelled);
-            await services.Get<ShopContext>().Database.ExecuteSqlRawAsync(change, Cancelled);
+            await services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken);
+            await services.Get<ShopContext>().Database.ExecuteSqlRawAsync(change, TestToken);
         },
     };
 

@@ -10,7 +10,7 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class StreamValidationTests(Databases databases)
 {
-    private static CancellationToken Canceled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("?take=5000&skip=0", "take")]
@@ -19,13 +19,13 @@ public sealed class StreamValidationTests(Databases databases)
     {
         await using TestService web = await Create(services => AddFluent(AddAnnotations(services)).WithSafetyLevel(1)).StartAsync();
 
-        using HttpResponseMessage response = await web.Http.GetAsync($"/export{query}", Canceled);
+        using HttpResponseMessage response = await web.Http.GetAsync($"/export{query}", TestToken);
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
         Assert.Empty(response.Content.Headers.ContentEncoding);
-        Assert.Contains($"\"{field}\"", await response.Content.ReadAsStringAsync(Canceled), StringComparison.OrdinalIgnoreCase);
-        Assert.Equal("data: 1\n\ndata: 2\n\n", await web.Http.GetStringAsync("/export?take=2&skip=0", Canceled));
+        Assert.Contains($"\"{field}\"", await response.Content.ReadAsStringAsync(TestToken), StringComparison.OrdinalIgnoreCase);
+        Assert.Equal("data: 1\n\ndata: 2\n\n", await web.Http.GetStringAsync("/export?take=2&skip=0", TestToken));
         Assert.Empty(web.Warnings);
     }
 
@@ -34,7 +34,7 @@ public sealed class StreamValidationTests(Databases databases)
     {
         await using TestService web = await Create(static _ => { }).StartAsync();
 
-        using HttpResponseMessage response = await web.Http.GetAsync("/export?take=101&skip=-1", Canceled);
+        using HttpResponseMessage response = await web.Http.GetAsync("/export?take=101&skip=-1", TestToken);
 
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         Assert.Equal(2, web.CountWarnings("CATGA7117"));

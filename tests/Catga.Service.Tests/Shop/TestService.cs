@@ -18,7 +18,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
 
     /// <summary>Runs before startup. By default, it creates the database.</summary>
     internal Func<IServiceProvider, Task> Prepare { get; init; } = static services =>
-        services.GetService<ShopContext>()?.Database.EnsureCreatedAsync(Cancelled) ?? Task.CompletedTask;
+        services.GetService<ShopContext>()?.Database.EnsureCreatedAsync(TestToken) ?? Task.CompletedTask;
 
     internal bool IsWorker { get; init; }
 
@@ -32,7 +32,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
 
     internal string Warnings => string.Join('\n', _log.Lines.Where(line => !line.StartsWith("Info", StringComparison.Ordinal)));
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     internal async Task<TestService> StartAsync()
     {
@@ -48,7 +48,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
         if (_host is WebApplication application)
             Map?.Invoke(application);
 
-        await _host.StartAsync(Cancelled);
+        await _host.StartAsync(TestToken);
         return this;
     }
 
@@ -56,9 +56,9 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
     internal async Task<string> FailToStartAsync() => (await Assert.ThrowsAnyAsync<Exception>(StartAsync)).Message;
 
     internal Task<CatgaResult<T>> SendAsync<T>(IRequest<T> request) =>
-        InScopeAsync(services => services.Get<ISender>().SendAsync(request, Cancelled).AsTask());
+        InScopeAsync(services => services.Get<ISender>().SendAsync(request, TestToken).AsTask());
 
-    internal Task<int> CountOrdersAsync() => InScopeAsync(services => services.Get<ShopContext>().Orders.CountAsync(Cancelled));
+    internal Task<int> CountOrdersAsync() => InScopeAsync(services => services.Get<ShopContext>().Orders.CountAsync(TestToken));
 
     internal Task WaitForAsync(params string[] entries) => Poll.UntilAsync(
         string.Join(", ", entries), () => !entries.Except(Journal, StringComparer.Ordinal).Any());

@@ -10,7 +10,7 @@ public sealed class MultipleContextTests(Databases databases)
     // With the version 1 defaults, these errors are warnings. The compatibility programs of 19c72f5 test that.
     private const string NewDefaults = "Catga:Defaults=2";
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_second_service_that_receives_the_same_command_with_the_same_tables_is_refused()
@@ -63,9 +63,9 @@ public sealed class MultipleContextTests(Databases databases)
 
         CatgaResult<Unit> result = await service.SendAsync(Work.Of(static async services =>
         {
-            await services.Get<StockContext>().Database.EnsureCreatedAsync(Cancelled);
+            await services.Get<StockContext>().Database.EnsureCreatedAsync(TestToken);
             services.Get<StockContext>().Reservations.Add(new());
-            await services.Get<StockContext>().SaveChangesAsync(Cancelled);
+            await services.Get<StockContext>().SaveChangesAsync(TestToken);
         }));
 
         Assert.True(result.IsSuccess);
@@ -84,7 +84,7 @@ public sealed class MultipleContextTests(Databases databases)
             isMessage
                 ? Work.That(static services => services.Get<IOutbox>().Enqueue(new OrderPlaced(Guid.NewGuid()), key: "order"))
                 : Work.Of(static services => services.Get<IJobScheduler>()
-                    .SendAtAsync(new Remind(Guid.NewGuid()), DateTimeOffset.UnixEpoch, cancellationToken: Cancelled).AsTask())));
+                    .SendAtAsync(new Remind(Guid.NewGuid()), DateTimeOffset.UnixEpoch, cancellationToken: TestToken).AsTask())));
 
         Assert.Contains("a different database or schema", refusal.Message, StringComparison.Ordinal);
         Assert.True((await SendForTenantAsync(
@@ -100,8 +100,8 @@ public sealed class MultipleContextTests(Databases databases)
         await service.InScopeAsync(static async services =>
         {
             services.Get<Tenant>().IsSet = true;
-            await services.Get<ShopContext>().Database.EnsureCreatedAsync(Cancelled);
-            return await services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE \"CatgaFences\"", Cancelled);
+            await services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken);
+            return await services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE \"CatgaFences\"", TestToken);
         });
 
         CatgaResult<Unit> result = await SendForTenantAsync(
@@ -122,14 +122,14 @@ public sealed class MultipleContextTests(Databases databases)
                 .AddCatgaEntityFramework<ShopContext>().AddOutboxRelay().AddJobs(),
         }.StartAsync();
         isTenant.Value = true;
-        await service.InScopeAsync(static services => services.Get<ShopContext>().Database.EnsureCreatedAsync(Cancelled));
+        await service.InScopeAsync(static services => services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken));
 
         Exception?[] refusals =
         [
             await Record.ExceptionAsync(() => service.SendAsync(
                 Work.That(static services => services.Get<IOutbox>().Enqueue(new OrderPlaced(Guid.NewGuid()))))),
             await Record.ExceptionAsync(() => service.Services.Get<IJobScheduler>()
-                .SendAtAsync(new Remind(Guid.NewGuid()), DateTimeOffset.UnixEpoch, cancellationToken: Cancelled).AsTask()),
+                .SendAtAsync(new Remind(Guid.NewGuid()), DateTimeOffset.UnixEpoch, cancellationToken: TestToken).AsTask()),
         ];
 
         isTenant.Value = false;
@@ -182,8 +182,8 @@ public sealed class MultipleContextTests(Databases databases)
     private static Task<CatgaResult<Unit>> SendForTenantAsync(TestService service, Work work) => service.InScopeAsync(async services =>
     {
         services.Get<Tenant>().IsSet = true;
-        await services.Get<ShopContext>().Database.EnsureCreatedAsync(Cancelled);
-        return await services.Get<ISender>().SendAsync(work, Cancelled);
+        await services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken);
+        return await services.Get<ISender>().SendAsync(work, TestToken);
     });
 
     private TestService WithTwoContexts() => new(NewDefaults)

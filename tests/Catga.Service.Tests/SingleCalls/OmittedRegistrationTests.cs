@@ -34,7 +34,7 @@ public sealed class OmittedRegistrationTests(Databases databases)
         ("[UsesOutbox]", Behavior<OutboxBehavior<PlaceOrder, Guid>>(BehaviorOrder.Outbox)),
     ];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static TheoryData<string> Parts =>
     [
@@ -74,13 +74,13 @@ public sealed class OmittedRegistrationTests(Databases databases)
     {
         PlaceOrder order = new(Guid.NewGuid(), "tea");
         Guid id = await PostAsync(service, order);
-        using HttpResponseMessage invalid = await service.Http.PostAsJsonAsync("/orders", order with { Count = 0 }, Cancelled);
+        using HttpResponseMessage invalid = await service.Http.PostAsJsonAsync("/orders", order with { Count = 0 }, TestToken);
 
         Assert.Equal(id, await PostAsync(service, order));
         Assert.Equal(HttpStatusCode.BadRequest, invalid.StatusCode);
         Assert.Equal(1, await service.CountOrdersAsync());
         await service.WaitForAsync($"placed {id}", $"reminded {id}");
-        Assert.Single((await service.Services.Get<IJobScheduler>().ReadJobsAsync(cancellationToken: Cancelled)).Value);
+        Assert.Single((await service.Services.Get<IJobScheduler>().ReadJobsAsync(cancellationToken: TestToken)).Value);
 
         // Two replicas must agree on their leader.
         Assert.DoesNotContain("Raft", service.Services.Get<Cluster.Engines.IClusterEngine>().GetType().Name, StringComparison.Ordinal);
@@ -88,9 +88,9 @@ public sealed class OmittedRegistrationTests(Databases databases)
 
     private static async Task<Guid> PostAsync(TestService service, PlaceOrder order)
     {
-        using HttpResponseMessage answer = await service.Http.PostAsJsonAsync("/orders", order, Cancelled);
+        using HttpResponseMessage answer = await service.Http.PostAsJsonAsync("/orders", order, TestToken);
         Assert.True(answer.IsSuccessStatusCode, service.Warnings);
-        return await answer.Content.ReadFromJsonAsync<Guid>(Cancelled);
+        return await answer.Content.ReadFromJsonAsync<Guid>(TestToken);
     }
 
     private static Action<IServiceCollection> Behavior<TBehavior>(int order)
@@ -123,9 +123,9 @@ public sealed class OmittedRegistrationTests(Databases databases)
             if (services.GetService<ShopContext>() is not { } shop)
                 return;
 
-            await shop.Database.EnsureCreatedAsync(Cancelled);
+            await shop.Database.EnsureCreatedAsync(TestToken);
             string drop = $"DROP TABLE IF EXISTS \"{leftOut}\"";
-            await shop.Database.ExecuteSqlRawAsync(drop, Cancelled);
+            await shop.Database.ExecuteSqlRawAsync(drop, TestToken);
         },
         Map = static app =>
         {

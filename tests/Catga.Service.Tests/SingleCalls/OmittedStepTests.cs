@@ -11,7 +11,7 @@ namespace Catga.Service.Tests.SingleCalls;
 
 public sealed class OmittedStepTests(Databases databases)
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_command_without_a_transaction_cannot_publish_events_while_it_has_unsaved_changes()
@@ -22,7 +22,7 @@ public sealed class OmittedStepTests(Databases databases)
             await Assert.ThrowsAsync<InvalidOperationException>(() => service.SendAsync(Work.That(AddOrderAndEvent)));
 
         Assert.Contains("[Transactional]", refusal.Message, StringComparison.Ordinal);
-        Assert.Empty(await service.Services.Get<IOutboxStore>().GetPendingAsync(1, Cancelled));
+        Assert.Empty(await service.Services.Get<IOutboxStore>().GetPendingAsync(1, TestToken));
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class OmittedStepTests(Databases databases)
 
         await service.InScopeAsync(async services =>
         {
-            (await services.Get<ISender>().SendAsync(Work.That(hasEvent ? AddOrderAndEvent : AddOrder), Cancelled)).GetValueOrThrow();
-            return await services.Get<ShopContext>().SaveChangesAsync(Cancelled);
+            (await services.Get<ISender>().SendAsync(Work.That(hasEvent ? AddOrderAndEvent : AddOrder), TestToken)).GetValueOrThrow();
+            return await services.Get<ShopContext>().SaveChangesAsync(TestToken);
         });
 
         Assert.Equal((1, ""), (await service.CountOrdersAsync(), service.Warnings));
@@ -92,16 +92,16 @@ public sealed class OmittedStepTests(Databases databases)
                 .AddCatgaEntityFramework<ShopContext>().AddOutboxRelay().AddJobs(),
             Prepare = async services =>
             {
-                await services.Get<ShopContext>().Database.EnsureCreatedAsync(Cancelled);
+                await services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken);
                 if (!hasTable)
-                    await services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE CatgaJobs", Cancelled);
+                    await services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE CatgaJobs", TestToken);
             },
             Map = static app => app.MapCatgaDashboard(),
         }.StartAsync();
 
-        using StreamReader events = new(await service.Http.GetStreamAsync("/catga/dashboard/events", Cancelled));
+        using StreamReader events = new(await service.Http.GetStreamAsync("/catga/dashboard/events", TestToken));
         JsonNode snapshot = await Poll.UntilAsync("a snapshot with the jobs", async () =>
-            await events.ReadLineAsync(Cancelled) is { Length: > 0 } line && JsonNode.Parse(line["data: ".Length..]) is { } next
+            await events.ReadLineAsync(TestToken) is { Length: > 0 } line && JsonNode.Parse(line["data: ".Length..]) is { } next
             && (next["jobs"]?["jobs"]?.AsArray().Count > 0 || next["jobsFailure"] is not null) ? next : null);
 
         Assert.Empty(snapshot["members"]!.AsArray());

@@ -11,7 +11,7 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
 {
     private readonly FakeTimeProvider _clock = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_duplicate_after_the_deduplication_window_is_handled_as_a_new_message()
@@ -20,9 +20,9 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
         InboxKey key = await Handle(store);
 
         _clock.Advance(TimeSpan.FromMinutes(59));
-        Assert.False((await store.BeginAsync<int>(key, Cancelled)).IsFirst);
+        Assert.False((await store.BeginAsync<int>(key, TestToken)).IsFirst);
         _clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.True((await store.BeginAsync<int>(key, Cancelled)).IsFirst);
+        Assert.True((await store.BeginAsync<int>(key, TestToken)).IsFirst);
     }
 
     [Fact]
@@ -33,9 +33,9 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
         InboxKey second = await Handle(store);
         InboxKey third = await Handle(store);
 
-        Assert.True((await store.BeginAsync<int>(first, Cancelled)).IsFirst);
-        Assert.False((await store.BeginAsync<int>(second, Cancelled)).IsFirst);
-        Assert.False((await store.BeginAsync<int>(third, Cancelled)).IsFirst);
+        Assert.True((await store.BeginAsync<int>(first, TestToken)).IsFirst);
+        Assert.False((await store.BeginAsync<int>(second, TestToken)).IsFirst);
+        Assert.False((await store.BeginAsync<int>(third, TestToken)).IsFirst);
     }
 
     [Fact]
@@ -44,10 +44,10 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
         await using ServiceProvider services = new ServiceCollection().AddInMemoryInbox().BuildServiceProvider();
         IInboxStore store = services.GetRequiredService<IInboxStore>();
         InboxKey key = new("order", Guid.NewGuid());
-        _ = await store.BeginAsync<Messaging.Hidden>(key, Cancelled);
+        _ = await store.BeginAsync<Messaging.Hidden>(key, TestToken);
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
-            async () => await store.RecordAsync<Messaging.Hidden>(key, new Messaging.Hidden(3), Cancelled));
+            async () => await store.RecordAsync<Messaging.Hidden>(key, new Messaging.Hidden(3), TestToken));
 
         Assert.Contains("private field '_number'", refusal.Message);
     }
@@ -57,15 +57,15 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
     {
         InMemoryInboxStore store = StoreOf(new InMemoryInboxOptions { Capacity = 1, Window = TimeSpan.FromHours(1) }, _clock);
         InboxKey running = new("shop.pay", Guid.NewGuid());
-        await store.BeginAsync<int>(running, Cancelled);
+        await store.BeginAsync<int>(running, TestToken);
 
         await Handle(store);
         await Handle(store);
         _clock.Advance(TimeSpan.FromHours(2));
-        Task<InboxTurn<int>> repeat = store.BeginAsync<int>(running, Cancelled).AsTask();
+        Task<InboxTurn<int>> repeat = store.BeginAsync<int>(running, TestToken).AsTask();
 
         Assert.False(repeat.IsCompleted);
-        await store.RecordAsync<int>(running, 7, Cancelled);
+        await store.RecordAsync<int>(running, 7, TestToken);
         Assert.Equal(7, (await repeat).Reply.Value);
     }
 
@@ -82,7 +82,7 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
         });
         using IHost host = builder.Build();
 
-        Exception refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Cancelled));
+        Exception refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(TestToken));
 
         Assert.Contains(named, refusal.Message);
     }
@@ -90,8 +90,8 @@ public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemory
     private static async Task<InboxKey> Handle(InMemoryInboxStore store)
     {
         InboxKey key = new("shop.pay", Guid.NewGuid());
-        await store.BeginAsync<int>(key, Cancelled);
-        await store.RecordAsync<int>(key, 1, Cancelled);
+        await store.BeginAsync<int>(key, TestToken);
+        await store.RecordAsync<int>(key, 1, TestToken);
         return key;
     }
 

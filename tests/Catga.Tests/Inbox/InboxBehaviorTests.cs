@@ -16,7 +16,7 @@ public sealed class InboxBehaviorTests : IAsyncDisposable
 
     private int _runs;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 
@@ -147,7 +147,7 @@ public sealed class InboxBehaviorTests : IAsyncDisposable
     private Pay Counting() => new(Id, _ => Task.FromResult<CatgaResult<int>>(Interlocked.Increment(ref _runs)));
 
     private Task<CatgaResult<int>> Send(Pay request, CancellationToken? cancellationToken = null) =>
-        _services.GetRequiredService<IMediator>().SendAsync(request, cancellationToken ?? Cancelled).AsTask();
+        _services.GetRequiredService<IMediator>().SendAsync(request, cancellationToken ?? TestToken).AsTask();
 
     private sealed record Pay(Guid MessageId, Func<CancellationToken, Task<CatgaResult<int>>> Handle)
         : ICommand<int>, IIdentified

@@ -7,7 +7,7 @@ public abstract class InboxStoreContract(IInboxStore store)
 {
     private static readonly InboxKey Key = new("shop.pay", Guid.NewGuid());
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_first_caller_acquires_the_lock_for_the_message()
@@ -22,7 +22,7 @@ public abstract class InboxStoreContract(IInboxStore store)
     public async Task A_duplicate_gets_the_recorded_reply()
     {
         await Begin();
-        await store.RecordAsync<string>(Key, "paid", Cancelled);
+        await store.RecordAsync<string>(Key, "paid", TestToken);
 
         InboxTurn<string> turn = await Begin();
 
@@ -34,7 +34,7 @@ public abstract class InboxStoreContract(IInboxStore store)
     public async Task A_recorded_failed_result_is_returned_for_duplicates()
     {
         await Begin();
-        await store.RecordAsync<string>(Key, CatgaError.Conflict("Paid already."), Cancelled);
+        await store.RecordAsync<string>(Key, CatgaError.Conflict("Paid already."), TestToken);
 
         InboxTurn<string> turn = await Begin();
 
@@ -48,7 +48,7 @@ public abstract class InboxStoreContract(IInboxStore store)
         Task<InboxTurn<string>> repeat = Begin();
         Assert.False(repeat.IsCompleted);
 
-        await store.RecordAsync<string>(Key, "paid", Cancelled);
+        await store.RecordAsync<string>(Key, "paid", TestToken);
 
         Assert.Equal("paid", (await repeat).Reply.Value);
     }
@@ -59,11 +59,11 @@ public abstract class InboxStoreContract(IInboxStore store)
         await Begin();
         Task<InboxTurn<string>>[] waiting = [Begin(), Begin(), Begin()];
 
-        await store.AbandonAsync(Key, Cancelled);
+        await store.AbandonAsync(Key, TestToken);
 
         Task<InboxTurn<string>> next = await Task.WhenAny(waiting);
         Assert.True((await next).IsFirst);
-        await store.RecordAsync<string>(Key, "paid", Cancelled);
+        await store.RecordAsync<string>(Key, "paid", TestToken);
         InboxTurn<string>[] turns = await Task.WhenAll(waiting);
         Assert.Single(turns, turn => turn.IsFirst);
         Assert.All(turns.Where(turn => !turn.IsFirst), turn => Assert.Equal("paid", turn.Reply.Value));
@@ -79,7 +79,7 @@ public abstract class InboxStoreContract(IInboxStore store)
         await impatience.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
-        await store.RecordAsync<string>(Key, "paid", Cancelled);
+        await store.RecordAsync<string>(Key, "paid", TestToken);
         Assert.Equal("paid", (await Begin()).Reply.Value);
     }
 
@@ -88,16 +88,16 @@ public abstract class InboxStoreContract(IInboxStore store)
     {
         await Begin();
 
-        Assert.True((await store.BeginAsync<string>(Key with { MessageId = Guid.NewGuid() }, Cancelled)).IsFirst);
-        Assert.True((await store.BeginAsync<string>(Key with { MessageName = "shop.ship" }, Cancelled)).IsFirst);
+        Assert.True((await store.BeginAsync<string>(Key with { MessageId = Guid.NewGuid() }, TestToken)).IsFirst);
+        Assert.True((await store.BeginAsync<string>(Key with { MessageName = "shop.ship" }, TestToken)).IsFirst);
     }
 
     [Fact]
     public async Task A_caller_without_the_lock_cannot_record_a_reply_or_abandon_the_message()
     {
-        await Assert.ThrowsAsync<InvalidOperationException>(async () => await store.AbandonAsync(Key, Cancelled));
-        await Assert.ThrowsAsync<InvalidOperationException>(async () => await store.RecordAsync<string>(Key, "paid", Cancelled));
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await store.AbandonAsync(Key, TestToken));
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await store.RecordAsync<string>(Key, "paid", TestToken));
     }
 
-    private Task<InboxTurn<string>> Begin() => store.BeginAsync<string>(Key, Cancelled).AsTask();
+    private Task<InboxTurn<string>> Begin() => store.BeginAsync<string>(Key, TestToken).AsTask();
 }

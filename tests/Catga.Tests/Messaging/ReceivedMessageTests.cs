@@ -7,7 +7,7 @@ public class ReceivedMessageTests
 {
     private readonly List<Guid?> _ids = [];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_handler_can_read_the_id_of_its_message()
@@ -15,8 +15,8 @@ public class ReceivedMessageTests
         await using ServiceProvider services = Build();
         MessageEnvelope envelope = services.GetRequiredService<MessageWriter>().Write(new Parcel("tea"));
 
-        await services.GetRequiredService<IMessageBus>().PublishAsync(envelope, Cancelled);
-        await services.GetRequiredService<IMessageBus>().PublishAsync(envelope, Cancelled);
+        await services.GetRequiredService<IMessageBus>().PublishAsync(envelope, TestToken);
+        await services.GetRequiredService<IMessageBus>().PublishAsync(envelope, TestToken);
 
         Assert.Equal([envelope.Id, envelope.Id], _ids);
     }
@@ -26,7 +26,7 @@ public class ReceivedMessageTests
     {
         await using ServiceProvider services = Build();
 
-        await services.GetRequiredService<IMediator>().PublishAsync(new Parcel("tea"), Cancelled);
+        await services.GetRequiredService<IMediator>().PublishAsync(new Parcel("tea"), TestToken);
 
         Assert.Equal([null], _ids);
     }

@@ -14,27 +14,27 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
     public async Task A_full_outbox_rejects_messages_and_reports_its_limit()
     {
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions { Capacity = 2 });
-        await store.AppendAsync([OutboxMessages.New("a")], Cancelled);
+        await store.AppendAsync([OutboxMessages.New("a")], TestToken);
 
         CatgaResult<Unit> refusal =
-            await store.AppendAsync([OutboxMessages.New("b"), OutboxMessages.New("c")], Cancelled);
+            await store.AppendAsync([OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
 
         Assert.Equal(CatgaErrorCodes.Unavailable, refusal.Error?.Code);
         Assert.Contains("InMemoryOutboxOptions.Capacity allows 2", refusal.Error?.Message);
-        Assert.Single(await store.GetPendingAsync(10, Cancelled));
+        Assert.Single(await store.GetPendingAsync(10, TestToken));
     }
 
     [Fact]
     public async Task A_limited_number_of_dead_letters_is_kept()
     {
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions { DeadLetterCapacity = 2 });
-        await store.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b"), OutboxMessages.New("c")], Cancelled);
-        IReadOnlyList<OutboxMessage> claimed = (await store.ClaimAsync(Token, 10, Cancelled)).Value;
+        await store.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
+        IReadOnlyList<OutboxMessage> claimed = (await store.ClaimAsync(Token, 10, TestToken)).Value;
 
         await store.FailAsync(
-            Token, [.. claimed.Select(message => new OutboxFailure(message.Id, "No.", RetryAfter: null))], Cancelled);
+            Token, [.. claimed.Select(message => new OutboxFailure(message.Id, "No.", RetryAfter: null))], TestToken);
 
-        Assert.Equal(["b", "c"], (await store.GetDeadAsync(10, Cancelled)).Select(message => message.Name));
+        Assert.Equal(["b", "c"], (await store.GetDeadAsync(10, TestToken)).Select(message => message.Name));
     }
 
     [Fact(Timeout = 120_000)]
@@ -44,18 +44,18 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
         FakeTimeProvider clock = new();
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions(), clock);
         await store.AppendAsync(
-            [.. Enumerable.Range(0, 100_000).Select(number => OutboxMessages.New($"{number}", "key"))], Cancelled);
+            [.. Enumerable.Range(0, 100_000).Select(number => OutboxMessages.New($"{number}", "key"))], TestToken);
 
         // If each retry scanned all of them, this would take many minutes.
         for (int retry = 0; retry < 100_000; retry++)
         {
-            OutboxMessage first = Assert.Single((await store.ClaimAsync(Token, 1, Cancelled)).Value);
-            await store.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromSeconds(1))], Cancelled);
-            Assert.Empty((await store.ClaimAsync(Token, 1, Cancelled)).Value);
+            OutboxMessage first = Assert.Single((await store.ClaimAsync(Token, 1, TestToken)).Value);
+            await store.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromSeconds(1))], TestToken);
+            Assert.Empty((await store.ClaimAsync(Token, 1, TestToken)).Value);
             clock.Advance(TimeSpan.FromSeconds(1));
         }
 
-        Assert.Equal("0", Assert.Single((await store.ClaimAsync(Token, 1, Cancelled)).Value).Name);
+        Assert.Equal("0", Assert.Single((await store.ClaimAsync(Token, 1, TestToken)).Value).Name);
     }
 
     [Fact]
@@ -77,9 +77,9 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
     {
         FakeTimeProvider clock = new();
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions(), clock);
-        await store.AppendAsync([OutboxMessages.New("a", delay: TimeSpan.FromDays(1_000))], Cancelled);
+        await store.AppendAsync([OutboxMessages.New("a", delay: TimeSpan.FromDays(1_000))], TestToken);
 
-        Task<CatgaResult<Unit>> waiting = store.WaitForPendingAsync(Token, Cancelled).AsTask();
+        Task<CatgaResult<Unit>> waiting = store.WaitForPendingAsync(Token, TestToken).AsTask();
 
         Assert.False(waiting.IsCompleted);
         Assert.Equal(1, clock.ActiveTimers);
@@ -99,7 +99,7 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
         });
         using IHost host = builder.Build();
 
-        Exception refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Cancelled));
+        Exception refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(TestToken));
 
         Assert.Contains(named, refusal.Message);
     }

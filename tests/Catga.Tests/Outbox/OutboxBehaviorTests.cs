@@ -10,7 +10,7 @@ public class OutboxBehaviorTests
 {
     private static readonly CatgaError Refusal = CatgaError.Conflict("Sold out.");
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Messages_are_stored_when_the_handler_succeeds()
@@ -59,8 +59,8 @@ public class OutboxBehaviorTests
             throw new NotSupportedException();
         });
 
-        await Assert.ThrowsAsync<NotSupportedException>(async () => await mediator.SendAsync(failing, Cancelled));
-        _ = await mediator.SendAsync(SellOf("salt"), Cancelled);
+        await Assert.ThrowsAsync<NotSupportedException>(async () => await mediator.SendAsync(failing, TestToken));
+        _ = await mediator.SendAsync(SellOf("salt"), TestToken);
 
         Assert.Equal(["salt"], await StoredNames(services));
     }
@@ -93,10 +93,10 @@ public class OutboxBehaviorTests
             new Sell(async outbox =>
             {
                 outbox.Enqueue(new Sold("outer"));
-                _ = await mediator.SendAsync(SellOf("inner"), Cancelled);
+                _ = await mediator.SendAsync(SellOf("inner"), TestToken);
                 return Refusal;
             }),
-            Cancelled);
+            TestToken);
 
         Assert.Equal(["inner"], await StoredNames(services));
     }
@@ -116,8 +116,8 @@ public class OutboxBehaviorTests
                 await bothEnqueued.Task;
                 return Refusal;
             }),
-            Cancelled).AsTask();
-        _ = await mediator.SendAsync(SellOf("sold"), Cancelled);
+            TestToken).AsTask();
+        _ = await mediator.SendAsync(SellOf("sold"), TestToken);
         bothEnqueued.SetResult();
         await refused;
 

@@ -12,7 +12,7 @@ public abstract class OutboxOperationsContract
 
     protected OutboxOperationsContract(Func<TimeProvider, IOutboxStore> createStore) => Store = createStore(Clock);
 
-    protected static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    protected static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private protected FakeTimeProvider Clock { get; } = new();
 
@@ -27,14 +27,14 @@ public abstract class OutboxOperationsContract
     {
         await Append(Message("a1", "a"), Message("a2", "a"));
         await FailFirst(retryAfter: null);
-        OutboxMessage dead = Assert.Single(await Operations.GetDeadAsync(10, Cancelled));
+        OutboxMessage dead = Assert.Single(await Operations.GetDeadAsync(10, TestToken));
 
-        CatgaResult<Unit> replay = await Operations.ReplayAsync(dead.Id, Cancelled);
+        CatgaResult<Unit> replay = await Operations.ReplayAsync(dead.Id, TestToken);
 
         Assert.True(replay.IsSuccess);
         Assert.Equal("The bus is full.", dead.LastError);
         Assert.Equal(1, dead.Attempts);
-        Assert.Empty(await Operations.GetDeadAsync(10, Cancelled));
+        Assert.Empty(await Operations.GetDeadAsync(10, TestToken));
         OutboxMessage[] claimed = await ClaimMessages(First);
         Assert.Equal(["a2", "a1"], claimed.Select(message => message.Name));
         Assert.Equal(dead.Id, claimed[1].Id);
@@ -45,7 +45,7 @@ public abstract class OutboxOperationsContract
     [Fact]
     public async Task Only_dead_letters_can_be_replayed()
     {
-        CatgaResult<Unit> replay = await Operations.ReplayAsync(Guid.NewGuid(), Cancelled);
+        CatgaResult<Unit> replay = await Operations.ReplayAsync(Guid.NewGuid(), TestToken);
 
         Assert.Equal(CatgaErrorCodes.NotFound, replay.Error?.Code);
     }
@@ -55,14 +55,14 @@ public abstract class OutboxOperationsContract
     {
         await Append(Message("a"), Message("b"));
         await FailFirst(retryAfter: null);
-        OutboxMessage dead = Assert.Single(await Operations.GetDeadAsync(10, Cancelled));
+        OutboxMessage dead = Assert.Single(await Operations.GetDeadAsync(10, TestToken));
 
-        CatgaResult<Unit> first = await Operations.DiscardAsync(dead.Id, Cancelled);
-        CatgaResult<Unit> second = await Operations.DiscardAsync(dead.Id, Cancelled);
+        CatgaResult<Unit> first = await Operations.DiscardAsync(dead.Id, TestToken);
+        CatgaResult<Unit> second = await Operations.DiscardAsync(dead.Id, TestToken);
 
         Assert.True(first.IsSuccess);
         Assert.Equal(CatgaErrorCodes.NotFound, second.Error?.Code);
-        Assert.Empty(await Operations.GetDeadAsync(10, Cancelled));
+        Assert.Empty(await Operations.GetDeadAsync(10, TestToken));
         Assert.Equal(["b"], await Claim(First));
     }
 
@@ -73,7 +73,7 @@ public abstract class OutboxOperationsContract
         await FailFirst(retryAfter: null);
         await FailFirst(retryAfter: null);
 
-        CatgaResult<int> replayed = await Operations.ReplayAllAsync(Cancelled);
+        CatgaResult<int> replayed = await Operations.ReplayAllAsync(TestToken);
 
         Assert.Equal(2, replayed.Value);
         Assert.Equal(["c", "a", "b"], await Claim(First));
@@ -82,14 +82,14 @@ public abstract class OutboxOperationsContract
     [Fact]
     public async Task The_status_counts_the_pending_messages_and_the_dead_letters()
     {
-        OutboxStatus empty = await Operations.GetStatusAsync(Cancelled);
+        OutboxStatus empty = await Operations.GetStatusAsync(TestToken);
         await Append(Message("a"));
         await FailFirst(retryAfter: null);
         await Append(Message("b"));
         Clock.Advance(Minute);
         await Append(Message("c", delay: Minute));
 
-        OutboxStatus status = await Operations.GetStatusAsync(Cancelled);
+        OutboxStatus status = await Operations.GetStatusAsync(TestToken);
 
         Assert.Equal((0, 0, null), (empty.Pending, empty.Dead, empty.OldestAge));
         Assert.Equal((2, 1, Minute), (status.Pending, status.Dead, status.OldestAge));
@@ -104,11 +104,11 @@ public abstract class OutboxOperationsContract
         await FailFirst(Minute);
         Assert.Empty(await Claim(First));
 
-        ListedMessage retried = Assert.Single(await List.ReadAsync(MessageState.Retried, after: 0, 10, Cancelled));
+        ListedMessage retried = Assert.Single(await List.ReadAsync(MessageState.Retried, after: 0, 10, TestToken));
 
         Assert.Equal(("retried", "The bus is full."), (retried.Message.Name, retried.Message.LastError));
-        Assert.Equal(MessageState.Retried, (await List.FindAsync(retried.Message.Id, Cancelled))?.State);
-        Assert.Equal(1, await List.CountRetriedAsync(Cancelled));
+        Assert.Equal(MessageState.Retried, (await List.FindAsync(retried.Message.Id, TestToken))?.State);
+        Assert.Equal(1, await List.CountRetriedAsync(TestToken));
         Assert.Equal(["behind", "later"], await ListOneByOne(MessageState.Waiting));
         Assert.Equal(["failed"], await ListOneByOne(MessageState.Failed));
     }
@@ -120,8 +120,8 @@ public abstract class OutboxOperationsContract
         await Append(messages);
         await FailFirst(Minute);
 
-        CatgaResult<Unit> retried = await List.RetryNowAsync(messages[0].Envelope.Id, Cancelled);
-        CatgaResult<Unit> delayed = await List.RetryNowAsync(messages[2].Envelope.Id, Cancelled);
+        CatgaResult<Unit> retried = await List.RetryNowAsync(messages[0].Envelope.Id, TestToken);
+        CatgaResult<Unit> delayed = await List.RetryNowAsync(messages[2].Envelope.Id, TestToken);
 
         Assert.Equal((true, CatgaErrorCodes.NotFound), (retried.IsSuccess, delayed.Error?.Code));
         Assert.Equal("a1", (await Claim(First))[0]);
@@ -135,20 +135,20 @@ public abstract class OutboxOperationsContract
         await FailFirst(Minute);
         Assert.Empty(await Claim(First));
 
-        await List.StopAsync(messages[1].Envelope.Id, Cancelled);
+        await List.StopAsync(messages[1].Envelope.Id, TestToken);
         string[] behindTheRetried = await Claim(First);
-        await List.StopAsync(messages[0].Envelope.Id, Cancelled);
+        await List.StopAsync(messages[0].Envelope.Id, TestToken);
 
         Assert.Empty(behindTheRetried);
         Assert.Equal(["a3"], await Claim(First));
-        Assert.Equal(CatgaErrorCodes.NotFound, (await List.StopAsync(messages[0].Envelope.Id, Cancelled)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.NotFound, (await List.StopAsync(messages[0].Envelope.Id, TestToken)).Error?.Code);
     }
 
     protected async Task Append(params EnqueuedMessage[] messages) =>
-        Assert.True((await Store.AppendAsync(messages, Cancelled)).IsSuccess);
+        Assert.True((await Store.AppendAsync(messages, TestToken)).IsSuccess);
 
     protected async Task<OutboxMessage[]> ClaimMessages(FencingToken token, int max = 100) =>
-        [.. (await Store.ClaimAsync(token, max, Cancelled)).Value];
+        [.. (await Store.ClaimAsync(token, max, TestToken)).Value];
 
     protected async Task<string[]> Claim(FencingToken token, int max = 100) =>
         [.. (await ClaimMessages(token, max)).Select(message => message.Name)];
@@ -156,7 +156,7 @@ public abstract class OutboxOperationsContract
     protected async Task FailFirst(TimeSpan? retryAfter)
     {
         OutboxMessage claimed = Assert.Single(await ClaimMessages(First, max: 1));
-        await Store.FailAsync(First, [new OutboxFailure(claimed.Id, "The bus is full.", retryAfter)], Cancelled);
+        await Store.FailAsync(First, [new OutboxFailure(claimed.Id, "The bus is full.", retryAfter)], TestToken);
     }
 
     protected static EnqueuedMessage Message(string name, string? key = null, TimeSpan delay = default) =>
@@ -165,7 +165,7 @@ public abstract class OutboxOperationsContract
     private async Task<List<string>> ListOneByOne(MessageState state)
     {
         List<string> names = [];
-        for (long after = 0; await List.ReadAsync(state, after, 1, Cancelled) is [var next]; after = next.Position)
+        for (long after = 0; await List.ReadAsync(state, after, 1, TestToken) is [var next]; after = next.Position)
             names.Add(next.Message.Name);
         return names;
     }

@@ -18,7 +18,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
 
     private Task _running = Task.CompletedTask;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask DisposeAsync()
     {
@@ -63,7 +63,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
 
         Run(new OutboxRelayOptions());
 
-        await _mayEnd.Task.WaitAsync(Cancelled);
+        await _mayEnd.Task.WaitAsync(TestToken);
     }
 
     [Fact(Timeout = 120_000)]
@@ -86,7 +86,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
         await Append([.. Enumerable.Range(0, Messages).Select(number => OutboxMessages.New($"{number}", $"{number % 7}"))]);
 
         Run(new OutboxRelayOptions());
-        while ((await _store.GetPendingAsync(1, Cancelled)).Count > 0)
+        while ((await _store.GetPendingAsync(1, TestToken)).Count > 0)
             await Task.Yield();
 
         foreach (IGrouping<string?, int> key in _bus.Published.GroupBy(message => message.Key, message => int.Parse(message.Name, CultureInfo.InvariantCulture)))
@@ -108,7 +108,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
             },
         };
         RelayLoop loop = new(store, queue, Token, options, TimeProvider.System);
-        _running = Task.Run(() => loop.RunAsync(Timeout.InfiniteTimeSpan, whenAccepted: null, _end.Token), Cancelled);
+        _running = Task.Run(() => loop.RunAsync(Timeout.InfiniteTimeSpan, whenAccepted: null, _end.Token), TestToken);
         GiveMessage(queue);
         await Published("given");
 
@@ -128,11 +128,11 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
     private void Run(OutboxRelayOptions options)
     {
         OutboxRelay relay = new(_store, _bus, Options.Create(options), TimeProvider.System);
-        _running = Task.Run(async () => await relay.RunAsync(Token, _end.Token), Cancelled);
+        _running = Task.Run(async () => await relay.RunAsync(Token, _end.Token), TestToken);
     }
 
     private async Task Append(params EnqueuedMessage[] messages) =>
-        Assert.True((await _store.AppendAsync(messages, Cancelled)).IsSuccess);
+        Assert.True((await _store.AppendAsync(messages, TestToken)).IsSuccess);
 
     private async Task Published(string name)
     {

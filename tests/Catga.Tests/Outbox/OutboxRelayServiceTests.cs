@@ -27,7 +27,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         _store = _host.Services.GetRequiredService<IOutboxStore>();
     }
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public async ValueTask DisposeAsync()
     {
@@ -38,7 +38,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_stored_message_reaches_the_handlers_without_waiting()
     {
-        await _host.StartAsync(Cancelled);
+        await _host.StartAsync(TestToken);
 
         await Store(new Paid(5));
         int first = await _till.NextAsync();
@@ -53,7 +53,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     {
         await Store(new Paid(5));
 
-        await _host.StartAsync(Cancelled);
+        await _host.StartAsync(TestToken);
 
         Assert.Equal(5, await _till.NextAsync());
     }
@@ -62,7 +62,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     public async Task A_failed_message_is_published_again_when_it_is_due()
     {
         _till.IsJammed = true;
-        await _host.StartAsync(Cancelled);
+        await _host.StartAsync(TestToken);
         await Store(new Paid(5));
         await _till.JamSeen;
         await UntilNothingIsPending();
@@ -76,12 +76,12 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     [Fact(Timeout = 120_000)]
     public async Task The_service_stops_when_another_relay_takes_over()
     {
-        await _host.StartAsync(Cancelled);
+        await _host.StartAsync(TestToken);
         BackgroundService service = _host.Services.GetServices<IHostedService>().OfType<OutboxRelayService>().Single();
 
-        await _store.ClaimAsync(new FencingToken(2), 1, Cancelled);
+        await _store.ClaimAsync(new FencingToken(2), 1, TestToken);
 
-        await service.ExecuteTask!.WaitAsync(Cancelled);
+        await service.ExecuteTask!.WaitAsync(TestToken);
         Assert.True(service.ExecuteTask.IsCompletedSuccessfully);
     }
 
@@ -91,13 +91,13 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         FaultyStore counting = new(_store);
         using OutboxRelayService service = ServiceOver(counting);
 
-        await service.StartAsync(Cancelled);
+        await service.StartAsync(TestToken);
         await counting.Waiting.Task;
         _clock.Advance(TimeSpan.FromDays(1));
 
         Assert.Equal(0, _clock.ActiveTimers);
         Assert.Equal(1, counting.Claims);
-        await service.StopAsync(Cancelled);
+        await service.StopAsync(TestToken);
     }
 
     [Fact(Timeout = 120_000)]
@@ -107,12 +107,12 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         using OutboxRelayService service = ServiceOver(flaky);
         await Store(new Paid(5));
 
-        await service.StartAsync(Cancelled);
+        await service.StartAsync(TestToken);
         await UntilATimerRuns();
         _clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(5, await _till.NextAsync());
-        await service.StopAsync(Cancelled);
+        await service.StopAsync(TestToken);
     }
 
     [Theory]
@@ -139,7 +139,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
         using IHost host = builder.Build();
 
         OptionsValidationException refusal =
-            await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Cancelled));
+            await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(TestToken));
 
         Assert.StartsWith($"OutboxRelayOptions.{option} must be ", Assert.Single(refusal.Failures));
     }
@@ -154,11 +154,11 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     private async Task Store(Paid paid)
     {
         MessageEnvelope envelope = _host.Services.GetRequiredService<MessageWriter>().Write(paid);
-        await _store.AppendAsync([new EnqueuedMessage(envelope)], Cancelled);
+        await _store.AppendAsync([new EnqueuedMessage(envelope)], TestToken);
     }
 
     private Task UntilNothingIsPending() =>
-        Poll.UntilAsync("an empty outbox", async () => (await _store.GetPendingAsync(1, Cancelled)).Count == 0);
+        Poll.UntilAsync("an empty outbox", async () => (await _store.GetPendingAsync(1, TestToken)).Count == 0);
 
     private Task UntilATimerRuns() => Poll.UntilAsync(() => _clock.ActiveTimers > 0);
 

@@ -21,7 +21,7 @@ public class OutboxRelayTests
     public OutboxRelayTests() =>
         _store = new InMemoryOutboxStore(Options.Create(new InMemoryOutboxOptions()), _clock);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_published_message_is_removed_from_the_store()
@@ -80,7 +80,7 @@ public class OutboxRelayTests
 
         Assert.Equal(
             "IOException: The mail server is away.; FormatException: The address is wrong.",
-            Assert.Single(await _store.GetDeadAsync(10, Cancelled)).LastError);
+            Assert.Single(await _store.GetDeadAsync(10, TestToken)).LastError);
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public class OutboxRelayTests
 
         Assert.Equal(new RelayedBatch(Claimed: 2, Published: 1, Retrying: 0, Dead: 1), last);
         Assert.Equal(["a2"], _bus.Published.Select(message => message.Name));
-        OutboxMessage dead = Assert.Single(await _store.GetDeadAsync(10, Cancelled));
+        OutboxMessage dead = Assert.Single(await _store.GetDeadAsync(10, TestToken));
         Assert.Equal(3, dead.Attempts);
         Assert.Equal("NotSupportedException: Nobody wants a1.", dead.LastError);
     }
@@ -159,19 +159,19 @@ public class OutboxRelayTests
     public async Task A_relay_that_was_replaced_while_publishing_completes_nothing_and_gets_an_error()
     {
         await Append("a");
-        _bus.Publishing = async (_, _) => await _store.ClaimAsync(Second, 10, Cancelled);
+        _bus.Publishing = async (_, _) => await _store.ClaimAsync(Second, 10, TestToken);
 
         CatgaResult<RelayedBatch> relayed = await RelayUnder(First);
 
         Assert.Equal(CatgaErrorCodes.Fenced, relayed.Error?.Code);
-        Assert.Single(await _store.GetPendingAsync(10, Cancelled));
+        Assert.Single(await _store.GetPendingAsync(10, TestToken));
     }
 
     [Fact]
     public async Task A_replaced_relay_publishes_nothing()
     {
         await Append("a");
-        await _store.ClaimAsync(Second, 10, Cancelled);
+        await _store.ClaimAsync(Second, 10, TestToken);
 
         CatgaResult<RelayedBatch> relayed = await RelayUnder(First);
 
@@ -184,7 +184,7 @@ public class OutboxRelayTests
     {
         await Append("a");
         FaultyStore crashing = new(_store) { IsGoneAfterPublishing = true };
-        await Assert.ThrowsAsync<IOException>(async () => await RelayOver(crashing).RelayNextBatchAsync(First, Cancelled));
+        await Assert.ThrowsAsync<IOException>(async () => await RelayOver(crashing).RelayNextBatchAsync(First, TestToken));
 
         await RelayUnder(Second);
 
@@ -192,7 +192,7 @@ public class OutboxRelayTests
         Assert.Equal(_bus.Published[0].Id, _bus.Published[1].Id);
         Assert.False(_bus.Published[0].Headers.ContainsKey(MessageHeaders.Redelivered));
         Assert.Equal("true", _bus.Published[1].Headers[MessageHeaders.Redelivered]);
-        Assert.Empty(await _store.GetPendingAsync(10, Cancelled));
+        Assert.Empty(await _store.GetPendingAsync(10, TestToken));
     }
 
     [Fact]
@@ -206,7 +206,7 @@ public class OutboxRelayTests
             async () => await RelayOver(_store).RelayNextBatchAsync(First, stop.Token));
 
         Assert.Equal(["a1"], _bus.Published.Select(message => message.Name));
-        OutboxMessage left = Assert.Single(await _store.GetPendingAsync(10, Cancelled));
+        OutboxMessage left = Assert.Single(await _store.GetPendingAsync(10, TestToken));
         Assert.Equal("a2", left.Name);
         Assert.Equal(0, left.Attempts);
     }
@@ -225,7 +225,7 @@ public class OutboxRelayTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             async () => await RelayOver(_store).RelayNextBatchAsync(First, stop.Token));
 
-        Assert.Equal(0, Assert.Single(await _store.GetPendingAsync(10, Cancelled)).Attempts);
+        Assert.Equal(0, Assert.Single(await _store.GetPendingAsync(10, TestToken)).Attempts);
     }
 
     [Fact(Timeout = 120_000)]
@@ -246,7 +246,7 @@ public class OutboxRelayTests
 
         Assert.Equal(1, batch.Retrying);
         _clock.Advance(_options.FirstRetryDelay);
-        Assert.StartsWith("TimeoutException", Assert.Single(await _store.GetPendingAsync(10, Cancelled)).LastError);
+        Assert.StartsWith("TimeoutException", Assert.Single(await _store.GetPendingAsync(10, TestToken)).LastError);
     }
 
     private static ValueTask RefuseA1(MessageEnvelope message, CancellationToken cancellationToken) =>
@@ -260,13 +260,13 @@ public class OutboxRelayTests
                 .Select(message => message.Split(':'))
                 .Select(parts => OutboxMessages.New(parts[0], parts.ElementAtOrDefault(1))),
         ];
-        await _store.AppendAsync(enqueued, Cancelled);
+        await _store.AppendAsync(enqueued, TestToken);
     }
 
     private async Task<RelayedBatch> Relay() => (await RelayUnder(First)).Value;
 
     private async Task<CatgaResult<RelayedBatch>> RelayUnder(FencingToken token) =>
-        await RelayOver(_store).RelayNextBatchAsync(token, Cancelled);
+        await RelayOver(_store).RelayNextBatchAsync(token, TestToken);
 
     private OutboxRelay RelayOver(IOutboxStore store) => new(store, _bus, Options.Create(_options), _clock);
 }

@@ -25,7 +25,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
 
         await Append(message);
 
-        OutboxMessage stored = Assert.Single(await Store.GetPendingAsync(10, Cancelled));
+        OutboxMessage stored = Assert.Single(await Store.GetPendingAsync(10, TestToken));
         Assert.Equal(message.Envelope.Id, stored.Id);
         Assert.Equal("k", stored.Key);
         Assert.Equal(Clock.GetUtcNow(), stored.CreatedAt);
@@ -39,7 +39,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         await Append(Message("a"), Message("b"));
         OutboxMessage[] claimed = await ClaimMessages(First);
 
-        await Store.CompleteAsync(First, [claimed[0].Id], Cancelled);
+        await Store.CompleteAsync(First, [claimed[0].Id], TestToken);
 
         Assert.Equal(["b"], await Claim(First));
     }
@@ -64,9 +64,9 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         OutboxMessage claimed = Assert.Single(await ClaimMessages(First));
         await ClaimMessages(Second);
 
-        CatgaResult<IReadOnlyList<OutboxMessage>> claim = await Store.ClaimAsync(First, 10, Cancelled);
-        CatgaResult<Unit> complete = await Store.CompleteAsync(First, [claimed.Id], Cancelled);
-        CatgaResult<Unit> fail = await Store.FailAsync(First, [new(claimed.Id, "late", RetryAfter: null)], Cancelled);
+        CatgaResult<IReadOnlyList<OutboxMessage>> claim = await Store.ClaimAsync(First, 10, TestToken);
+        CatgaResult<Unit> complete = await Store.CompleteAsync(First, [claimed.Id], TestToken);
+        CatgaResult<Unit> fail = await Store.FailAsync(First, [new(claimed.Id, "late", RetryAfter: null)], TestToken);
 
         Assert.Equal(CatgaErrorCodes.Fenced, claim.Error?.Code);
         Assert.Equal(CatgaErrorCodes.Fenced, complete.Error?.Code);
@@ -79,7 +79,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
     {
         await Claim(Second);
 
-        CatgaResult<Unit> complete = await Store.CompleteAsync(First, [Guid.NewGuid()], Cancelled);
+        CatgaResult<Unit> complete = await Store.CompleteAsync(First, [Guid.NewGuid()], TestToken);
 
         Assert.Equal(CatgaErrorCodes.Fenced, complete.Error?.Code);
     }
@@ -134,9 +134,9 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         EnqueuedMessage twice = Message("a");
         await Append(twice);
 
-        await Assert.ThrowsAsync<ArgumentException>(async () => await Store.AppendAsync([Message("b"), twice], Cancelled));
+        await Assert.ThrowsAsync<ArgumentException>(async () => await Store.AppendAsync([Message("b"), twice], TestToken));
         EnqueuedMessage same = Message("c");
-        await Assert.ThrowsAsync<ArgumentException>(async () => await Store.AppendAsync([same, same], Cancelled));
+        await Assert.ThrowsAsync<ArgumentException>(async () => await Store.AppendAsync([same, same], TestToken));
 
         Assert.Equal(["a"], await Claim(First));
     }
@@ -147,14 +147,14 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         await Append(Message("a"), Message("b"));
         RecordingMessageBus bus = new();
 
-        foreach (OutboxMessage message in await Store.GetPendingAsync(100, Cancelled))
+        foreach (OutboxMessage message in await Store.GetPendingAsync(100, TestToken))
         {
-            await bus.PublishAsync(message, Cancelled);
-            await Store.MarkProcessedAsync(message.Id, Cancelled);
+            await bus.PublishAsync(message, TestToken);
+            await Store.MarkProcessedAsync(message.Id, TestToken);
         }
 
         Assert.Equal(["a", "b"], bus.Published.Select(message => message.Name));
-        Assert.Empty(await Store.GetPendingAsync(100, Cancelled));
+        Assert.Empty(await Store.GetPendingAsync(100, TestToken));
     }
 
     [Fact]
@@ -162,16 +162,16 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
     {
         await Append(Message("a"));
 
-        await Store.MarkProcessedAsync(Guid.NewGuid(), Cancelled);
+        await Store.MarkProcessedAsync(Guid.NewGuid(), TestToken);
 
-        Assert.Single(await Store.GetPendingAsync(100, Cancelled));
+        Assert.Single(await Store.GetPendingAsync(100, TestToken));
     }
 
     [Fact]
     public async Task Reading_pending_messages_does_not_claim_them()
     {
         await Append(Message("a"));
-        await Store.GetPendingAsync(10, Cancelled);
+        await Store.GetPendingAsync(10, TestToken);
 
         OutboxMessage claimed = Assert.Single(await ClaimMessages(First));
 
@@ -181,7 +181,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
     [Fact(Timeout = 120_000)]
     public async Task A_waiting_relay_continues_when_a_message_is_stored()
     {
-        Task<CatgaResult<Unit>> waiting = Store.WaitForPendingAsync(First, Cancelled).AsTask();
+        Task<CatgaResult<Unit>> waiting = Store.WaitForPendingAsync(First, TestToken).AsTask();
         Assert.False(waiting.IsCompleted);
 
         await Append(Message("a"));
@@ -193,7 +193,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
     public async Task A_waiting_relay_continues_when_a_message_becomes_due()
     {
         await Append(Message("later", delay: Minute));
-        Task<CatgaResult<Unit>> waiting = Store.WaitForPendingAsync(First, Cancelled).AsTask();
+        Task<CatgaResult<Unit>> waiting = Store.WaitForPendingAsync(First, TestToken).AsTask();
         Assert.False(waiting.IsCompleted);
 
         Clock.Advance(Minute);
@@ -205,7 +205,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
     public async Task A_waiting_relay_gets_an_error_when_it_is_replaced()
     {
         await Claim(First);
-        Task<CatgaResult<Unit>> waiting = Store.WaitForPendingAsync(First, Cancelled).AsTask();
+        Task<CatgaResult<Unit>> waiting = Store.WaitForPendingAsync(First, TestToken).AsTask();
 
         await Claim(Second);
 
@@ -230,7 +230,7 @@ public abstract class OutboxStoreContract(Func<TimeProvider, IOutboxStore> creat
         while (await ClaimMessages(First) is { Length: > 0 } claimed)
         {
             all.AddRange(claimed);
-            await Store.CompleteAsync(First, [.. claimed.Select(message => message.Id)], Cancelled);
+            await Store.CompleteAsync(First, [.. claimed.Select(message => message.Id)], TestToken);
         }
 
         Assert.True(all.FindIndex(message => message.Name == "a1") < all.FindIndex(message => message.Name == "a2"));

@@ -20,7 +20,7 @@ public sealed class KillingTheLeader(TestServers servers)
     // When one more task is added than all members can have, at least one of them was refused.
     private const int EnoughForRefusals = (Members * AddTaskHandler.MostOpenTasks) + 1;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static TheoryData<DatabaseKind> Databases =>
         Rounds.IsLong ? [DatabaseKind.Postgres, DatabaseKind.Sqlite] : [DatabaseKind.Postgres];
@@ -56,8 +56,8 @@ public sealed class KillingTheLeader(TestServers servers)
         await members.StopAsync();
         await using TeamContext database = cluster.OpenDatabase();
         await Poll.UntilAsync("all messages are published", () => IsPublishedAsync(database));
-        TeamTask[] tasks = await database.Tasks.ToArrayAsync(Cancelled);
-        Activity[] shown = await database.Activities.ToArrayAsync(Cancelled);
+        TeamTask[] tasks = await database.Tasks.ToArrayAsync(TestToken);
+        Activity[] shown = await database.Activities.ToArrayAsync(TestToken);
 
         TestContext.Current.SendDiagnosticMessage(
             "Kill -9 of the leader on {0}: {1} kills, {2} tasks confirmed, {3} saved, {4} completed, {5} refused, {6} "
@@ -75,5 +75,5 @@ public sealed class KillingTheLeader(TestServers servers)
 
     private static async Task<bool> IsPublishedAsync(TeamContext database) =>
         await database.Database.SqlQuery<long>($"""SELECT COUNT(*) AS "Value" FROM "CatgaOutbox" """)
-            .SingleAsync(Cancelled) == 0;
+            .SingleAsync(TestToken) == 0;
 }

@@ -16,7 +16,7 @@ public sealed class BackupEndpointTests : IDisposable
     private const string Secret = "a secret of many letters";
     private readonly string _root = Directory.CreateTempSubdirectory("catga-backup-").FullName;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private string Target => Path.Combine(_root, "the.backup");
 
@@ -87,9 +87,9 @@ public sealed class BackupEndpointTests : IDisposable
         using HttpClient http = new();
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(node, BackupEndpoint.Path));
         request.Headers.TryAddWithoutValidation(RequestSigner.Header, proof);
-        return await http.SendAsync(request, Cancelled);
+        return await http.SendAsync(request, TestToken);
     }
 
     private Task<BackupDescription> DownloadAsync(Uri node, string secret) =>
-        StoreRecovery.DownloadBackupAsync(node, Target, secret, cancellationToken: Cancelled);
+        StoreRecovery.DownloadBackupAsync(node, Target, secret, cancellationToken: TestToken);
 }

@@ -22,7 +22,7 @@ public sealed class DeletedFolderTests : IDisposable
     private readonly string _root = Directory.CreateTempSubdirectory("catga-deleted-").FullName;
     private readonly ConcurrentQueue<string> _acknowledged = new();
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => TemporaryFolder.Delete(_root);
 
@@ -57,7 +57,7 @@ public sealed class DeletedFolderTests : IDisposable
             await DeleteUnderLoadAsync(cluster, endpoints);
 
             await using FileStream file = File.Create(backup);
-            Assert.Null((await StoreOf(cluster.Nodes[0]).BackUpAsync(file, Cancelled)).Error);
+            Assert.Null((await StoreOf(cluster.Nodes[0]).BackUpAsync(file, TestToken)).Error);
         }
 
         StoreRecovery.Restore(backup, new RecoveryPlan { StatePath = _root, LocalEndpoint = new Uri(endpoints[0]) });
@@ -102,7 +102,7 @@ public sealed class DeletedFolderTests : IDisposable
         finally
         {
             // Opening the pipe for writing waits for a reader, which proves that a check has stalled.
-            await Task.Run(() => File.OpenHandle(log, access: FileAccess.Write, share: FileShare.ReadWrite).Dispose(), Cancelled).InTimeAsync();
+            await Task.Run(() => File.OpenHandle(log, access: FileAccess.Write, share: FileShare.ReadWrite).Dispose(), TestToken).InTimeAsync();
             File.Delete(log);
         }
     }
@@ -110,7 +110,7 @@ public sealed class DeletedFolderTests : IDisposable
     private static IReplicatedStore StoreOf(WebApplication node) => node.Services.GetRequiredService<IReplicatedStore>();
 
     private static async Task<HealthReportEntry> CheckAsync(WebApplication node) =>
-        (await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancelled)).Entries["cluster"];
+        (await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken)).Entries["cluster"];
 
     private static Task WaitUntilHealthyAsync(WebApplication node) =>
         Poll.UntilAsync("a healthy node", async () => (await CheckAsync(node)).Status == HealthStatus.Healthy);
@@ -156,7 +156,7 @@ public sealed class DeletedFolderTests : IDisposable
                     transaction.Put(key, new string('x', 2_000));
                     return new(Unit.Value);
                 },
-                Cancelled);
+                TestToken);
             if (!result.IsSuccess)
                 continue;
 
@@ -171,7 +171,7 @@ public sealed class DeletedFolderTests : IDisposable
         await using RealCluster cluster = await RealCluster.StartAsync(endpoints, Configure);
         foreach (WebApplication node in cluster.Nodes)
         {
-            IReadOnlyList<StoreChange<string>> all = await StoreOf(node).MirrorAsync<string>("", Cancelled).FirstAsync(Cancelled);
+            IReadOnlyList<StoreChange<string>> all = await StoreOf(node).MirrorAsync<string>("", TestToken).FirstAsync(TestToken);
             Assert.Empty(_acknowledged.Except(all.Select(entry => entry.Key), StringComparer.Ordinal));
         }
     }

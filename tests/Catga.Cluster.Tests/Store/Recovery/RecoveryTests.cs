@@ -20,7 +20,7 @@ public sealed class RecoveryTests : IDisposable
     private readonly string _root = Directory.CreateTempSubdirectory("catga-recovery-").FullName;
     private readonly string[] _endpoints = FreePorts.Endpoints(3);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => TemporaryFolder.Delete(_root);
 
@@ -40,7 +40,7 @@ public sealed class RecoveryTests : IDisposable
         Assert.Null(await ReadAsync(leader, "key100"));
         Assert.Equal(restored.Cluster, HostOf(leader).Status.Cluster);
         await using DistributedLock? held = await RealCluster.CoordinatorOf(leader).Locks
-            .TryAcquireAsync("door", Deadline.Default, Cancelled).InTimeAsync();
+            .TryAcquireAsync("door", Deadline.Default, TestToken).InTimeAsync();
         Assert.True(held!.FencingToken > later);
         Assert.True(HostOf(leader).Status.Raft!.Term.Value > term);
         Assert.True(leader.Services.GetRequiredService<StoreStateMachine>().State.Counters.Time >= time);
@@ -106,7 +106,7 @@ public sealed class RecoveryTests : IDisposable
         string backup = Path.Combine(_root, "the.backup");
         long index;
         await using (FileStream file = File.Create(backup))
-            index = (await StoreOf(follower).BackUpAsync(file, Cancelled).InTimeAsync()).Value;
+            index = (await StoreOf(follower).BackUpAsync(file, TestToken).InTimeAsync()).Value;
 
         BackupDescription described = StoreRecovery.Check(backup);
 
@@ -129,7 +129,7 @@ public sealed class RecoveryTests : IDisposable
             await WriteAsync(cluster, number, "backed up");
         await LockAsync(leader);
         await using (FileStream file = File.Create(backup))
-            Assert.True((await StoreOf(leader).BackUpAsync(file, Cancelled).InTimeAsync()).IsSuccess);
+            Assert.True((await StoreOf(leader).BackUpAsync(file, TestToken).InTimeAsync()).IsSuccess);
         StoreCounters atBackup = leader.Services.GetRequiredService<StoreStateMachine>().State.Counters;
         await WriteAsync(cluster, 7, "overwritten later");
         await WriteAsync(cluster, 100, "new later");
@@ -139,7 +139,7 @@ public sealed class RecoveryTests : IDisposable
     private static async Task<FencingToken> LockAsync(WebApplication node)
     {
         await using DistributedLock? held = await RealCluster.CoordinatorOf(node).Locks
-            .TryAcquireAsync("door", Deadline.Default, Cancelled).InTimeAsync();
+            .TryAcquireAsync("door", Deadline.Default, TestToken).InTimeAsync();
         return held!.FencingToken;
     }
 
@@ -152,19 +152,19 @@ public sealed class RecoveryTests : IDisposable
                 transaction.Put($"key{number}", value);
                 return ValueTask.FromResult(CatgaResult.Success());
             },
-            Cancelled).InTimeAsync();
+            TestToken).InTimeAsync();
         Assert.True(written.IsSuccess, written.Error?.Message);
     }
 
     private static async Task<string?> ReadAsync(WebApplication node, string key) =>
-        (await StoreOf(node).ReadAsync(cancellationToken: Cancelled).InTimeAsync()).Value.Get<string>(key);
+        (await StoreOf(node).ReadAsync(cancellationToken: TestToken).InTimeAsync()).Value.Get<string>(key);
 
     /// <summary>Checks that a linearizable read on every node returns all entries.</summary>
     private static async Task HaveAsync(RealCluster cluster, string value)
     {
         foreach (WebApplication node in cluster.Nodes)
         {
-            IStoreReader reader = (await StoreOf(node).ReadAsync(cancellationToken: Cancelled).InTimeAsync()).Value;
+            IStoreReader reader = (await StoreOf(node).ReadAsync(cancellationToken: TestToken).InTimeAsync()).Value;
             Assert.All(Enumerable.Range(0, 100), number => Assert.Equal(value, reader.Get<string>($"key{number}")));
         }
     }

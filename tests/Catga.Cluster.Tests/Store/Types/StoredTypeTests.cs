@@ -25,7 +25,7 @@ public sealed class StoredTypeTests : IDisposable
     {
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => services.AddReplicatedStore().AddLogging(logging => logging.AddProvider(_log)),
-            cancellationToken: TestStore.Cancelled);
+            cancellationToken: TestStore.TestToken);
 
         await WriteOnNextLeaderAsync(cluster, new Old("Ann", "123"));
         await WriteOnNextLeaderAsync(cluster, new Canary("Ann", Blocked: true));
@@ -148,7 +148,7 @@ public sealed class StoredTypeTests : IDisposable
         for (int number = 0; number < 250; number++)
             await store.Transact(transaction => transaction.Put($"customers/{number}", new Added.Customer("Ann", "123", true)));
 
-        await Removed.MigrateAsync(store.Store, TestStore.Cancelled);
+        await Removed.MigrateAsync(store.Store, TestStore.TestToken);
 
         await store.Transact(transaction => Assert.Equal(
             250, transaction.Scan<Added.Customer>("customers/").Count(entry => entry.Value is { Fax: null, Blocked: true })));
@@ -165,7 +165,7 @@ public sealed class StoredTypeTests : IDisposable
                 transaction.Put("key", value);
                 return new(Unit.Value);
             },
-            TestStore.Cancelled);
+            TestStore.TestToken);
         Assert.Null(result.Error);
     }
 

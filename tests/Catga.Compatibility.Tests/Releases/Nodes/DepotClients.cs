@@ -39,7 +39,7 @@ internal sealed class DepotClients : IAsyncDisposable
         _sending = SendAsync();
     }
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>
     /// Waits until <c>to</c> has done each kind of work for new orders that <c>from</c> received.
@@ -149,8 +149,8 @@ internal sealed class DepotClients : IAsyncDisposable
         try
         {
             using HttpRequestMessage request = new(method, path);
-            using HttpResponseMessage response = await replica.Http.SendAsync(request, Cancelled);
-            string answer = await response.Content.ReadAsStringAsync(Cancelled);
+            using HttpResponseMessage response = await replica.Http.SendAsync(request, TestToken);
+            string answer = await response.Content.ReadAsStringAsync(TestToken);
             if (response.StatusCode is HttpStatusCode.ServiceUnavailable)
                 return null;
             Assert.True(response.IsSuccessStatusCode, $"{replica.Name}, {path}: {response.StatusCode} {answer}");

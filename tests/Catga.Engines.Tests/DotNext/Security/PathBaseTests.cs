@@ -24,7 +24,7 @@ public sealed class PathBaseTests
 
     private readonly int[] _ports = [.. FreePorts.Choose(2)];
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("", HttpStatusCode.Unauthorized)]
@@ -69,7 +69,7 @@ public sealed class PathBaseTests
             request.Headers.Add("X-Request-ID", "1");
         }
 
-        using HttpResponseMessage response = await http.SendAsync(request, Cancelled);
+        using HttpResponseMessage response = await http.SendAsync(request, TestToken);
         return response.StatusCode;
     }
 
@@ -94,7 +94,7 @@ public sealed class PathBaseTests
         node.UseRewriter(new RewriteOptions().AddRewrite("^rewritten$", Protocol, skipRemainingRules: true));
         node.UseConsensusProtocolHandler();
         node.MapPost($"/articles{Protocol}", static () => "An article");
-        await node.StartAsync(Cancelled);
+        await node.StartAsync(TestToken);
         return node;
     }
 }

@@ -6,7 +6,7 @@ namespace Catga.Jobs.Tests.Commands.Work;
 [Trait("Suite", "Full")]
 public sealed class FormerLeaderTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Leader_work_that_stores_a_command_after_its_term_has_ended_is_rejected_before_the_command_is_stored()
@@ -23,15 +23,15 @@ public sealed class FormerLeaderTests
         _ = await bank.Leader.GetRequiredService<IClusterCoordinator>().ExecuteIfLeaderAsync(
             async (_, _) =>
             {
-                (await jobs.SendAtAsync(deposit, later, null, Cancelled)).GetValueOrThrow();
+                (await jobs.SendAtAsync(deposit, later, null, TestToken)).GetValueOrThrow();
                 bank.Cluster.Elect(bank.Cluster.Followers[0]);
-                failures.Add(await Record.ExceptionAsync(() => jobs.EnqueueAsync(deposit, null, Cancelled).AsTask()));
-                failures.Add(await Record.ExceptionAsync(() => jobs.SetTimerAsync("a", "b", deposit, later, Cancelled).AsTask()));
+                failures.Add(await Record.ExceptionAsync(() => jobs.EnqueueAsync(deposit, null, TestToken).AsTask()));
+                failures.Add(await Record.ExceptionAsync(() => jobs.SetTimerAsync("a", "b", deposit, later, TestToken).AsTask()));
                 return CatgaResult.Success();
             },
-            Cancelled);
+            TestToken);
 
         Assert.Equal([true, true], failures.Select(failure => failure?.Message.Contains("CATGA7913", StringComparison.Ordinal)));
-        Assert.Single((await jobs.FindRunsAsync(new(), Cancelled)).GetValueOrThrow());
+        Assert.Single((await jobs.FindRunsAsync(new(), TestToken)).GetValueOrThrow());
     }
 }

@@ -42,7 +42,7 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
             client.DefaultRequestHeaders.Add("X-Correlation-ID", "basket-7");
             client.DefaultRequestHeaders.Add("traceparent", $"00-{trace}-{ActivitySpanId.CreateRandom()}-01");
 
-            using HttpResponseMessage response = await client.PostAsync(new Uri("/orders", UriKind.Relative), content: null, App.Cancelled);
+            using HttpResponseMessage response = await client.PostAsync(new Uri("/orders", UriKind.Relative), content: null, App.TestToken);
             response.EnsureSuccessStatusCode();
             await warehouse.UntilAsync("five stops", () => Task.FromResult(_stops.Count >= 5));
 

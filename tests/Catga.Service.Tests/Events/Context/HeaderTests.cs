@@ -50,11 +50,11 @@ public sealed class HeaderTests(Databases databases)
         using HttpClient client = new() { BaseAddress = shop.Address };
         client.DefaultRequestHeaders.Add("x-tenant-id", large);
 
-        using HttpResponseMessage response = await client.GetAsync(new Uri("/", UriKind.Relative), App.Cancelled);
+        using HttpResponseMessage response = await client.GetAsync(new Uri("/", UriKind.Relative), App.TestToken);
         Exception refusal = await Assert.ThrowsAsync<UndeliverableMessageException>(() => ReceiveAsync(shop, new() { ["x-tenant-id"] = large }));
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
-        Assert.Contains("x-tenant-id", await response.Content.ReadAsStringAsync(App.Cancelled));
+        Assert.Contains("x-tenant-id", await response.Content.ReadAsStringAsync(App.TestToken));
         Assert.Contains("limited to 8192 bytes in total", refusal.Message);
     }
 
@@ -87,7 +87,7 @@ public sealed class HeaderTests(Databases databases)
         shop.Get<IMessageReceiver>().ReceiveAsync(
             new() { Id = Guid.NewGuid(), Name = Placed.Name, Payload = Encoding.UTF8.GetBytes("""{"orderId":7}"""), Headers = headers },
             new() { Origin = "a test" },
-            App.Cancelled).AsTask();
+            App.TestToken).AsTask();
 
     private IServiceCollection AddShop(IServiceCollection services) => services.AddContextHeaders("x-tenant-id")
         .AddNotificationHandler<Placed, First<Placed>>().UseShop(databases.Create()).AddMessageReceiver();

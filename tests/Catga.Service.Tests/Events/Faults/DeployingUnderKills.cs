@@ -113,8 +113,8 @@ public sealed class DeployingUnderKills(TestBroker broker, Databases databases)
     private async Task CheckBrokerAsync() => await broker.Address.UseChannelAsync(async channel =>
     {
         await Poll.UntilAsync(
-            "the queue is empty", async () => await channel.MessageCountAsync("Rollout", App.Cancelled) == 0);
-        Assert.Equal(2u, await channel.ConsumerCountAsync("Rollout", App.Cancelled));
-        Assert.Equal(0u, await channel.MessageCountAsync("Rollout.failed", App.Cancelled));
+            "the queue is empty", async () => await channel.MessageCountAsync("Rollout", App.TestToken) == 0);
+        Assert.Equal(2u, await channel.ConsumerCountAsync("Rollout", App.TestToken));
+        Assert.Equal(0u, await channel.MessageCountAsync("Rollout.failed", App.TestToken));
     });
 }

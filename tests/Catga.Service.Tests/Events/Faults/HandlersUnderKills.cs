@@ -25,7 +25,7 @@ public sealed class HandlersUnderKills(TestBroker broker, Databases databases)
     public async Task Each_handler_takes_effect_once(bool hasDatabase, bool hasBroker)
     {
         // One handler's queue has a fixed name, so it is left over from the previous test case.
-        await broker.Address.UseChannelAsync(channel => channel.QueueDeleteAsync("thanks", cancellationToken: App.Cancelled));
+        await broker.Address.UseChannelAsync(channel => channel.QueueDeleteAsync("thanks", cancellationToken: App.TestToken));
         Replica[] replicas = Describe(hasDatabase, hasBroker);
         try
         {

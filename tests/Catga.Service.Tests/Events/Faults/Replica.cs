@@ -48,9 +48,9 @@ internal sealed class Replica(string program, Uri address, string log, string[] 
     }
 
     internal async Task<string> ReadLogAsync() =>
-        File.Exists(log) ? await File.ReadAllTextAsync(log, App.Cancelled) : "";
+        File.Exists(log) ? await File.ReadAllTextAsync(log, App.TestToken) : "";
 
-    internal async Task<T> ReadAsync<T>(string path) => (await Http.GetFromJsonAsync<T>(path, App.Cancelled))!;
+    internal async Task<T> ReadAsync<T>(string path) => (await Http.GetFromJsonAsync<T>(path, App.TestToken))!;
 
     /// <summary>Sends a request.</summary>
     /// <returns>The response body; null if the request did not succeed.</returns>
@@ -59,8 +59,8 @@ internal sealed class Replica(string program, Uri address, string log, string[] 
         try
         {
             using HttpRequestMessage request = new(method, path);
-            using HttpResponseMessage response = await Http.SendAsync(request, App.Cancelled);
-            return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync(App.Cancelled) : null;
+            using HttpResponseMessage response = await Http.SendAsync(request, App.TestToken);
+            return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync(App.TestToken) : null;
         }
         catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })
         {

@@ -20,7 +20,7 @@ public sealed class SignupsExampleTests(Databases databases)
         await worker.KillAsync();
 
         using HttpResponseMessage response =
-            await web.Http.PostAsJsonAsync("/members", new { Email = "ada@example.com" }, App.Cancelled);
+            await web.Http.PostAsJsonAsync("/members", new { Email = "ada@example.com" }, App.TestToken);
         response.EnsureSuccessStatusCode();
         await Poll.UntilAsync("the shared handler has run", async () => (await ReadAsync()).Credits > 0);
         Assert.False((await ReadAsync()).IsWelcomed);

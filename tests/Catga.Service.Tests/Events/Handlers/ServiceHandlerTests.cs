@@ -21,12 +21,12 @@ public sealed class ServiceHandlerTests(Databases databases)
         {
             await broken.EnqueueAsync(new Placed(7));
             dead = await Poll.UntilAsync("a dead letter", async () =>
-                (await broken.Get<IOutboxDeadLetters>().GetDeadAsync(1, App.Cancelled)).SingleOrDefault());
+                (await broken.Get<IOutboxDeadLetters>().GetDeadAsync(1, App.TestToken)).SingleOrDefault());
             Assert.Equal(["First", "Mail", "Second"], broken.Journal.Order(StringComparer.Ordinal));
         }
 
         await using App repaired = await StartAsync(isBroken: false);
-        _ = await repaired.Get<IOutboxDeadLetters>().ReplayAsync(dead.Id, App.Cancelled);
+        _ = await repaired.Get<IOutboxDeadLetters>().ReplayAsync(dead.Id, App.TestToken);
         await repaired.WaitForEmptyOutboxAsync();
 
         Assert.Equal("Second: CatgaException: catga.permanent: Nobody sells this.", dead.LastError);
@@ -79,8 +79,8 @@ public sealed class ServiceHandlerTests(Databases databases)
         await using App shop = await StartOnStoreAsync(services => AddTwo(services).AddMessageBroadcast());
         MessageEnvelope message = shop.Get<MessageWriter>().Write(new Placed(7));
 
-        await shop.Get<IMessageBus>().PublishAsync(message, App.Cancelled);
-        await shop.Get<IMessageBus>().PublishAsync(message, App.Cancelled);
+        await shop.Get<IMessageBus>().PublishAsync(message, App.TestToken);
+        await shop.Get<IMessageBus>().PublishAsync(message, App.TestToken);
 
         Assert.Equal(["First", "Second", "First", "Second"], shop.Journal);
     }

@@ -25,7 +25,7 @@ internal sealed class Carrier(IHost host) : IAsyncDisposable
             });
         });
         IHost host = builder.Build();
-        await host.StartAsync(App.Cancelled);
+        await host.StartAsync(App.TestToken);
         return new(host);
     }
 

@@ -18,7 +18,7 @@ public sealed class MassTransitTests(TestBroker broker)
         await using App shop = await new App().StartAsync(services =>
             AddBroker(services).AddNotificationHandler<ParcelWeighed, First<ParcelWeighed>>());
 
-        await carrier.Bus.Publish(new ParcelWeighed(7), App.Cancelled);
+        await carrier.Bus.Publish(new ParcelWeighed(7), App.TestToken);
 
         await shop.WaitForJournalAsync(1);
     }
@@ -35,7 +35,7 @@ public sealed class MassTransitTests(TestBroker broker)
         await using App shop = await new App { Script = _ => throw new TimeoutException("Nobody answers.") }
             .StartAsync(services => AddBroker(services).AddNotificationHandler<ParcelLost, First<ParcelLost>>());
 
-        await carrier.Bus.Publish(new ParcelLost(7), App.Cancelled);
+        await carrier.Bus.Publish(new ParcelLost(7), App.TestToken);
         await shop.UntilAsync("both consumers", () => Task.FromResult(_received.Count >= 2));
 
         Assert.Equal(["any System.TimeoutException", "parcel 7 Nobody answers."], _received.Order(StringComparer.Ordinal));
@@ -70,7 +70,7 @@ public sealed class MassTransitTests(TestBroker broker)
                 })
                 .AddNotificationHandler<ParcelRouted, First<ParcelRouted>>());
 
-        await carrier.Bus.Publish(new ParcelRouted(1, "fr"), App.Cancelled);
+        await carrier.Bus.Publish(new ParcelRouted(1, "fr"), App.TestToken);
         await shop.PublishAsync(new ParcelRouted(2, "de"));
         await shop.UntilAsync("both messages", () => Task.FromResult(_received.Count >= 2));
 

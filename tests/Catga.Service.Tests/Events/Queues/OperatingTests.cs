@@ -24,7 +24,7 @@ public sealed class OperatingTests(TestBroker broker)
         }
 
         await using App after = await StartAsync<InOwnQueue>(new() { Name = name });
-        _ = await after.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: App.Cancelled);
+        _ = await after.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: App.TestToken);
         await after.WaitForJournalAsync(2);
 
         // Both handlers share the script, so they have failed as one delivery.
@@ -44,8 +44,8 @@ public sealed class OperatingTests(TestBroker broker)
         await WaitForFailuresAsync(shop, 3);
 
         Assert.Equal(3, shop.Journal.Count(entry => entry == nameof(InServiceQueue)));
-        Assert.Equal(3, (await failures.GetFailedAsync(10, App.Cancelled)).Count);
-        Assert.Equal(3, await failures.SendAgainAsync(cancellationToken: App.Cancelled));
+        Assert.Equal(3, (await failures.GetFailedAsync(10, App.TestToken)).Count);
+        Assert.Equal(3, await failures.SendAgainAsync(cancellationToken: App.TestToken));
     }
 
     [Fact]
@@ -56,8 +56,8 @@ public sealed class OperatingTests(TestBroker broker)
             .AddSingleton<TimeProvider>(clock).AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>());
         await broker.Address.UseChannelAsync(async channel =>
         {
-            await channel.ExchangeDeleteAsync(shop.Name, cancellationToken: App.Cancelled);
-            await channel.ExchangeDeclareAsync(shop.Name, ExchangeType.Topic, durable: true, cancellationToken: App.Cancelled);
+            await channel.ExchangeDeleteAsync(shop.Name, cancellationToken: App.TestToken);
+            await channel.ExchangeDeclareAsync(shop.Name, ExchangeType.Topic, durable: true, cancellationToken: App.TestToken);
         });
 
         clock.Advance(TimeSpan.FromSeconds(30));
@@ -80,7 +80,7 @@ public sealed class OperatingTests(TestBroker broker)
         await shop.WaitForJournalAsync(1);
 
         Task stopping = shop.Services.GetServices<IHostedService>()
-            .Single(service => service.GetType().Assembly == typeof(RabbitMqOptions).Assembly).StopAsync(App.Cancelled);
+            .Single(service => service.GetType().Assembly == typeof(RabbitMqOptions).Assembly).StopAsync(App.TestToken);
         mayEnd.SetResult();
         await stopping;
         await shop.UntilAsync("the second message returns", async () => await broker.Address.CountAsync(shop.Name) > 0);
@@ -106,7 +106,7 @@ public sealed class OperatingTests(TestBroker broker)
     }
 
     private static Task WaitForFailuresAsync(App shop, int count) =>
-        shop.UntilAsync("the failures", async () => await shop.Get<IFailedDeliveries>().CountAsync(App.Cancelled) == count);
+        shop.UntilAsync("the failures", async () => await shop.Get<IFailedDeliveries>().CountAsync(App.TestToken) == count);
 
     private Task<App> StartAsync<THandler>(App app)
         where THandler : Scripted<Placed> => app.StartAsync(services => services

@@ -23,7 +23,7 @@ public sealed class OwnBrokerTests(OwnBroker broker) : IClassFixture<OwnBroker>
         await broker.Address.UseChannelAsync(channel => Task.WhenAll(Enumerable.Range(0, Messages).Select(order =>
             channel.BasicPublishAsync(
                 name, Placed.Name, mandatory: true, new global::RabbitMQ.Client.BasicProperties { MessageId = $"{order}" },
-                """{"orderId":7}"""u8.ToArray(), App.Cancelled).AsTask())));
+                """{"orderId":7}"""u8.ToArray(), App.TestToken).AsTask())));
         await broker.Server.ControlAsync("set_vm_memory_high_watermark", "0");
         try
         {
@@ -55,7 +55,7 @@ public sealed class OwnBrokerTests(OwnBroker broker) : IClassFixture<OwnBroker>
         {
             await shop.EnqueueAsync(new Placed(7));
             await Poll.UntilAsync("the broker blocks the service", async () =>
-                (await shop.Get<HealthCheckService>().CheckHealthAsync(App.Cancelled)).Entries["rabbitmq"].Status
+                (await shop.Get<HealthCheckService>().CheckHealthAsync(App.TestToken)).Entries["rabbitmq"].Status
                     == HealthStatus.Unhealthy);
             long start = Stopwatch.GetTimestamp();
 

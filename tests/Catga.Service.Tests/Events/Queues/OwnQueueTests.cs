@@ -30,16 +30,16 @@ public sealed class OwnQueueTests(TestBroker broker)
         IFailedDeliveries failures = shop.Get<IFailedDeliveries>();
 
         await shop.PublishAsync(new Placed(7));
-        await shop.UntilAsync("two failures", async () => await failures.CountAsync(App.Cancelled) == 2);
+        await shop.UntilAsync("two failures", async () => await failures.CountAsync(App.TestToken) == 2);
         Assert.Equal(["First", "Letter", "Mail", "Mail"], shop.Journal.Order(StringComparer.Ordinal));
-        IReadOnlyList<FailedDelivery> failed = await failures.GetFailedAsync(10, App.Cancelled);
+        IReadOnlyList<FailedDelivery> failed = await failures.GetFailedAsync(10, App.TestToken);
         Volatile.Write(ref isBroken, false);
-        _ = (await failures.DiscardAsync(failed.Single(each => each.Queue == "mails").FailureId, App.Cancelled)).GetValueOrThrow();
-        _ = (await failures.SendAgainAsync(failed[0].Id, App.Cancelled)).GetValueOrThrow();
+        _ = (await failures.DiscardAsync(failed.Single(each => each.Queue == "mails").FailureId, App.TestToken)).GetValueOrThrow();
+        _ = (await failures.SendAgainAsync(failed[0].Id, App.TestToken)).GetValueOrThrow();
         await shop.WaitForJournalAsync(5);
 
         Assert.Equal("Letter", shop.Journal.Last());
-        Assert.Equal(0, await failures.CountAsync(App.Cancelled));
+        Assert.Equal(0, await failures.CountAsync(App.TestToken));
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class OwnQueueTests(TestBroker broker)
             .StartAsync(services => services.AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>());
 
         await shop.PublishAsync(new Placed(7));
-        await shop.UntilAsync("the failure", async () => await shop.Get<IFailedDeliveries>().CountAsync(App.Cancelled) == 1);
+        await shop.UntilAsync("the failure", async () => await shop.Get<IFailedDeliveries>().CountAsync(App.TestToken) == 1);
 
         Assert.Equal(["First"], shop.Journal);
     }

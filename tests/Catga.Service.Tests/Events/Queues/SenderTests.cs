@@ -102,7 +102,7 @@ public sealed class SenderTests(TestBroker broker)
             [Headers.XMessageTTL] = 1, [Headers.XDeadLetterExchange] = shop.Name, [Headers.XDeadLetterRoutingKey] = Placed.Name,
         };
         await broker.Address.UseChannelAsync(channel => channel.QueueDeclareAsync(
-            $"{shop.Name}-later", durable: true, exclusive: false, autoDelete: false, delay, cancellationToken: App.Cancelled));
+            $"{shop.Name}-later", durable: true, exclusive: false, autoDelete: false, delay, cancellationToken: App.TestToken));
 
         await broker.Address.SendAsync(exchange: "", $"{shop.Name}-later", Order);
 

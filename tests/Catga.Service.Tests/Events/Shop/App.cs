@@ -14,7 +14,7 @@ internal sealed class App : IAsyncDisposable
     private readonly LogLines _log = new();
     private WebApplication? _host;
 
-    internal static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+    internal static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     /// <summary>The name of the queue, and by default of the exchange.</summary>
     internal string Name { get; init; } = $"shop-{Guid.NewGuid():N}";
@@ -46,14 +46,14 @@ internal sealed class App : IAsyncDisposable
         register(builder.Services.AddSingleton(this));
         _host = builder.Build();
         await using (AsyncServiceScope scope = Services.CreateAsyncScope())
-            await (scope.ServiceProvider.GetService<ShopContext>()?.Database.EnsureCreatedAsync(Cancelled) ?? Task.CompletedTask);
+            await (scope.ServiceProvider.GetService<ShopContext>()?.Database.EnsureCreatedAsync(TestToken) ?? Task.CompletedTask);
 
         Map?.Invoke(_host);
-        await _host.StartAsync(Cancelled);
+        await _host.StartAsync(TestToken);
         if (waitsForBroker && Services.GetService<IFailedDeliveries>() is not null)
         {
             await UntilAsync("the connection to the broker", async () =>
-                (await Get<HealthCheckService>().CheckHealthAsync(each => each.Name == "rabbitmq", Cancelled)).Status
+                (await Get<HealthCheckService>().CheckHealthAsync(each => each.Name == "rabbitmq", TestToken)).Status
                     == HealthStatus.Healthy);
         }
 
@@ -71,20 +71,20 @@ internal sealed class App : IAsyncDisposable
 
     /// <summary>Stores an event in the outbox.</summary>
     internal async Task EnqueueAsync(INotification message) =>
-        (await Get<IOutboxStore>().AppendAsync([new(Get<MessageWriter>().Write(message))], Cancelled)).GetValueOrThrow();
+        (await Get<IOutboxStore>().AppendAsync([new(Get<MessageWriter>().Write(message))], TestToken)).GetValueOrThrow();
 
     /// <summary>Publishes an event directly to the bus.</summary>
     internal Task PublishAsync(INotification message, string? key = null) =>
-        Get<IMessageBus>().PublishAsync(Get<MessageWriter>().Write(message, key), Cancelled).AsTask();
+        Get<IMessageBus>().PublishAsync(Get<MessageWriter>().Write(message, key), TestToken).AsTask();
 
     internal Task<string[]> ReadNotesAsync() => InScopeAsync(services => services.GetRequiredService<ShopContext>()
-        .Set<Note>().Select(note => note.Text).OrderBy(text => text).ToArrayAsync(Cancelled));
+        .Set<Note>().Select(note => note.Text).OrderBy(text => text).ToArrayAsync(TestToken));
 
     internal Task WaitForJournalAsync(int entries) =>
         UntilAsync($"{entries} entries in the journal", () => Task.FromResult(Journal.Count >= entries));
 
     internal Task WaitForEmptyOutboxAsync() => UntilAsync("an empty outbox", async () =>
-        (await Get<IOutboxOperations>().GetStatusAsync(Cancelled)) is { Pending: 0 });
+        (await Get<IOutboxOperations>().GetStatusAsync(TestToken)) is { Pending: 0 });
 
     /// <summary>Waits for a condition. On a timeout, the exception contains the journal and the log.</summary>
     internal Task UntilAsync(string what, Func<Task<bool>> condition) =>

@@ -26,9 +26,9 @@ internal static class SingleCalls
 
     internal static async Task UseChannelAsync(this Uri broker, Func<IChannel, Task> use)
     {
-        await using IConnection connection = await new ConnectionFactory { Uri = broker }.CreateConnectionAsync(App.Cancelled);
+        await using IConnection connection = await new ConnectionFactory { Uri = broker }.CreateConnectionAsync(App.TestToken);
         await using IChannel channel = await connection.CreateChannelAsync(
-            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), App.Cancelled);
+            new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true), App.TestToken);
         await use(channel);
     }
 
@@ -38,14 +38,14 @@ internal static class SingleCalls
         BasicProperties properties = new() { MessageId = $"{Guid.NewGuid()}" };
         change?.Invoke(properties);
         return broker.UseChannelAsync(channel => channel.BasicPublishAsync(
-            exchange, routingKey, mandatory: true, properties, Encoding.UTF8.GetBytes(content), App.Cancelled).AsTask());
+            exchange, routingKey, mandatory: true, properties, Encoding.UTF8.GetBytes(content), App.TestToken).AsTask());
     }
 
     /// <summary>Counts the messages in a queue that have not been delivered to a consumer.</summary>
     internal static async Task<uint> CountAsync(this Uri broker, string queue)
     {
         uint count = 0;
-        await broker.UseChannelAsync(async channel => count = await channel.MessageCountAsync(queue, App.Cancelled));
+        await broker.UseChannelAsync(async channel => count = await channel.MessageCountAsync(queue, App.TestToken));
         return count;
     }
 
@@ -55,5 +55,5 @@ internal static class SingleCalls
         app.Get<IMessageReceiver>().ReceiveAsync(
             new() { Id = id ?? Guid.NewGuid(), Name = name, Payload = Encoding.UTF8.GetBytes(content) },
             new() { Origin = "a test", FailedAttempts = failedAttempts },
-            App.Cancelled).AsTask();
+            App.TestToken).AsTask();
 }

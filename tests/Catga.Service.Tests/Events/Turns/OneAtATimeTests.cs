@@ -38,7 +38,7 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
             await PublishAsync(one, new OrderAccepted(id, TimeProvider.System.GetUtcNow()), new StockReserved(id));
             await Task.WhenAll(
                 PublishAsync(one, new PaymentReceived(id)),
-                other.InScopeAsync(async scope => (await scope.GetRequiredService<ISender>().SendAsync(new EndWaiting(id), App.Cancelled)).GetValueOrThrow()));
+                other.InScopeAsync(async scope => (await scope.GetRequiredService<ISender>().SendAsync(new EndWaiting(id), App.TestToken)).GetValueOrThrow()));
         });
         await WaitForDecisionsAsync(one, orders[2], isLate: true);
 
@@ -46,7 +46,7 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
         Guid moved = Guid.NewGuid();
         await PublishAsync(one, new OrderAccepted(moved, later), new StockReserved(moved));
         await one.UntilAsync("the first deadline", () => one.InScopeAsync(scope =>
-            scope.GetRequiredService<CheckoutContext>().Checkouts.AnyAsync(each => each.Id == moved && each.PayBefore != null, App.Cancelled)));
+            scope.GetRequiredService<CheckoutContext>().Checkouts.AnyAsync(each => each.Id == moved && each.PayBefore != null, App.TestToken)));
         await PublishAsync(other, new OrderAccepted(moved, TimeProvider.System.GetUtcNow()));
         await one.UntilAsync("the cancellation", async () => (await ReadOutcomesAsync(one)).ContainsKey(moved));
         await PublishAsync(one, new PaymentReceived(moved));
@@ -57,7 +57,7 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
         Assert.All(orders[2], id => Assert.Matches("^(ship|cancel refund)$", decisions[id]));
         Assert.Equal("cancel refund", decisions[moved]);
         Assert.Empty((await one.InScopeAsync(scope => scope.GetRequiredService<IJobScheduler>()
-            .FindRunsAsync(new() { State = JobRunState.Waiting }, App.Cancelled).AsTask())).GetValueOrThrow());
+            .FindRunsAsync(new() { State = JobRunState.Waiting }, App.TestToken).AsTask())).GetValueOrThrow());
         Assert.DoesNotContain("has failed", one.Log + other.Log);
         TestContext.Current.SendDiagnosticMessage(
             "{0} of {1} orders at their timeout were shipped", orders[2].Count(id => decisions[id] == "ship"), Orders);
@@ -79,9 +79,9 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
             IMediator mediator = scope.GetRequiredService<IMediator>();
             await (origin switch
             {
-                0 => mediator.SendAsync(new Count(7.0m), App.Cancelled).AsTask(),
+                0 => mediator.SendAsync(new Count(7.0m), App.TestToken).AsTask(),
                 1 => app.ReceiveAsync(Placed.Name, """{"orderId":7}"""),
-                _ => mediator.PublishAsync(new Placed(7), App.Cancelled).AsTask(),
+                _ => mediator.PublishAsync(new Placed(7), App.TestToken).AsTask(),
             });
             return true;
         });
@@ -91,16 +91,16 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
         Task.WhenAll(messages.Select(message => app.PublishAsync(message)));
 
     private static Task<Dictionary<Guid, string>> ReadOutcomesAsync(App app) =>
-        app.InScopeAsync(scope => scope.GetRequiredService<CheckoutContext>().ReadOutcomesAsync(App.Cancelled));
+        app.InScopeAsync(scope => scope.GetRequiredService<CheckoutContext>().ReadOutcomesAsync(App.TestToken));
 
     private static Task WaitForDecisionsAsync(App app, Guid[] orders, bool isLate) => app.UntilAsync(
         "all decisions",
         () => app.InScopeAsync(async scope =>
         {
             CheckoutContext shop = scope.GetRequiredService<CheckoutContext>();
-            Checkout[] all = await shop.Checkouts.ToArrayAsync(App.Cancelled);
+            Checkout[] all = await shop.Checkouts.ToArrayAsync(App.TestToken);
             return all.Count(each => orders.Contains(each.Id) && each is { PayBefore: not null, IsPaid: true, IsReserved: true, Deadline: null } && each.IsLate == isLate) == orders.Length
-                && await shop.Outcomes.CountAsync(App.Cancelled) >= all.Sum(each => each.Decision == "refund" ? 2 : 1);
+                && await shop.Outcomes.CountAsync(App.TestToken) >= all.Sum(each => each.Decision == "refund" ? 2 : 1);
         }));
 
     private static Task<App> StartCountingAsync(Action<DbContextOptionsBuilder> database) => new App().StartAsync(services => services
