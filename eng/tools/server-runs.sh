@@ -1,14 +1,14 @@
 # The part of eng/faults that runs the contracts on newer servers than Debian's, and on SQL Server.
-# ServerRunTests reads the filters in this file, and compares them with the test classes.
+# ServerRunFilterTests reads the filters in this file, and compares them with the test classes.
 
 # Runs the contracts of the dialect, the stores, the queues and the leases: PHASE KIND [OPTIONS FOR THE FIRST PROJECT]
 run_contracts() {
     local phase=$1 kind=$2
     shift 2
     run_project "$phase" Catga.EntityFrameworkCore.Tests -class "*.${kind}InboxTests" -class "*.${kind}OutboxTests" \
-        -class "*.${kind}JobTests" -class "*.${kind}TransactionTests" -class '*.DialectContract' \
+        -class "*.${kind}JobTests" -class "*.${kind}TransactionTests" -class '*.DialectTests' \
         -class '*.FenceBatchTests' "$@"
-    run_project "$phase" Catga.Jobs.Tests -class "*.QueuesOn$kind"
+    run_project "$phase" Catga.Jobs.Tests -class "*.${kind}QueueTests"
     run_project "$phase" Catga.Cluster.Database.Tests -parallel none -class "*.${kind}LeaseTests" \
         -class "*.${kind}EngineTests"
 }
@@ -41,28 +41,31 @@ run_on_server() {
             echo "Contracts on MySQL $("$programs/mysqld" --version | sed -E 's/.* Ver ([^ ]+).*/\1/'):"
             CATGA_MYSQL=$programs run_contracts mysql MariaDb -class '*.OpenTransactionTests'
             echo "The same with Oracle's provider:"
-            CATGA_MYSQL=$programs CATGA_MYSQL_PROVIDER=oracle run_contracts oracle MariaDb -class '*.ConventionTests' \
-                -class '*.OpenTransactionTests'
+            CATGA_MYSQL=$programs CATGA_MYSQL_PROVIDER=oracle run_contracts oracle MariaDb \
+                -class '*.ModelConventionTests' -class '*.OpenTransactionTests'
             ;;
         rabbitmq)
             echo "Contracts on RabbitMQ 4:"
             CATGA_RABBITMQ_SERVER=$programs/rabbitmq-server run_project rabbitmq Catga.RabbitMQ.Tests -explicit on \
-                -class '*.SendingTests' -class '*.ReceivingTests' -class '*.OrderTests' -class '*.FailedMessagesTests' \
-                -class '*.DeliveryLimitTests' -class '*.ReleasedQueuesTests' -class '*.MessagesThatCrash'
+                -class '*.SendingTests' -class '*.ReceivingTests' -class '*.MessageOrderTests' \
+                -class '*.FailedMessagesTests' -class '*.DeliveryLimitTests' -class '*.ReleasedQueuesTests' \
+                -class '*.PoisonMessageCrashTests'
             ;;
         sqlserver)
             echo "Contracts on SQL Server:"
             # Each test creates a database, which can fail while another one is being created.
             run_project sqlserver Catga.EntityFrameworkCore.Tests -parallel none -class '*SqlServer*' \
-                -class '*.DialectContract' -class '*.DifficultTextTests' -class '*.DomainEventTests' \
-                -class '*.ForwardedCommandTests' -class '*.IsolationLevelTests' -class '*.KeyOrderTests' \
+                -class '*.DialectTests' -class '*.SpecialCharacterTests' -class '*.DomainEventTests' \
+                -class '*.ForwardedCommandTests' -class '*.IsolationLevelTests' -class '*.MessageOrderTests' \
                 -class '*.ReceivedCommandTests' -class '*.RelayTests' -class '*.SavingTests' -class '*.FenceBatchTests'
             run_project sqlserver Catga.Jobs.Tests -parallel none -class '*SqlServer*' \
-                -class '*.ConcurrentCallTests' -class '*.FairRelayTests' -class '*.OwnTransactionTests' \
+                -class '*.ConcurrentEnqueueTests' -class '*.FairRelayTests' -class '*.ApplicationTransactionTests' \
                 -class '*.PausedQueueTests' -class '*.WorkerTests'
             run_project sqlserver Catga.Cluster.Database.Tests -parallel none -class '*SqlServer*' \
-                -class '*.ChangedFences' -class '*.FencedKeys' -class '*.FencedLeaderWork' -class '*.Problems' \
-                -class '*.StaleLeaders' -class '*.WakingTheLeader' -class '*.CanceledStatements' -class '*.ServerSettings'
+                -class '*.ModifiedFencingTokenRowTests' -class '*.KeyedTaskFencingTests' -class '*.LeaderFencingTests' \
+                -class '*.DatabaseErrorReportingTests' -class '*.StaleLeaderTests' \
+                -class '*.OutboxLeaderNotificationTests' -class '*.CanceledStatementTests' \
+                -class '*.DatabaseServerSettingsTests'
             ;;
     esac
 }

@@ -291,4 +291,4 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         (await Jobs.ReadJobsAsync(cancellationToken: TestToken)).Value.Single(job => job.Name == name);
 }
 
-public sealed class SchedulerOfVersion2() : SchedulerContract(defaults: 2);
+public sealed class Version2SchedulerTests() : SchedulerContract(defaults: 2);

@@ -96,11 +96,11 @@ public abstract class ShopContract(Func<Task<WebApplication>> create) : IAsyncLi
     private sealed record PlacedOrder(int Id, string Customer, decimal Total);
 }
 
-public sealed class BeforeTheMigration() : ShopContract(() => Task.FromResult(MediatRShop.ShopApplication.Create()));
+public sealed class MediatRShopTests() : ShopContract(() => Task.FromResult(MediatRShop.ShopApplication.Create()));
 
-public sealed class AfterTheMigration() : ShopContract(() => Task.FromResult(MigratedShop.ShopApplication.Create()));
+public sealed class ManuallyMigratedShopTests() : ShopContract(() => Task.FromResult(MigratedShop.ShopApplication.Create()));
 
-public sealed class AfterTheCodeFixes() : ShopContract(async () =>
+public sealed class CodeFixMigratedShopTests() : ShopContract(async () =>
     (WebApplication)(await Moved.Value).GetType("MediatRShop.ShopApplication")!.GetMethod("Create")!.Invoke(obj: null, [])!)
 {
     private static readonly Lazy<Task<Assembly>> Moved =

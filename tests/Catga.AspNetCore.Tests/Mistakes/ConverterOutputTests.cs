@@ -21,7 +21,7 @@ public sealed class ConverterOutputTests(ConverterOutputTests.Endpoints endpoint
     public async Task An_error_contains_no_text_from_a_converter_of_the_application(string body, string cause)
     {
         foreach (string path in new[] { "/documents", "/documents/7", "/custom" })
-            Assert.Equal($"400 {cause}", TypicalMistakeTests.CauseOf(await endpoints.Server.SendAsync("POST", path, body)));
+            Assert.Equal($"400 {cause}", CommonRequestErrorTests.CauseOf(await endpoints.Server.SendAsync("POST", path, body)));
     }
 
     public sealed class Endpoints : IAsyncLifetime

@@ -18,7 +18,7 @@ public sealed class SqlServerLeaseSessionTests(TestServers servers)
     public async Task A_session_that_was_serializable_reads_the_leases_without_waiting_for_a_writer()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.SqlServer);
-        await using ServiceProvider services = StaleLeaders.Build(DatabaseKind.SqlServer, connection);
+        await using ServiceProvider services = StaleLeaderTests.Build(DatabaseKind.SqlServer, connection);
         await using NoteContext writer = NoteContext.Open(DatabaseKind.SqlServer, connection);
         await writer.Database.OpenConnectionAsync(TestToken);
         await using (NoteContext earlier = NoteContext.Open(DatabaseKind.SqlServer, connection))

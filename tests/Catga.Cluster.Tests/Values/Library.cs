@@ -19,7 +19,7 @@ internal interface IMessageOfBoth<TResponse> : ICommand<TResponse>, Other.IReque
 /// <summary>Runs one test with the same message and handler in both libraries.</summary>
 /// <remarks>
 /// Mediator's generator supports neither generic messages nor different handlers for each node, so a fake takes the place
-/// of its dispatch. <c>ThreeNodesTests</c> runs the generated one.
+/// of its dispatch. <c>MediatorPackageClusterTests</c> runs the generated one.
 /// </remarks>
 internal static class LibraryExtensions
 {

@@ -29,7 +29,7 @@ public sealed class Servers : IAsyncDisposable
         return _folders[^1];
     }
 
-    // NextVersionTests runs a copy of the tests on a later version.
+    // NextDotNetVersionTests runs a copy of the tests on a later version.
     private static void RequireProviders() => Assert.SkipUnless(
         typeof(DbContext).Assembly.GetName().Version!.Major == 10, "Only the provider for SQLite is installed.");
 

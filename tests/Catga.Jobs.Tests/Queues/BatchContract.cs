@@ -49,8 +49,8 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
             call.Error = id == undone ? CatgaError.Invalid("No.") : null;
         };
 
-        Assert.False((await ManyCommandsContract.SendAsync(site, new Book($"{undone}"))).IsSuccess);
-        Assert.True((await ManyCommandsContract.SendAsync(site, new Book($"{outer}"))).IsSuccess);
+        Assert.False((await EnqueueManyContract.SendAsync(site, new Book($"{undone}"))).IsSuccess);
+        Assert.True((await EnqueueManyContract.SendAsync(site, new Book($"{outer}"))).IsSuccess);
 
         Assert.Empty(await site.RunUntilIdleAsync());
         Assert.Equal([(inner, 0), (outer, 1)], Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).OrderBy(each => each.Succeeded));
@@ -103,7 +103,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         {
             "batch" => (await site.Jobs.StopBatchAsync(stopped, Token)).Error,
             "run" => (await site.Jobs.StopRunAsync(stopped, Token)).Error,
-            "handler" => (await ManyCommandsContract.SendAsync(site, new Book("stop"))).Error,
+            "handler" => (await EnqueueManyContract.SendAsync(site, new Book("stop"))).Error,
             _ => (await site.Jobs.StopRunsAsync(new() { Text = "wrong" }, Token)).Error,
         });
         await WaitForReportAsync(site);
@@ -250,15 +250,15 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
 }
 
 [Trait("Suite", "Full")]
-public sealed class BatchesOnPostgres(TestServers servers) : BatchContract(servers, StoreKind.Postgres);
+public sealed class PostgresBatchTests(TestServers servers) : BatchContract(servers, StoreKind.Postgres);
 
 [Trait("Suite", "Full")]
-public sealed class BatchesOnSqlite(TestServers servers) : BatchContract(servers, StoreKind.Sqlite);
+public sealed class SqliteBatchTests(TestServers servers) : BatchContract(servers, StoreKind.Sqlite);
 
 [Trait("Suite", "Full")]
-public sealed class BatchesOnMariaDb(TestServers servers) : BatchContract(servers, StoreKind.MariaDb);
+public sealed class MariaDbBatchTests(TestServers servers) : BatchContract(servers, StoreKind.MariaDb);
 
-public sealed class BatchesOnTheReplicatedStore(TestServers servers) : BatchContract(servers, StoreKind.Replicated)
+public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContract(servers, StoreKind.Replicated)
 {
     [Fact]
     public async Task A_batch_whose_compressed_items_exceed_a_transaction_stores_nothing()
@@ -317,7 +317,7 @@ public sealed class BatchesOnTheReplicatedStore(TestServers servers) : BatchCont
             await report(call);
         };
 
-        (await ManyCommandsContract.SendAsync(site, new Book("start"))).GetValueOrThrow();
+        (await EnqueueManyContract.SendAsync(site, new Book("start"))).GetValueOrThrow();
 
         await site.WakeUntilAsync("all events", () => Task.FromResult(!Reports.IsEmpty && stops.Count >= 300));
         Assert.Equal(300, Assert.Single(Reports).Batch.Stopped);

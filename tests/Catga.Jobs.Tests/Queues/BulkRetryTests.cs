@@ -47,7 +47,7 @@ public sealed class BulkRetryTests(TestServers servers)
         site.Act = async call => Assert.Equal(
             count, (await call.Services.GetRequiredService<IJobScheduler>().RetryRunsAsync(new(), TestToken)).GetValueOrThrow());
 
-        (await ManyCommandsContract.SendAsync(site, isInTransaction ? new Book("retry") : new Mail("retry"))).GetValueOrThrow();
+        (await EnqueueManyContract.SendAsync(site, isInTransaction ? new Book("retry") : new Mail("retry"))).GetValueOrThrow();
 
         IReadOnlyList<JobRun> waiting = await site.FindAsync(new RunSearch { State = JobRunState.Waiting, Max = count });
         Assert.Equal(failed.Select(run => run.Id), waiting.Select(run => run.Id));

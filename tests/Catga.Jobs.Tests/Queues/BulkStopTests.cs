@@ -73,7 +73,7 @@ public sealed class BulkStopTests(TestServers servers)
             (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         site.Act = static call => call.Services.GetRequiredService<IJobScheduler>().StopRunsAsync(Mails).AsTask();
 
-        Assert.True((await ManyCommandsContract.SendAsync(site, new Book("stop"))).IsSuccess);
+        Assert.True((await EnqueueManyContract.SendAsync(site, new Book("stop"))).IsSuccess);
 
         Assert.Equal(201, await CountAsync(site, JobRunState.Cancelled));
         Assert.Equal(!isPaused, site.Log.Contains("CATGA7616", StringComparison.Ordinal));
@@ -90,7 +90,7 @@ public sealed class BulkStopTests(TestServers servers)
             (await call.Services.GetRequiredService<IJobScheduler>().StopRunsAsync(Mails)).GetValueOrThrow();
             await site.Gate.Task.WaitAsync(call.Cancelled);
         };
-        Task<CatgaResult<Unit>> stop = ManyCommandsContract.SendAsync(site, new Book("stop"));
+        Task<CatgaResult<Unit>> stop = EnqueueManyContract.SendAsync(site, new Book("stop"));
         await site.WaitForCallsAsync(1);
 
         (await site.Jobs.PauseQueueAsync(BackgroundAttribute.DefaultQueue, Token)).GetValueOrThrow();

@@ -18,7 +18,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     {
         await using Site site = await StartAsync(store, static services => services.AddRequestHandler<Settle, Unit, SettleHandler>());
 
-        (await ManyCommandsContract.SendAsync(site, new Settle(Guid.NewGuid(), "new id"))).GetValueOrThrow();
+        (await EnqueueManyContract.SendAsync(site, new Settle(Guid.NewGuid(), "new id"))).GetValueOrThrow();
         await site.RunUntilIdleAsync();
         Assert.Equal(["ready"], await site.ReadEffectsAsync());
         Assert.DoesNotContain("CATGA7611", site.Log, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class DroppedWorkTests(TestServers servers)
             .AddRequestHandler<Settle, Unit, SettleHandler>().Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7611")));
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => ManyCommandsContract.SendAsync(site, new Settle(Guid.NewGuid(), "timer")));
+            () => EnqueueManyContract.SendAsync(site, new Settle(Guid.NewGuid(), "timer")));
 
         Assert.StartsWith("CATGA7611", refusal.Message, StringComparison.Ordinal);
         Assert.Empty(await site.FindAsync(new RunSearch()));
@@ -118,10 +118,10 @@ public sealed class DroppedWorkTests(TestServers servers)
                     call.Services.GetRequiredService<IOutbox>().Enqueue(new Notice(step), key: step);
             }
         };
-        (await ManyCommandsContract.SendAsync(site, new Book(">ann >ann ann ann >bob"))).GetValueOrThrow();
+        (await EnqueueManyContract.SendAsync(site, new Book(">ann >ann ann ann >bob"))).GetValueOrThrow();
         Assert.DoesNotContain("CATGA7215", site.Log, StringComparison.Ordinal);
 
-        (await ManyCommandsContract.SendAsync(site, new Book(">bob ann >>ann"))).GetValueOrThrow();
+        (await EnqueueManyContract.SendAsync(site, new Book(">bob ann >>ann"))).GetValueOrThrow();
 
         Assert.Contains("CATGA7215", site.Log, StringComparison.Ordinal);
     }
@@ -139,7 +139,7 @@ public sealed class DroppedWorkTests(TestServers servers)
             _ => services.AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>)).AddPipelineBehavior<Book, Unit, AccessCheck<Book, Unit>>(),
         });
 
-        Assert.Equal(warns, (await ManyCommandsContract.SendAsync(site, new Book("secret"))).IsSuccess);
+        Assert.Equal(warns, (await EnqueueManyContract.SendAsync(site, new Book("secret"))).IsSuccess);
         Assert.Equal(warns, site.Log.Contains("CATGA7116", StringComparison.Ordinal));
     }
 

@@ -167,10 +167,10 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
         : Compensation<Alert>(events, effects, tenant);
 }
 
-public sealed class FailureEventsOnTheReplicatedStore(TestServers servers) : FailureEventContract(servers, StoreKind.Replicated);
+public sealed class ReplicatedStoreFailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.Replicated);
 
 [Trait("Suite", "Full")]
-public sealed class FailureEventsOnPostgres(TestServers servers) : FailureEventContract(servers, StoreKind.Postgres)
+public sealed class PostgresFailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.Postgres)
 {
     [Fact]
     public async Task The_event_waits_for_a_handler_whose_process_is_down()
@@ -202,7 +202,7 @@ public sealed class FailureEventsOnPostgres(TestServers servers) : FailureEventC
 }
 
 [Trait("Suite", "Full")]
-public sealed class FailureEventsOnMariaDb(TestServers servers) : FailureEventContract(servers, StoreKind.MariaDb);
+public sealed class MariaDbFailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.MariaDb);
 
 [Trait("Suite", "Full")]
-public sealed class OlderFailureEventsOnSqlite(TestServers servers) : FailureEventContract(servers, StoreKind.Sqlite, defaults: 1);
+public sealed class SqliteVersion1FailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.Sqlite, defaults: 1);

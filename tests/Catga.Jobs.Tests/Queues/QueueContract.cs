@@ -264,22 +264,22 @@ public abstract class QueueContract(TestServers servers, StoreKind store, int de
         site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(command, TestToken).AsTask());
 }
 
-public sealed class QueuesOnSqlite(TestServers servers) : QueueContract(servers, StoreKind.Sqlite);
+public sealed class SqliteQueueTests(TestServers servers) : QueueContract(servers, StoreKind.Sqlite);
 
 [Trait("Suite", "Full")]
-public sealed class QueuesOnPostgres(TestServers servers) : QueueContract(servers, StoreKind.Postgres);
+public sealed class PostgresQueueTests(TestServers servers) : QueueContract(servers, StoreKind.Postgres);
 
 [Trait("Suite", "Full")]
-public sealed class QueuesOnMariaDb(TestServers servers) : QueueContract(servers, StoreKind.MariaDb);
+public sealed class MariaDbQueueTests(TestServers servers) : QueueContract(servers, StoreKind.MariaDb);
 
 [Trait("Suite", "Full")]
-public sealed class QueuesOnSqlServer(TestServers servers) : QueueContract(servers, StoreKind.SqlServer);
+public sealed class SqlServerQueueTests(TestServers servers) : QueueContract(servers, StoreKind.SqlServer);
 
 [Trait("Suite", "Full")]
-public sealed class QueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated);
+public sealed class ReplicatedStoreQueueTests(TestServers servers) : QueueContract(servers, StoreKind.Replicated);
 
 [Trait("Suite", "Full")]
-public sealed class OlderQueuesOnPostgres(TestServers servers) : QueueContract(servers, StoreKind.Postgres, defaults: 1);
+public sealed class PostgresVersion1QueueTests(TestServers servers) : QueueContract(servers, StoreKind.Postgres, defaults: 1);
 
 [Trait("Suite", "Full")]
-public sealed class OlderQueuesOnTheReplicatedStore(TestServers servers) : QueueContract(servers, StoreKind.Replicated, defaults: 1);
+public sealed class ReplicatedStoreVersion1QueueTests(TestServers servers) : QueueContract(servers, StoreKind.Replicated, defaults: 1);

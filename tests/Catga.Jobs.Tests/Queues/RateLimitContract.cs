@@ -130,8 +130,8 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
             call.Error = call.Text == "mails" ? CatgaError.Unavailable("Too many requests.") : null;
         };
 
-        Assert.False((await ManyCommandsContract.SendAsync(site, new Book("mails"))).IsSuccess);
-        Assert.True((await ManyCommandsContract.SendAsync(site, new Book("exports"))).IsSuccess);
+        Assert.False((await EnqueueManyContract.SendAsync(site, new Book("mails"))).IsSuccess);
+        Assert.True((await EnqueueManyContract.SendAsync(site, new Book("exports"))).IsSuccess);
 
         await site.UntilAsync("both lines", () => Task.FromResult(Has("mails was rolled back") && Has("paused the queue exports")));
         Assert.False(Has("paused the queue mails"));
@@ -167,12 +167,12 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
 }
 
 [Trait("Suite", "Full")]
-public sealed class RateLimitsOnPostgres(TestServers servers) : RateLimitContract(servers, StoreKind.Postgres);
+public sealed class PostgresRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.Postgres);
 
 [Trait("Suite", "Full")]
-public sealed class RateLimitsOnSqlite(TestServers servers) : RateLimitContract(servers, StoreKind.Sqlite);
+public sealed class SqliteRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.Sqlite);
 
 [Trait("Suite", "Full")]
-public sealed class RateLimitsOnMariaDb(TestServers servers) : RateLimitContract(servers, StoreKind.MariaDb);
+public sealed class MariaDbRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.MariaDb);
 
-public sealed class RateLimitsOnTheReplicatedStore(TestServers servers) : RateLimitContract(servers, StoreKind.Replicated);
+public sealed class ReplicatedStoreRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.Replicated);

@@ -78,8 +78,8 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
             call.Error = call.Text == "commit" ? null : CatgaError.Invalid("The order is wrong.");
         };
 
-        Assert.False((await ManyCommandsContract.SendAsync(site, new Book("roll back"))).IsSuccess);
-        Assert.True((await ManyCommandsContract.SendAsync(site, new Book("commit"))).IsSuccess);
+        Assert.False((await EnqueueManyContract.SendAsync(site, new Book("roll back"))).IsSuccess);
+        Assert.True((await EnqueueManyContract.SendAsync(site, new Book("commit"))).IsSuccess);
 
         Assert.Equal(["commit", "west stopped second"], await ReadEffectsAsync(site));
         Assert.Equal(JobRunState.Waiting, (await site.FindAsync(kept)).State);
@@ -126,13 +126,13 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
     }
 }
 
-public sealed class StopEventsOnTheReplicatedStore(TestServers servers) : StopEventContract(servers, StoreKind.Replicated);
+public sealed class ReplicatedStoreStopEventTests(TestServers servers) : StopEventContract(servers, StoreKind.Replicated);
 
 [Trait("Suite", "Full")]
-public sealed class StopEventsOnPostgres(TestServers servers) : StopEventContract(servers, StoreKind.Postgres);
+public sealed class PostgresStopEventTests(TestServers servers) : StopEventContract(servers, StoreKind.Postgres);
 
 [Trait("Suite", "Full")]
-public sealed class StopEventsOnMariaDb(TestServers servers) : StopEventContract(servers, StoreKind.MariaDb);
+public sealed class MariaDbStopEventTests(TestServers servers) : StopEventContract(servers, StoreKind.MariaDb);
 
 [Trait("Suite", "Full")]
-public sealed class StopEventsOnSqlite(TestServers servers) : StopEventContract(servers, StoreKind.Sqlite);
+public sealed class SqliteStopEventTests(TestServers servers) : StopEventContract(servers, StoreKind.Sqlite);

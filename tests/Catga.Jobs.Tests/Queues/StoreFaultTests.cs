@@ -129,7 +129,7 @@ public sealed class StoreFaultTests(TestServers servers)
         {
             try
             {
-                return (await ManyCommandsContract.SendAsync(site, new Book("order"))).IsSuccess;
+                return (await EnqueueManyContract.SendAsync(site, new Book("order"))).IsSuccess;
             }
             catch (Exception failure) when (failure.GetBaseException() is DbException)
             {

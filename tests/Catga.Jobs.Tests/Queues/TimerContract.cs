@@ -36,8 +36,8 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             }
         };
 
-        Assert.False((await ManyCommandsContract.SendAsync(site, new Book("undone"))).IsSuccess);
-        Assert.True((await ManyCommandsContract.SendAsync(site, new Book("change"))).IsSuccess);
+        Assert.False((await EnqueueManyContract.SendAsync(site, new Book("undone"))).IsSuccess);
+        Assert.True((await EnqueueManyContract.SendAsync(site, new Book("change"))).IsSuccess);
 
         await site.AdvanceUntilAsync("the moved timer", async () => (await site.ReadEffectsAsync()).Contains("ship 7 1"), steps: 4);
         Assert.Empty(await site.RunUntilIdleAsync());
@@ -258,7 +258,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
             {
                 DateTimeOffset time = NowOf(site).AddDays(order == "10" ? 1 : 0);
                 (await site.Jobs.SetTimerAsync(order, "payment", new Book($"{order} expired"), time, TestToken)).GetValueOrThrow();
-                _ = await ManyCommandsContract.SendAsync(site, new Book($"{order} paid"));
+                _ = await EnqueueManyContract.SendAsync(site, new Book($"{order} paid"));
             }));
         }
 
@@ -272,9 +272,9 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
 }
 
 [Trait("Suite", "Full")]
-public sealed class TimersOnPostgres(TestServers servers) : TimerContract(servers, StoreKind.Postgres);
+public sealed class PostgresTimerTests(TestServers servers) : TimerContract(servers, StoreKind.Postgres);
 
 [Trait("Suite", "Full")]
-public sealed class TimersOnMariaDb(TestServers servers) : TimerContract(servers, StoreKind.MariaDb);
+public sealed class MariaDbTimerTests(TestServers servers) : TimerContract(servers, StoreKind.MariaDb);
 
-public sealed class TimersOnTheReplicatedStore(TestServers servers) : TimerContract(servers, StoreKind.Replicated);
+public sealed class ReplicatedStoreTimerTests(TestServers servers) : TimerContract(servers, StoreKind.Replicated);

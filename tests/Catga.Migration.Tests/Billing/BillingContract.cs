@@ -140,12 +140,12 @@ public abstract class BillingContract(TestBroker broker) : IAsyncLifetime
 }
 
 [Trait("Suite", "Full")]
-public sealed class BillingWithMassTransit(TestBroker broker) : BillingContract(broker)
+public sealed class MassTransitBillingTests(TestBroker broker) : BillingContract(broker)
 {
     private protected override Task<IHost> StartAsync() => StartOldAsync();
 }
 
-public sealed class BillingAfterMassTransit(TestBroker broker) : BillingContract(broker)
+public sealed class MigratedBillingTests(TestBroker broker) : BillingContract(broker)
 {
     [Fact]
     public async Task Old_and_new_replicas_share_the_orders_and_each_of_the_three_consumers_takes_effect_once()

@@ -26,7 +26,7 @@ public sealed class TestServers : IAsyncLifetime
     /// <summary>The server's part of the connection strings. Skips the test if MariaDB is not installed.</summary>
     public string MariaDb => Require(MariaDbServer.IsInstalled, "MariaDB", _mariaDb.Connection);
 
-    // NextVersionTests runs a copy of the tests on a later version.
+    // NextDotNetVersionTests runs a copy of the tests on a later version.
     private static bool HasProviders =>
         typeof(Microsoft.EntityFrameworkCore.DbContext).Assembly.GetName().Version!.Major == 10;
 

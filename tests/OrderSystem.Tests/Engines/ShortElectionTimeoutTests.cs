@@ -25,7 +25,7 @@ public sealed class ShortElectionTimeoutTests
 
     private static ITestOutputHelper Output => TestContext.Current.TestOutputHelper!;
 
-    // DotNextFailoverTests and SurvivingChaos are the faster counterparts.
+    // DotNextFailoverTests and ChaosTests are the faster counterparts.
     [Theory(Explicit = true)]
     [InlineData("dotnext")]
     [InlineData("raft")]

@@ -279,12 +279,12 @@ public abstract class CommandContract(Banks banks, Edition edition)
 }
 
 [Collection<SharedBanks>]
-public sealed class CommandsOfAService(Banks banks) : CommandContract(banks, Edition.Service);
+public sealed class ServiceCommandTests(Banks banks) : CommandContract(banks, Edition.Service);
 
 [Trait("Suite", "Full")]
 [SampledCells(0)]
-public sealed class CommandsWithIndividualCalls(Banks banks) : CommandContract(banks, Edition.IndividualCalls), IClassFixture<Banks>;
+public sealed class IndividualCallCommandTests(Banks banks) : CommandContract(banks, Edition.IndividualCalls), IClassFixture<Banks>;
 
 [Trait("Suite", "Full")]
 [SampledCells(1)]
-public sealed class CommandsOfVersion1(Banks banks) : CommandContract(banks, Edition.Version1), IClassFixture<Banks>;
+public sealed class Version1CommandTests(Banks banks) : CommandContract(banks, Edition.Version1), IClassFixture<Banks>;

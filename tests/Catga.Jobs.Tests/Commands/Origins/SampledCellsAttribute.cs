@@ -4,7 +4,7 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>
 /// Makes CI check each rule and origin of a class in one setup. The other setups have <c>Explicit = true</c>, and
-/// <see cref="CommandsOfAService"/> is their faster counterpart.
+/// <see cref="ServiceCommandTests"/> is their faster counterpart.
 /// </summary>
 /// <param name="offset">Makes different classes choose different setups.</param>
 [AttributeUsage(AttributeTargets.Class)]

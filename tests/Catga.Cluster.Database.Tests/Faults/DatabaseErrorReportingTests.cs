@@ -1,0 +1,122 @@
+using Catga.Cluster.Database.Tests.Notes;
+using Catga.EntityFrameworkCore;
+using Catga.TestKit.Databases;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Catga.Cluster.Database.Tests.Faults;
+
+/// <summary>What a replica reports when its database has a problem, and how it recovers.</summary>
+public sealed class DatabaseErrorReportingTests(TestServers servers)
+{
+    private static readonly TimeSpan PatienceOfProbe = TimeSpan.FromSeconds(8);
+
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [EveryDatabase]
+    [InlineData(DatabaseKind.SqlServer)]
+    public async Task With_the_tables_of_the_previous_release_a_replica_reports_the_missing_table(DatabaseKind kind)
+    {
+        string connection = await NoteContext.CreateAsync(servers, kind);
+        await using NoteContext database = NoteContext.Open(kind, connection);
+        await database.Database.ExecuteSqlRawAsync(
+            kind == DatabaseKind.MariaDb ? "DROP TABLE `CatgaLeases`" : "DROP TABLE \"CatgaLeases\"", TestToken);
+
+        await RecoverAsync(
+            kind, connection, "The database does not have the CatgaLeases table.",
+            () => database.CreateCatgaTablesAsync(TestToken));
+    }
+
+    [Fact]
+    public async Task Without_permissions_a_replica_reports_the_database_error()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
+        string role = $"role_{Guid.NewGuid():N}";
+        await RunAsync(database, $"CREATE ROLE {role} LOGIN");
+
+        await RecoverAsync(
+            DatabaseKind.Postgres, connection.Replace("Username=postgres", $"Username={role}", StringComparison.Ordinal),
+            "permission denied for table CatgaLeases",
+            () => RunAsync(database, $"GRANT ALL ON ALL TABLES IN SCHEMA public TO {role}"));
+    }
+
+    [Fact]
+    public async Task Without_the_database_a_replica_waits_until_it_is_created()
+    {
+        string connection = NoteContext.NewConnection(servers, DatabaseKind.Postgres);
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
+
+        await RecoverAsync(
+            DatabaseKind.Postgres, connection, "does not exist", () => database.Database.EnsureCreatedAsync(TestToken));
+    }
+
+    [Fact]
+    public async Task After_a_failover_a_replica_discards_the_connections_that_stay_read_only()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, $"{connection};Pooling=false");
+        string role = $"role_{Guid.NewGuid():N}";
+        await RunAsync(database, $"CREATE ROLE {role} LOGIN; GRANT ALL ON ALL TABLES IN SCHEMA public TO {role}");
+        await RunAsync(database, $"ALTER ROLE {role} SET default_transaction_read_only = on");
+
+        await RecoverAsync(
+            DatabaseKind.Postgres, connection.Replace("Username=postgres", $"Username={role}", StringComparison.Ordinal),
+            "in a read-only transaction",
+            () => RunAsync(database, $"ALTER ROLE {role} RESET default_transaction_read_only"));
+    }
+
+    [Fact]
+    public async Task Renewing_the_node_lease_does_not_clear_a_problem_with_the_leader_lease()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
+        await RunAsync(database, """ALTER TABLE "CatgaLeases" ADD CONSTRAINT nobody CHECK ("Name" <> 'leader')""");
+        await using Replicas replica = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count: 1);
+
+        await replica.UntilAsync("the node has renewed its lease", () => database.Database
+            .SqlQuery<long>($"""SELECT "Version" AS "Value" FROM "CatgaLeases" """).AnyAsync(version => version > 5, TestToken));
+
+        Assert.Single(replica.Log, line => line.Contains("update the cluster leases", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_health_check_and_the_log_say_that_two_replicas_have_the_same_name()
+    {
+        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
+        await using Replicas replicas = await Replicas.StartAsync(
+            DatabaseKind.Postgres, connection, more: services => services.Configure<RaftClusterConfiguration>(node => node.NodeId = "shop"));
+
+        await replicas.UntilAsync("the log names the setting, and a node leads", () => Task.FromResult(
+            replicas.Log.Any(line => line.Contains("its own Cluster:NodeId", StringComparison.Ordinal))
+            && replicas.Nodes.Count(node => Replicas.CoordinatorOf(node).IsLeader) == 1));
+
+        int second = Replicas.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 1 : 0;
+        HealthReportEntry health = await replicas.CheckHealthAsync(second).WaitAsync(PatienceOfProbe, TestToken);
+        Assert.Equal(
+            (HealthStatus.Unhealthy, "Another process has the same name as this node. See the log for details."),
+            (health.Status, health.Description));
+    }
+
+    /// <summary>Starts a replica with a problem, and removes the problem when the replica has reported it.</summary>
+    private static async Task RecoverAsync(DatabaseKind kind, string connection, string reason, Func<Task> repair)
+    {
+        await using Replicas replica = await Replicas.StartAsync(kind, connection, count: 1);
+        string[] Reports() => [.. replica.Log.Where(line => line.Contains("cannot read or update", StringComparison.Ordinal))];
+        await replica.UntilAsync("the problem is in the log", () => Task.FromResult(Reports().Length > 0));
+        HealthReportEntry health = await replica.CheckHealthAsync(0).WaitAsync(PatienceOfProbe, TestToken);
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.StartsWith("This node cannot reach the cluster leases", health.Description, StringComparison.Ordinal);
+
+        await repair();
+
+        await replica.LeaderAsync();
+        Assert.Contains(reason, Assert.Single(Reports()));
+        Assert.Equal(HealthStatus.Healthy, (await replica.CheckHealthAsync(0)).Status);
+    }
+
+    private static async Task RunAsync(NoteContext database, string statement) =>
+        await database.Database.ExecuteSqlRawAsync(statement, TestToken);
+}

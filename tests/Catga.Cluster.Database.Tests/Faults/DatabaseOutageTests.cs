@@ -1,0 +1,63 @@
+using Catga.Cluster.Database.Tests.Notes;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Cluster.Database.Tests.Faults;
+
+/// <summary>Replicas under load, whose database is paused for longer than a lease, or crashes.</summary>
+[Trait("Kind", "RealTime")]
+public sealed class DatabaseOutageTests
+{
+    private static readonly TimeSpan LongerThanALease = TimeSpan.FromSeconds(4);
+
+    [Theory(Explicit = true)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Every_confirmed_write_exists_once_and_a_former_leader_writes_nothing_after_a_takeover(bool crashes)
+    {
+        Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed.");
+        string folder = Directory.CreateTempSubdirectory("catga-fault-").FullName;
+        await using (PostgresServer server = new(folder))
+        {
+            await server.StartAsync();
+
+            // A round mostly waits. Each fault therefore hits several pairs of replicas.
+            BusyReplicas[] pairs = await Task.WhenAll(Enumerable.Range(0, Rounds.Of(brief: 1, extended: 2, soak: 8))
+                .Select(_ => BusyReplicas.StartAsync(server)));
+            try
+            {
+                for (int fault = 0; fault < Rounds.Of(brief: 2, extended: 2, soak: 25); fault++)
+                {
+                    await Task.WhenAll(pairs.Select(pair => pair.ProgressAsync()));
+                    await (crashes ? CrashAsync(server) : PauseAsync(server, pairs));
+                }
+
+                foreach (BusyReplicas pair in pairs)
+                    await pair.JudgeAsync();
+            }
+            finally
+            {
+                foreach (BusyReplicas pair in pairs)
+                    await pair.DisposeAsync();
+            }
+        }
+
+        Directory.Delete(folder, recursive: true);
+    }
+
+    private static async Task CrashAsync(PostgresServer server)
+    {
+        await server.CrashAsync();
+        await server.ContinueAsync();
+    }
+
+    private static async Task PauseAsync(PostgresServer server, BusyReplicas[] pairs)
+    {
+        int[] processes = server.FindProcesses();
+        Array.ForEach(processes, Signal.SendStop);
+        await Poll.LastAsync(LongerThanALease);
+        Assert.All(pairs, pair => Assert.False(pair.HasLeader));
+        Array.ForEach(processes, Signal.SendContinue);
+    }
+}

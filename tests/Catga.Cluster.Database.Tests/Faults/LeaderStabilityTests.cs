@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using Catga.Cluster.Database.Tests.Sales;
+using Catga.Cluster.Database.Tests.Servers;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
+using ReplicaNode;
+
+namespace Catga.Cluster.Database.Tests.Faults;
+
+/// <summary>
+/// Services under load whose leader must stay, although it could be replaced in a second. Terms only increase, so an
+/// unchanged term shows that there was no other leader. <see cref="QuickTakeoverTests"/> checks the rules faster.
+/// </summary>
+[Trait("Kind", "RealTime")]
+public sealed class LeaderStabilityTests(TestServers servers)
+{
+    [Fact(Explicit = true)]
+    public async Task No_leader_changes_while_the_cores_are_busy()
+    {
+        Process[] loops =
+        [
+            .. Enumerable.Range(0, Environment.ProcessorCount)
+                .Select(_ => Process.Start("sh", ["-c", "while :; do :; done"])),
+        ];
+        try
+        {
+            await Task.WhenAll(((Route[])[Route.Postgres, Route.MariaDb, Route.TransactionPool]).Select(route => StayAsync(
+                route,
+                SaleReplicas.NewDatabase(servers, route),
+                _ => Poll.LastAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 10, extended: 20, soak: 600))))));
+        }
+        finally
+        {
+            foreach (Process loop in loops)
+            {
+                loop.Kill();
+                loop.Dispose();
+            }
+        }
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData(Route.Postgres)]
+    [InlineData(Route.MariaDb, Traits = ["Suite", "Soak"])]
+    [InlineData(Route.TransactionPool)]
+    public async Task The_leader_stays_when_the_database_restarts(Route route)
+    {
+        _ = SaleReplicas.NewDatabase(servers, route); // It skips the test if the server is not installed.
+        string folder = Directory.CreateTempSubdirectory("catga-restart-").FullName;
+        await using (PostgresServer postgres = new(folder))
+        await using (MariaDbServer mariaDb = new(folder))
+        {
+            bool isPostgres = route != Route.MariaDb;
+            await (isPostgres ? postgres.StartAsync() : mariaDb.StartAsync());
+
+            await StayAsync(route, $"{(isPostgres ? postgres.Connection : mariaDb.Connection)};Database=sales", async replicas =>
+            {
+                for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 5); round++)
+                {
+                    await (isPostgres ? postgres.CrashAsync() : mariaDb.StopAsync());
+                    await Poll.LastAsync(TimeSpan.FromSeconds(1.5));
+                    await (isPostgres ? postgres.ContinueAsync() : mariaDb.ContinueAsync());
+                    await replicas.RunAWhileAsync();
+                }
+            });
+        }
+
+        Directory.Delete(folder, recursive: true);
+    }
+
+    private static async Task StayAsync(Route route, string direct, Func<SaleReplicas, Task> trouble)
+    {
+        await using Pooler pooler = await Pooler.StartAsync(route, direct);
+        await using SaleReplicas replicas = new(Setup.Service, count: 2, direct, new() { ["Database"] = pooler.Connection });
+        await replicas.StartAsync();
+        await replicas.RunAWhileAsync();
+        long term = await replicas.TermAsync();
+
+        await trouble(replicas);
+
+        Assert.Equal(term, await replicas.TermAsync());
+        await replicas.JudgeAsync();
+        TestContext.Current.SendDiagnosticMessage("{0}: one leader has run {1} commands", route, replicas.Confirmed);
+    }
+}

@@ -1,0 +1,97 @@
+using System.Diagnostics;
+using Catga.Cluster.Database.Tests.Ledgers;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Cluster.Database.Tests.Locking;
+
+/// <summary>
+/// Processes that hold locks while their leaders end. <c>LockReclaimTests</c> and <c>LockSimulationTests</c> check the rules
+/// faster, in virtual time.
+/// </summary>
+[Trait("Kind", "RealTime")]
+public sealed class LockFailoverTests(TestServers servers)
+{
+    // By default, a lock has at least 3.8 s left when its leader ends. A part of that is needed to reclaim it.
+    private const double SecondsLeft = 3;
+
+    [Theory(Explicit = true)]
+    [InlineData(Engine.Raft, false)]
+    [InlineData(Engine.Raft, true)]
+    [InlineData(Engine.PostgreSql, false)]
+    [InlineData(Engine.PostgreSql, true)]
+    public async Task The_followers_keep_their_locks_when_the_leader_ends(Engine engine, bool isKilled)
+    {
+        await using LockingCluster cluster = await LockingCluster.CreateAsync(engine, servers, []);
+        await cluster.StartAsync();
+        List<double> elections = [];
+        int losses = 0;
+
+        for (int round = 0; round < Rounds.Of(brief: 2, extended: 20); round++)
+        {
+            LedgerProcess leader = await cluster.LeaderAsync();
+            LedgerProcess[] followers = cluster.Except(leader);
+            await Task.WhenAll(followers.Select((node, index) => cluster.HoldAsync(node, $"{round}-{index}")));
+            long ended = Stopwatch.GetTimestamp();
+            Task ending = isKilled ? leader.KillAsync() : leader.TerminateAsync();
+            await cluster.LeaderAsync(except: leader);
+            elections.Add(Stopwatch.GetElapsedTime(ended).TotalSeconds);
+            await ending;
+            leader.Start();
+
+            // The new leader grants a lock only after those of the former one would have run out.
+            await cluster.HoldAsync(followers[0], $"after-{round}");
+            bool isLost = cluster.Find("lost", $"{round}-0").Length + cluster.Find("lost", $"{round}-1").Length > 0;
+            Assert.False(
+                isLost && elections[^1] < SecondsLeft,
+                $"A lock was lost in round {round}, whose election took {elections[^1]:0.0} s.");
+            losses += isLost ? 1 : 0;
+        }
+
+        TestContext.Current.SendDiagnosticMessage(
+            $"{engine}, killed {isKilled}: locks were lost in {losses} of {elections.Count} elections, which took "
+            + $"{elections.Order().ElementAt(elections.Count / 2):0.00} s (median) and up to {elections.Max():0.00} s");
+        Assert.InRange(losses, 0, elections.Count / 4);
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData(Engine.Raft, 1)]
+    [InlineData(Engine.Raft, 2, Traits = ["Suite", "Soak"])]
+    [InlineData(Engine.PostgreSql, 1, Traits = ["Suite", "Soak"])]
+    [InlineData(Engine.PostgreSql, 2)]
+    public async Task Nodes_of_release_afc9352_and_current_nodes_never_hold_a_lock_together(Engine engine, int released)
+    {
+        string clone = Path.GetFullPath("../../../..", await new Release("afc9352").BuildAsync());
+        await using LockingCluster cluster = await LockingCluster.CreateAsync(
+            engine, servers, LockingCluster.ShortTimes, [.. Enumerable.Repeat(clone, released)]);
+        await cluster.StartAsync();
+        foreach (LedgerProcess node in cluster.Nodes)
+            Assert.True(await node.PostAsync("/contend"));
+
+        for (int round = 0; round < Rounds.Of(brief: 3, extended: 6, soak: 30); round++)
+        {
+            await AwaitNextHolderAsync(cluster);
+            LedgerProcess leader = await cluster.LeaderAsync();
+            await (round % 2 == 0 ? leader.KillAsync() : leader.TerminateAsync());
+            await cluster.LeaderAsync(except: leader);
+            leader.Start();
+            await Poll.UntilAsync("the node contends again", () => leader.PostAsync("/contend"));
+        }
+
+        await AwaitNextHolderAsync(cluster);
+
+        // If two holders had overlapped, the earlier token would appear after the later one.
+        long[] tokens = [.. cluster.Find("valid", "shared").Select(note => note.Token)];
+        Assert.Equal(tokens.Order(), tokens);
+        TestContext.Current.SendDiagnosticMessage(
+            $"{engine}, {released} released: {tokens.Distinct().Count()} holders, one after the other");
+    }
+
+    private static Task AwaitNextHolderAsync(LockingCluster cluster)
+    {
+        long Newest() => cluster.Find("valid", "shared").Select(note => note.Token).DefaultIfEmpty().Max();
+        long before = Newest();
+        return Poll.UntilAsync("another caller holds the lock", () => Task.FromResult(Newest() > before));
+    }
+}

@@ -1,0 +1,91 @@
+using System.Reflection;
+using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
+using System.Reflection.PortableExecutable;
+using Catga.EntityFrameworkCore;
+using Catga.TestKit.Versions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Compatibility.Tests.Programs;
+
+/// <summary>The packages allow the next major versions of .NET, Entity Framework Core and Npgsql.</summary>
+public sealed class NextDotNetVersionTests
+{
+    private const string Program = $"*.{nameof(ProgramTests.A_program_passes_when_it_is_compiled_again)}";
+
+    [Fact]
+    public async Task A_rollback_restores_a_graph_of_entities_on_version_11_and_no_used_member_is_missing()
+    {
+        using NextVersion next = await NextVersion.CreateAsync();
+        next.RemoveMember("Npgsql", "get_Multiplexing");
+
+        string[] passed = await next.PassAsync(
+            ["-method", Program, "-method", $"*.{nameof(Each_member_of_other_libraries_that_Catga_uses_exists)}"],
+            programs: "AGraphOfEntities");
+
+        Assert.Equal(2, passed.Length);
+    }
+
+    // A program is skipped when it asks for PostgreSQL, MariaDB or SQL Server. Several have run on SQLite before that.
+    // The test above is the short form.
+    [Fact(Explicit = true)]
+    public async Task The_programs_about_contexts_and_health_pass_on_version_11()
+    {
+        using NextVersion next = await NextVersion.CreateAsync();
+
+        string[] passed = await next.PassAsync(["-method", Program], programs: "Contexts/,/Break,/Health");
+
+        Assert.Contains(passed, name => name.Contains("EntitiesAfterARollback", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_version_that_lacks_a_method_of_the_change_tracker_stops_startup()
+    {
+        using NextVersion next = await NextVersion.CreateAsync();
+        next.RemoveMember("Microsoft.EntityFrameworkCore", "SetTemporaryValue");
+
+        Exception? refusal = await Record.ExceptionAsync(() => next.PassAsync(
+            ["-method", $"*.{nameof(The_registration_accepts_this_version_of_Entity_Framework)}"]));
+
+        Assert.Contains(
+            "does not work with Entity Framework Core 11.0.0, whose change tracker has no method SetTemporaryValue",
+            refusal?.Message);
+    }
+
+    [Fact]
+    public void The_registration_accepts_this_version_of_Entity_Framework() =>
+        Assert.NotEmpty(new ServiceCollection().AddDbContext<DbContext>().AddCatgaEntityFramework<DbContext>());
+
+    // The runtime resolves a member only when it compiles the caller, which can be in the middle of a command.
+    [Fact]
+    public void Each_member_of_other_libraries_that_Catga_uses_exists()
+    {
+        string[] files = Array.FindAll(
+            Directory.GetFiles(AppContext.BaseDirectory, "Catga*.dll"),
+            file => Libraries.IsOfCatga(Path.GetFileNameWithoutExtension(file)));
+
+        Assert.Contains(files, file => file.EndsWith("Catga.EntityFrameworkCore.dll", StringComparison.Ordinal));
+        Assert.Empty(files.SelectMany(FindMissing));
+    }
+
+    private static List<string> FindMissing(string file)
+    {
+        using PEReader image = new(File.OpenRead(file));
+        MetadataReader metadata = image.GetMetadataReader();
+        Module module = Assembly.Load(Path.GetFileNameWithoutExtension(file)).ManifestModule;
+        Type[] anyTypes = [.. Enumerable.Repeat(typeof(object), 8)];
+        List<string> missing = [];
+        foreach (MemberReferenceHandle member in metadata.MemberReferences)
+        {
+            // Other exceptions say that the type arguments do not meet their constraints.
+            Exception? failure =
+                Record.Exception(() => module.ResolveMember(MetadataTokens.GetToken(member), anyTypes, anyTypes));
+            if (failure?.GetBaseException() is MissingMemberException gone)
+                missing.Add($"{module.Name}: {gone.Message}");
+        }
+
+        return missing;
+    }
+}

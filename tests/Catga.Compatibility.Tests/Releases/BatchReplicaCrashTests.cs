@@ -1,0 +1,99 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Catga.Compatibility.Tests.Releases.Nodes;
+using Catga.Jobs;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
+using Depot;
+
+namespace Catga.Compatibility.Tests.Releases;
+
+/// <summary>Runs a batch on three processes, two of which are killed. One can return with a release that has no batches.</summary>
+[Trait("Kind", "RealTime")]
+public sealed class BatchReplicaCrashTests
+{
+    private const string LastReleaseWithoutBatches = "cc462ac";
+    private const int Hanging = 5;
+
+    private static readonly int Items = Rounds.Of(brief: 2_000, extended: 10_000) + Hanging;
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+    private static readonly string Today = Node.TodaysProgram("Depot");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(false, Explicit = true)]
+    [InlineData(true)]
+    public async Task The_replicated_store_loses_no_batch(bool hasOldReplica)
+    {
+        string other = await FindProgramAsync(hasOldReplica);
+        await using NodeGroup group = new([new("HasTrouble", "true")]);
+        await group.StartAsync([Today, Today, Today]);
+
+        await RunBatchAsync(group.Nodes, other);
+    }
+
+    [Theory]
+    [InlineData(false, Explicit = true)]
+    [InlineData(true)]
+    public async Task A_database_loses_no_batch(bool hasOldReplica)
+    {
+        string other = await FindProgramAsync(hasOldReplica);
+        await using DepotReplicas replicas = new();
+        replicas.Settings["HasTrouble"] = "true";
+        await replicas.StartAsync(Today);
+
+        await RunBatchAsync(replicas.Nodes, other);
+    }
+
+    private static async Task<string> FindProgramAsync(bool isOld) => isOld
+        ? Path.Combine(await Release.All.Single(each => each.Commit == LastReleaseWithoutBatches).BuildAsync(), "Depot.dll")
+        : Today;
+
+    // In a cluster, the last node never leads. So the other program leads for a while, and then follows.
+    private static async Task RunBatchAsync(Node[] nodes, string other)
+    {
+        (Guid id, Node client) = (Guid.NewGuid(), nodes[^1]);
+        await PostAsync(client, $"/batches/{id}?items={Items}&hanging={Hanging}");
+        await Poll.UntilAsync("an ended item", async () => (await ReadBatchAsync())?.Succeeded > 0, Limit);
+        await nodes[0].KillAsync();
+        await nodes[0].StartAsync(other);
+        await nodes[1].KillAsync();
+        await Poll.UntilAsync("a leader", async () => await TryReadAsync<JsonElement[]>(client, "/queues") is not null, Limit);
+        await nodes[1].StartAsync(Today);
+        Assert.Equal(0, await nodes[0].StopAsync());
+        await nodes[0].StartAsync(other);
+
+        await PostAsync(client, $"/batches/{id}?items={Items}&hanging={Hanging}");
+        await Poll.UntilAsync("all items that can end", async () => (await ReadBatchAsync())?.Pending <= Hanging, Limit);
+        Assert.All((await TryReadAsync<QueueStatus[]>(nodes[0], "/queues"))!, queue => Assert.Null(queue.Problem));
+        await PostAsync(client, $"/batches/{id}/stop");
+        await Poll.UntilAsync(
+            "the end of the batch", async () => await TryReadAsync<JsonElement[]>(client, "/runs?state=Waiting") is [], Limit);
+
+        int[] ending = [.. Enumerable.Range(0, Items - Hanging)];
+        BatchStatus batch = (await ReadBatchAsync())!;
+        ILookup<string, string> effects =
+            (await TryReadAsync<Effect[]>(client, "/effects"))!.ToLookup(effect => effect.Step, effect => effect.Text);
+        Assert.Equal(
+            (ending.Length * 99 / 100, ending.Length / 100, Hanging), (batch.Succeeded, batch.Failed, batch.Stopped));
+        Assert.Equal([$"{id}"], effects["reported"]);
+        Assert.Equal(ending.Where(number => number % 100 > 1), effects["item"].Select(int.Parse).Order());
+        Assert.Equal(ending.Where(number => number % 100 == 1), effects["exported"].Select(int.Parse).Distinct().Order());
+
+        Task<BatchStatus?> ReadBatchAsync() => TryReadAsync<BatchStatus>(client, $"/batches/{id}");
+    }
+
+    private static async Task<T?> TryReadAsync<T>(Node node, string path)
+        where T : class
+    {
+        using HttpResponseMessage response = await node.Http.GetAsync(path, Token);
+        return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>(Token) : null;
+    }
+
+    private static async Task PostAsync(Node node, string path)
+    {
+        using HttpResponseMessage response = await node.Http.PostAsync(path, content: null, Token);
+        Assert.True(response.IsSuccessStatusCode, $"{path}: {await response.Content.ReadAsStringAsync(Token)}");
+    }
+}

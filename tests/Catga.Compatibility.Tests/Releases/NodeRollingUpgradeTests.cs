@@ -1,0 +1,94 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Catga.Compatibility.Tests.Releases.Nodes;
+using Catga.TestKit.Versions;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Compatibility.Tests.Releases;
+
+/// <summary>Replaces the nodes of a running cluster of each release, one after the other, by today's program.</summary>
+[Trait("Kind", "RealTime")]
+public sealed class NodeRollingUpgradeTests
+{
+    private const int CustomerCount = 8;
+
+    // Enough that each node has forwarded orders to the leader, and has received entries of the log.
+    private const int OrdersBetween = 200;
+    private const int OrdersPerTurn = 75;
+
+    private static readonly string Today = Node.TodaysProgram("OrderSystem");
+
+    [Theory]
+    [EveryRelease(OlderAreExplicit = true)]
+    public async Task No_order_is_lost_doubled_or_refused_while_the_nodes_of_a_release_are_replaced(Release release)
+    {
+        string before = await ProgramOfAsync(release);
+        await OrderDuringAsync(
+            [before, before, before],
+            (group, customers) => group.ReplaceAllAsync(Today, () => customers.ProgressAsync(OrdersPerTurn)));
+    }
+
+    [Theory(Explicit = true)]
+    [EveryRelease]
+    public async Task Nodes_of_a_release_and_todays_nodes_form_a_new_cluster_together(Release release)
+    {
+        string before = await ProgramOfAsync(release);
+        foreach (string[] programs in new string[][] { [before, Today, Today], [Today, before, before] })
+        {
+            await OrderDuringAsync(programs, async (group, customers) =>
+            {
+                // Then another node leads.
+                Node leader = await group.FindLeaderAsync();
+                Assert.Equal(0, await leader.StopAsync());
+                await leader.StartAsync(programs[Array.IndexOf(group.Nodes, leader)]);
+                await customers.ProgressAsync(OrdersBetween);
+            });
+        }
+    }
+
+    private static async Task<string> ProgramOfAsync(Release release) =>
+        Path.Combine(await release.BuildAsync(), "OrderSystem.dll");
+
+    /// <summary>Starts a node with each program, changes the nodes under load, and checks all orders.</summary>
+    private static async Task OrderDuringAsync(string[] programs, Func<NodeGroup, Customers, Task> changeAsync)
+    {
+        await using NodeGroup group = new([]);
+        await group.StartAsync(programs);
+        Customers customers = new(group.Nodes);
+        customers.Start(CustomerCount);
+        await customers.ProgressAsync(OrdersBetween);
+
+        await changeAsync(group, customers);
+
+        await customers.StopAsync();
+        await CheckAsync(group.Nodes, customers);
+    }
+
+    private static async Task CheckAsync(Node[] nodes, Customers customers)
+    {
+        TestContext.Current.SendDiagnosticMessage(
+            "{0} orders were confirmed: {1}. Other answers: {2}",
+            customers.Confirmed.Count,
+            string.Join(", ", customers.Routes.Select(route =>
+                $"{route.Value} by {NodeGroup.NameOf(route.Key.Handler)} "
+                + $"through {NodeGroup.NameOf(route.Key.Receiver)}")),
+            string.Join(", ", customers.Refusals.Select(refusal => $"{refusal.Value} times {refusal.Key}")));
+
+        // Nodes of both versions have led, and have handled orders of each other.
+        Assert.Equal(4, customers.Routes.Count);
+        ILookup<string, string> orders = customers.Confirmed.ToLookup(order => order.Value, order => order.Key);
+        foreach (IGrouping<string, string> placed in orders)
+        {
+            JsonElement[]? found =
+                await nodes[0].Http.GetFromJsonAsync<JsonElement[]>($"/orders?customer={placed.Key}");
+            Assert.Equal(placed.Order(), found!.Select(order => order.GetProperty("id").GetString()!).Order());
+        }
+
+        // Each order was also announced by one message, which was handled once.
+        await Poll.UntilAsync("the statistics contain every order", async () =>
+        {
+            JsonElement statistics = await nodes[0].Http.GetFromJsonAsync<JsonElement>("/stats");
+            return statistics.GetProperty("orders").GetInt32() == customers.Confirmed.Count;
+        });
+    }
+}

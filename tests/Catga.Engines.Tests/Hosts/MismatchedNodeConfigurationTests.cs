@@ -1,0 +1,154 @@
+using Catga.Cluster;
+using Catga.Cluster.DependencyInjection;
+using Catga.Engines.Tests.Harness;
+using Catga.TestKit.Waiting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Engines.Tests.Hosts;
+
+/// <summary>The processes of one cluster differ in their singleton tasks or their secrets.</summary>
+[Trait("Kind", "Elections")]
+public sealed class MismatchedNodeConfigurationTests(Servers servers)
+{
+    private const string Missing = "CATGA3280: No node runs the singleton task NightlyExport";
+
+    [Fact]
+    public async Task A_worker_reports_a_task_that_the_leader_lacks()
+    {
+        Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Database);
+        await using NodeSet nodes = new();
+        await nodes.StartAsync(0, members: 0, builder => register(builder.Services.AddCatga().AddPipelineBehavior(typeof(RefuseEverything<,>))));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Logging.AddProvider(nodes.Log);
+        builder.Configuration["Cluster:Secret"] = "a secret of many letters";
+        register(builder.Services.AddCatga().AddHostedServiceOnLeader<NightlyExport>());
+        using IHost worker = builder.Build();
+
+        await worker.StartAsync(TestContext.Current.CancellationToken);
+
+        Assert.StartsWith("Warning", await nodes.WaitForLogAsync(Missing));
+        await worker.StopAsync(TestContext.Current.CancellationToken);
+    }
+
+    [Theory]
+    [InlineData(Engine.Raft, HealthStatus.Healthy)]
+    [InlineData(Engine.Etcd, HealthStatus.Degraded)]
+    [InlineData(Engine.DotNext, HealthStatus.Healthy, Explicit = true)]
+    [InlineData(Engine.Kubernetes, HealthStatus.Healthy, Explicit = true)]
+    public async Task The_report_ends_when_a_rolling_deployment_has_added_the_task_to_the_leader(Engine engine, HealthStatus status)
+    {
+        bool isUpdated = false;
+        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) =>
+        {
+            builder.Configuration["Catga:WarningsAsErrors"] = status == HealthStatus.Degraded ? "CATGA3280" : null;
+            if (isUpdated)
+                builder.Services.AddHostedServiceOnLeader<NightlyExport>();
+        });
+        (ShopNode leader, _) = await shop.ElectAsync();
+        int[] order = [.. Enumerable.Range(0, 3).OrderBy(number => shop.Nodes[number] == leader)];
+        isUpdated = true;
+
+        await shop.RestartAsync(order[0]);
+        ShopNode first = shop.Nodes[order[0]];
+        await Poll.UntilAsync(() => first.Warnings.Any(line => line.Contains(Missing)));
+        HealthReportEntry during = await first.CheckHealthAsync();
+        await shop.RestartAsync(order[1]);
+        await shop.RestartAsync(order[2]);
+
+        Assert.Equal((status, "NightlyExport"), (during.Status, during.Data["TasksNotRunning"]));
+        await Poll.UntilAsync("the report ends", async () =>
+            await first.CheckHealthAsync() is { Status: HealthStatus.Healthy } after && !after.Data.ContainsKey("TasksNotRunning"));
+        Assert.Single(first.Warnings, line => line.Contains("CATGA3280"));
+    }
+
+    [Theory]
+    [InlineData(Engine.Database, null, 1)]
+    [InlineData(Engine.Etcd, "the secret of another cluster", 2)]
+    [InlineData(Engine.Kubernetes, "the secret of another cluster", 2, Explicit = true)]
+    public async Task A_process_that_the_others_reject_gives_up_the_leadership_and_does_not_take_it_again(Engine engine, string? secret, int others)
+    {
+        Action<IServiceCollection> register = await servers.PrepareAsync(engine);
+        await using NodeSet nodes = new();
+        WebApplication outsider = await StartAsync(nodes, 0, secret, register);
+        await nodes.WaitForLeaderAsync();
+
+        WebApplication[] fleet = await Task.WhenAll(
+            Enumerable.Range(1, others).Select(number => StartAsync(nodes, number, "the secret of the fleet", register)));
+        WebApplication leader = await Poll.UntilAsync(() => Array.Find(fleet, node => NodeSet.CoordinatorOf(node).IsLeader));
+
+        await nodes.WaitForLogAsync("This node gives up the leadership");
+        if (others == 1)
+            return;
+
+        Task<LeadershipTerm> outsiderLeads = NodeSet.CoordinatorOf(outsider).WaitForLeadershipAsync(TestContext.Current.CancellationToken).AsTask();
+        Assert.True((await NodeSet.CoordinatorOf(leader).HandOverAsync(cancellationToken: TestContext.Current.CancellationToken)).IsSuccess);
+        await nodes.WaitForLeaderAsync();
+        Assert.False(outsiderLeads.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_rejected_leader_with_a_secret_only_warns_by_default()
+    {
+        Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Etcd);
+        await using NodeSet nodes = new();
+        await StartAsync(nodes, 0, "the secret of another cluster", register, yields: false);
+        LeadershipTerm term = NodeSet.CoordinatorOf(await nodes.WaitForLeaderAsync()).Status.LeadershipTerm!;
+
+        await Task.WhenAll(Enumerable.Range(1, 2).Select(number => StartAsync(nodes, number, "the secret of the fleet", register)));
+
+        await nodes.WaitForLogAsync("CATGA4308");
+        Assert.False(term.Ending.IsCancellationRequested);
+    }
+
+    [Fact(Explicit = true)] // The test in which a process gives up the leadership is the faster one.
+    public async Task If_all_secrets_differ_one_node_keeps_the_leadership()
+    {
+        Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Etcd);
+        await using NodeSet nodes = new();
+
+        WebApplication[] all = await Task.WhenAll(
+            Enumerable.Range(0, 3).Select(number => StartAsync(nodes, number, $"the secret of the node {number}", register)));
+
+        await nodes.WaitForLogAsync("This node keeps the leadership");
+        CancellationToken lost = all.Select(node => NodeSet.CoordinatorOf(node).Status.LeadershipTerm).OfType<LeadershipTerm>().Single().Lost;
+        await Poll.LastAsync(TimeSpan.FromSeconds(5));
+        Assert.False(lost.IsCancellationRequested);
+    }
+
+    [Theory]
+    [InlineData(true, "ServicesStartConcurrently")]
+    [InlineData(false, "ServicesStopConcurrently")]
+    public async Task A_host_that_ignores_the_order_of_its_services_gets_a_warning(bool atStart, string setting)
+    {
+        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: (_, builder) => builder.Services
+            .Configure<HostOptions>(host => (host.ServicesStartConcurrently, host.ServicesStopConcurrently) = (atStart, !atStart)));
+
+        Assert.Contains(setting, Assert.Single(shop.Nodes[0].Warnings, line => line.Contains("CATGA7946")));
+    }
+
+    private static Task<WebApplication> StartAsync(
+        NodeSet nodes, int number, string? secret, Action<IServiceCollection> register, bool yields = true) =>
+        nodes.StartAsync(number, members: 0, builder =>
+        {
+            builder.Configuration["Cluster:Secret"] = secret;
+            builder.Configuration["Catga:WarningsAsErrors"] = secret is not null && yields ? "CATGA4308" : null;
+            register(builder.Services.AddCatga().UseDefaults(2));
+        });
+
+    /// <summary>Stands for an application's behavior that must not see a request which the application did not cause.</summary>
+    private sealed class RefuseEverything<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+        where TRequest : IRequest<TResponse>
+    {
+        public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(TRequest request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<TRequest, TResponse> => new(CatgaError.Invalid("There is no user."));
+    }
+
+    private sealed class NightlyExport : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;
+    }
+}

@@ -1,0 +1,111 @@
+using Catga.Jobs.Tests.Commands.Applications;
+
+namespace Catga.Jobs.Tests.Commands.Origins;
+
+/// <summary>What is checked before a handler runs, and what the handler knows about its caller.</summary>
+[Collection<SharedBanks>]
+public sealed class ValidationAndCallerIdentityTests(Banks banks)
+{
+    [Theory]
+    [Cells(Rule.Validation)]
+    public async Task An_invalid_command_does_not_reach_its_handler(SetUp setUp, Origin origin)
+    {
+        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.Validation);
+
+        Outcome outcome = await cell.SendAsync(new() { Amount = 0 });
+
+        Assert.Equal(origin.IsEvent() ? (null, 1) : (CatgaErrorCodes.Invalid, 0), (outcome.Code, cell.Account.Calls.Count));
+        Assert.True(cell.Expected switch
+        {
+            "Error" => outcome.Error?.Details?.ContainsKey(nameof(Deposit.Amount)) == true,
+            "400" => outcome.Status == 400 && outcome.Body?["errors"]?["amount"] is not null,
+            "The run fails" => outcome.Run?.State == JobRunState.Failed,
+            "Not checked" => outcome.Failure is null,
+            _ => throw cell.Unchecked(),
+        }, $"{outcome}");
+    }
+
+    [Theory]
+    [Cells(Rule.Authorize)]
+    public async Task The_authorize_attribute_protects_only_endpoints(SetUp setUp, Origin origin)
+    {
+        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.Authorize);
+
+        Outcome outcome = await cell.SendAsync(new() { Visitor = new() { Role = "guest" } });
+
+        Assert.Equal(
+            cell.Expected switch { "403" => (true, 0), "Not checked" => (false, 1), _ => throw cell.Unchecked() },
+            (outcome.Status == 403, (await cell.ReadAmountsAsync()).Length));
+    }
+
+    [Theory]
+    [Cells(Rule.Authorize, Where = nameof(IsCommand))]
+    public async Task A_behavior_can_forbid_a_command_of_every_origin(SetUp setUp, Origin origin)
+    {
+        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.Authorize);
+
+        Outcome outcome = await cell.SendAsync(new() { Amount = Account.Limit + 1 });
+
+        Assert.Equal((CatgaErrorCodes.Forbidden, 0), (outcome.Code, cell.Account.Calls.Count));
+    }
+
+    [Theory]
+    [Cells(Rule.User)]
+    public async Task Only_the_handler_of_a_request_sees_its_user_and_only_an_endpoint_binds_the_claim(SetUp setUp, Origin origin)
+    {
+        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.User);
+
+        await cell.SendAsync(new() { User = "written", Visitor = new() { Name = "bob" } });
+
+        Call call = Assert.Single(cell.Account.Calls);
+        Assert.Equal(
+            cell.Expected switch
+            {
+                "The caller" => ("bob", "written"),
+                "The caller, and the claim" => ("bob", "bob"),
+                "Only the claim" => (null, "bob"),
+                "None" => ((string?)null, "written"),
+                _ => throw cell.Unchecked(),
+            },
+            (call.User, call.UserMember));
+    }
+
+    [Theory]
+    [Cells(Rule.TenantHeaders)]
+    public async Task Each_handler_gets_the_tenant_of_its_own_sender(SetUp setUp, Origin origin)
+    {
+        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.TenantHeaders);
+
+        await cell.SendAsync(new() { Visitor = new() { TenantHeader = "north" } });
+        await cell.SendAsync(new() { Visitor = new() { TenantClaim = "south" } });
+        await cell.SendAsync(new());
+
+        string?[] expected = cell.Expected switch
+        {
+            "Propagated" or "CommandContext.Headers" => ["north", "south", null],
+            "None" => [null, null, null],
+            _ => throw cell.Unchecked(),
+        };
+        Assert.Equal(expected, cell.Account.Calls.Select(call => call.Tenant));
+        Assert.Equal(expected, cell.Account.Calls.Select(call => call.TenantHeader));
+    }
+
+    [Theory]
+    [Cells(Rule.IInboxCaller)]
+    public async Task Two_callers_can_use_the_same_id(SetUp setUp, Origin origin)
+    {
+        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.IInboxCaller);
+        Order north = new() { Visitor = new() { Caller = "north" }, HasNewRunId = true };
+        Order south = north with { Visitor = new() { Caller = "south" }, Amount = 7 };
+
+        Outcome[] outcomes = [await cell.SendAsync(north), await cell.SendAsync(south), await cell.SendAsync(north)];
+
+        Assert.Equal(
+            origin.IsBus() ? "MessageDelivery.Sender" : origin == Origin.CustomSource ? "CommandContext.Caller" : "Scopes the ID",
+            cell.Expected);
+        Assert.All(outcomes, outcome => Assert.Null(outcome.Failure));
+        Assert.Equal([5, 7], (await cell.ReadAmountsAsync()).Order());
+    }
+
+    private static bool IsCommand(SetUp _, Origin origin) => !origin.IsEvent();
+}

@@ -1,7 +1,0 @@
-using Catga.Jobs.Tests.Harness;
-using Catga.TestKit.Databases;
-
-namespace Catga.Jobs.Tests.Queues;
-
-[Trait("Suite", "Full")]
-public sealed class RateLimitsOnSqlServer(TestServers servers) : RateLimitContract(servers, StoreKind.SqlServer);

@@ -1,0 +1,7 @@
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+
+namespace Catga.Jobs.Tests.Queues;
+
+[Trait("Suite", "Full")]
+public sealed class SqlServerFailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.SqlServer);

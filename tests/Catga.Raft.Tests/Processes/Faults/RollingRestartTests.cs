@@ -1,0 +1,39 @@
+using System.Diagnostics;
+using Catga.Raft.Tests.Processes.Harness;
+using Catga.Raft.Tests.Processes.Oracle;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Raft.Tests.Processes.Faults;
+
+[Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
+public sealed class RollingRestartTests
+{
+    // A host waits thirty seconds for unfinished requests before it shuts down.
+    private static readonly TimeSpan SoonEnough = TimeSpan.FromSeconds(Rounds.IsLong ? 10 : 20);
+
+    [Fact(Explicit = true)]
+    public async Task Each_node_is_asked_to_stop_and_started_again_under_load()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        History history = new();
+        await using Writers writers = Writers.Start(cluster, history);
+
+        foreach (ClusterNode node in cluster.Nodes)
+        {
+            await writers.ProgressAsync();
+            long asked = Stopwatch.GetTimestamp();
+            int exitCode = await node.Process!.TerminateAsync();
+
+            Assert.Equal(0, exitCode);
+            // The streams to its peers are requests that never finish. They must not delay the shutdown.
+            Assert.InRange(Stopwatch.GetElapsedTime(asked), TimeSpan.Zero, SoonEnough);
+            await writers.ProgressAsync();
+            await node.StartAsync();
+        }
+
+        await writers.ProgressAsync();
+        await writers.StopAsync();
+        await history.ProveAsync(cluster);
+    }
+}

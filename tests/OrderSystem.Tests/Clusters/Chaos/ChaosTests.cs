@@ -1,0 +1,91 @@
+using System.Globalization;
+using Catga.Raft.Tests.Simulation;
+using Catga.TestKit.Waiting;
+using OrderSystem.Tests.Probing;
+using OrderSystem.Tests.Shop;
+
+namespace OrderSystem.Tests.Clusters.Chaos;
+
+[Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
+public sealed class ChaosTests
+{
+    private const int Clients = 8;
+
+    // The starting nodes need the processor.
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(Rounds.Of(100, 1));
+
+    private static readonly Dictionary<string, string> Settings = new()
+    {
+        ["Probe__Counters"] = "true",
+
+        // A fault occurs every two seconds, so an election timeout of one second would use half of that time.
+        ["Cluster__ElectionTimeout"] = "00:00:00.400",
+        ["Cluster__HeartbeatInterval"] = "00:00:00.050",
+    };
+
+    /// <summary>Determines the faults. A failed run prints the seed, and <c>CATGA_SEED</c> replays it.</summary>
+    private readonly int _seed = int.TryParse(
+        Environment.GetEnvironmentVariable("CATGA_SEED"), CultureInfo.InvariantCulture, out int seed)
+        ? seed
+        : Random.Shared.Next(1_000_000);
+
+    [Fact]
+    public async Task Every_response_is_accurate_while_nodes_are_killed_and_frozen()
+    {
+        await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, Settings);
+        ChaosReport report = new();
+        CountingClients counting = new();
+        OrderingClients ordering = new();
+        FaultInjector faultInjector = new(cluster, _seed);
+
+        Task chaos = StrikeAsync(faultInjector, ordering);
+        await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
+        {
+            Random random = new(_seed + number + 1);
+            using Caller caller = new(cluster.Nodes, random, report);
+            while (!chaos.IsCompleted)
+            {
+                await AskAsync(caller, $"customer-{number}", random, counting, ordering);
+                await Poll.LastAsync(Pause);
+            }
+        }));
+        await chaos;
+
+        OrderNode leader = await cluster.LeaderAsync();
+        int leaderships = cluster.Probe.Intervals.Read()
+            .Where(line => line[0] == IntervalTask.Start).DistinctBy(line => line[2]).Count();
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"seed {_seed}; {faultInjector}; {leaderships} leaderships\n"
+            + $"{Describe(ordering)}; {counting.History.Count} operations on "
+            + $"counters\nall tries: {report}");
+        IReadOnlyList<OrderReply> orders = await ShopAudit.CheckOrdersAsync(leader, ordering.Orders);
+        await ShopAudit.CheckStatisticsAsync(leader, orders);
+        Linearizability.Check(counting.History);
+        Assert.NotEmpty(orders);
+    }
+
+    // On a busy machine, no node may have had the time for an order before it was killed again.
+    private static async Task StrikeAsync(FaultInjector faultInjector, OrderingClients ordering)
+    {
+        await faultInjector.StrikeAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 4, extended: 15, soak: 60)));
+        await Poll.UntilAsync("an order is confirmed", () =>
+            ordering.Orders.Any(order => order.Verdict == Verdict.Done));
+    }
+
+    private static Task AskAsync(
+        Caller caller, string customer, Random random, CountingClients counting, OrderingClients ordering) =>
+        random.Next(4) switch
+        {
+            0 => counting.AskAsync(caller, isRead: false),
+            1 => counting.AskAsync(caller, isRead: true),
+            _ => ordering.OrderAsync(caller, customer, random),
+        };
+
+    private static string Describe(OrderingClients ordering)
+    {
+        ILookup<Verdict, TriedOrder> byVerdict = ordering.Orders.ToLookup(order => order.Verdict);
+        return $"{ordering.Orders.Count} orders posted: {byVerdict[Verdict.Done].Count()} acknowledged, "
+            + $"{byVerdict[Verdict.NotExecuted].Count()} refused, {byVerdict[Verdict.Unknown].Count()} unknown";
+    }
+}

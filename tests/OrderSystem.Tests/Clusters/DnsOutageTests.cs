@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Net;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
+
+namespace OrderSystem.Tests.Clusters;
+
+/// <summary>Nodes with the system's resolver and a faulty DNS server. DnsFaultTests is the faster counterpart.</summary>
+[Trait("Kind", "RealTime")]
+[Trait("Suite", "Full")]
+public sealed class DnsOutageTests
+{
+    [Fact(Explicit = true)]
+    public async Task A_cluster_forms_and_forwards_if_each_answer_takes_two_seconds()
+    {
+        await using NetworkLab lab = await CreateLabAsync();
+        lab.Dns!.Delay = TimeSpan.FromSeconds(2);
+
+        await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, lab: lab);
+
+        await OrderAsync(cluster.Nodes, seconds: 40);
+        Assert.Contains(cluster.Nodes, node => node.ReadLog().Contains("The DNS lookup of", StringComparison.Ordinal));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Every_node_takes_orders_through_a_minute_without_DNS_and_after_a_failover_in_that_outage()
+    {
+        await using NetworkLab lab = await CreateLabAsync();
+        await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, lab: lab);
+
+        lab.Dns!.IsSilent = true;
+
+        await OrderAsync(cluster.Nodes, seconds: 65);
+        OrderNode leader = await cluster.LeaderAsync();
+        await leader.KillAsync();
+        await cluster.LeaderAsync();
+        await OrderAsync(cluster.Beside(leader), seconds: 3);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_leader_gets_orders_while_DNS_has_its_old_address()
+    {
+        await using NetworkLab lab = await CreateLabAsync();
+        await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, lab: lab);
+        OrderNode leader = await cluster.LeaderAsync();
+        OrderNode[] followers = cluster.Beside(leader);
+        await followers[0].TerminateAsync();
+        await cluster.MoveAsync(followers[0]);
+        await cluster.StartAllAsync();
+
+        // The other follower misses orders, so only the moved one can win the election.
+        await followers[1].TerminateAsync();
+        await OrderAsync([leader], seconds: 1);
+        await leader.KillAsync();
+        followers[1].Launch();
+        await followers[1].UntilItAnswersAsync();
+
+        Assert.Same(followers[0], await cluster.LeaderAsync());
+        await OrderAsync(followers, seconds: 5);
+    }
+
+    private static async Task<NetworkLab> CreateLabAsync()
+    {
+        if (await NetworkLab.WhyNotAsync() is { } reason)
+            Assert.Skip(reason);
+        NetworkLab lab = await NetworkLab.CreateAsync(3);
+        await lab.StartDnsAsync();
+        return lab;
+    }
+
+    private static async Task OrderAsync(IReadOnlyList<OrderNode> nodes, int seconds)
+    {
+        List<TimeSpan> times = [];
+        long start = Stopwatch.GetTimestamp();
+        while (times.Count < nodes.Count || Stopwatch.GetElapsedTime(start).TotalSeconds < seconds)
+        {
+            long sent = Stopwatch.GetTimestamp();
+            Reply reply = await nodes[times.Count % nodes.Count].OrderAsync($"customer-{times.Count}");
+            Assert.True(reply.Status == HttpStatusCode.Created, $"{reply}");
+            times.Add(Stopwatch.GetElapsedTime(sent));
+            await Poll.LastAsync(TimeSpan.FromMilliseconds(50));
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"{times.Count} orders in {seconds} s. The slowest took {times.Max()}.");
+    }
+}

@@ -1,0 +1,31 @@
+using TeamTasks.Tests.Nodes;
+
+namespace TeamTasks.Tests.Http;
+
+/// <summary>The rules on two replicas. The requests go to a follower, which forwards them to the leader.</summary>
+[Collection(nameof(SharedNodes))]
+public sealed class TwoReplicaHttpApiTests(SharedCluster shared) : HttpApiContract, IAsyncLifetime
+{
+    private TaskNode? _follower;
+
+    private protected override TaskNode Node => _follower!;
+
+    public async ValueTask InitializeAsync()
+    {
+        TaskNode leader = await shared.Cluster.LeaderAsync();
+        _follower = shared.Cluster.Nodes.First(node => node.IsRunning && node != leader);
+    }
+
+    /// <summary>After a failure, shows the errors that the nodes have logged. A reply does not contain them.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (TestContext.Current.TestState?.Result != TestResult.Failed)
+            return;
+        foreach (TaskNode node in shared.Cluster.Nodes)
+            TestContext.Current.TestOutputHelper!.WriteLine($"{node.Address}: {await node.ReadErrorsAsync()}");
+    }
+}
+
+/// <summary>The tests of these classes run one after the other, with the same two replicas.</summary>
+[CollectionDefinition(nameof(SharedNodes))]
+public sealed class SharedNodes : ICollectionFixture<SharedCluster>;
