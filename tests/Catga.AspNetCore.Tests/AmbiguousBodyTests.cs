@@ -27,7 +27,7 @@ public sealed class AmbiguousBodyTests(AmbiguousBodyTests.Endpoints endpoints) :
         Answer theirs = await Server.SendAsync("PATCH", $"/theirs/{path}", json);
 
         Assert.Equal(HttpStatusCode.OK, theirs.Status);
-        Assert.Equal(theirs.Text, Arrived.In(ours));
+        Assert.Equal(theirs.Text, BoundValues.In(ours));
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class AmbiguousBodyTests(AmbiguousBodyTests.Endpoints endpoints) :
     [InlineData("/shapes/5", """{"shape":{"size":1}}""", "400 shape")]
     [InlineData("/shapes", """{"shape":{"size":1}}""", "400 shape")]
     public async Task An_ambiguous_value_is_rejected_with_the_field_name(string path, string json, string refusal) =>
-        Assert.Equal(refusal, Arrived.In(await Server.SendAsync("PATCH", path, json)));
+        Assert.Equal(refusal, BoundValues.In(await Server.SendAsync("PATCH", path, json)));
 
     [Theory]
     [InlineData("/labels/5", """{"color":"red"}""", """{"id":5,"name":null,"labels":{"color":"red"}}""")]
@@ -46,7 +46,7 @@ public sealed class AmbiguousBodyTests(AmbiguousBodyTests.Endpoints endpoints) :
         "/labels/5?name=Ann", """{"name":"a","b":1}""", """{"id":5,"name":"Ann","labels":{"name":"a","b":1}}""")]
     [InlineData("/shapes/5", """{"$type":"circle","size":1}""", """{"id":5,"shape":{"$type":"circle","size":1}}""")]
     public async Task A_single_object_member_can_still_bind_from_the_whole_body(string path, string json, string arrived) =>
-        Assert.Equal(arrived, Arrived.In(await Server.SendAsync("PATCH", path, json)));
+        Assert.Equal(arrived, BoundValues.In(await Server.SendAsync("PATCH", path, json)));
 
     [Theory]
     [InlineData("/customers/5", """{"größe":1}""", "application/json", 400)]
@@ -101,16 +101,16 @@ public sealed class AmbiguousBodyTests(AmbiguousBodyTests.Endpoints endpoints) :
         IRequestHandler<EditNote, JsonElement>, IRequestHandler<EditShape, JsonElement>
     {
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(
-            EditClient request, CancellationToken cancellationToken) => Arrived.AsJson(request);
+            EditClient request, CancellationToken cancellationToken) => BoundValues.AsJson(request);
 
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(
-            EditLabels request, CancellationToken cancellationToken) => Arrived.AsJson(request);
+            EditLabels request, CancellationToken cancellationToken) => BoundValues.AsJson(request);
 
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(
-            EditNote request, CancellationToken cancellationToken) => Arrived.AsJson(request);
+            EditNote request, CancellationToken cancellationToken) => BoundValues.AsJson(request);
 
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(
-            EditShape request, CancellationToken cancellationToken) => Arrived.AsJson(request);
+            EditShape request, CancellationToken cancellationToken) => BoundValues.AsJson(request);
     }
 
     public sealed class Endpoints : IAsyncLifetime

@@ -35,7 +35,7 @@ public sealed class FormObjectTests
 
         Answer answer = await server.SendAsync("POST", "/", form);
 
-        Assert.Equal(expected, Arrived.In(answer).Trim('"'));
+        Assert.Equal(expected, BoundValues.In(answer).Trim('"'));
     }
 
     public sealed record AddHouse([FromForm] House House) : ICommand<JsonElement>;
@@ -69,7 +69,7 @@ public sealed class FormObjectTests
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(AddHouse request, CancellationToken cancellationToken)
         {
             House house = request.House;
-            return Arrived.AsJson(
+            return BoundValues.AsJson(
                 Describe("sizes", house.Sizes)
                 + Describe("rooms", house.Rooms?.Select(room => $"{room.Name}:{string.Join(',', room.Doors ?? [])}"))
                 + Describe("counts", house.Counts?.Keys)

@@ -30,7 +30,7 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
         Answer theirs = await PostAsync("/theirs/people", $"{fields}&level=2");
 
         Assert.Equal(HttpStatusCode.OK, theirs.Status);
-        Assert.Equal(theirs.Text, Arrived.In(ours));
+        Assert.Equal(theirs.Text, BoundValues.In(ours));
     }
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
     [InlineData("/nested", "level=", "400 level")]
     [InlineData("/nested", "sizes[0]=x", "400 sizes[0]")]
     public async Task An_ambiguous_field_is_rejected_with_its_name(string path, string fields, string refusal) =>
-        Assert.Equal(refusal, Arrived.In(await PostAsync(path, fields)));
+        Assert.Equal(refusal, BoundValues.In(await PostAsync(path, fields)));
 
     [Fact]
     public async Task Several_files_arrive_as_in_minimal_apis()
@@ -80,12 +80,12 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
         await using TestServer server =
             await TestServer.StartAsync(app => app.MapPost<AddScans>("/").DisableAntiforgery());
 
-        Assert.Equal(outcome, Arrived.In(await UploadAsync(server, "/", fields.Split(','))));
+        Assert.Equal(outcome, BoundValues.In(await UploadAsync(server, "/", fields.Split(','))));
     }
 
     [Fact]
     public async Task A_second_file_for_one_member_is_rejected_with_the_field_name() =>
-        Assert.Equal("400 cover", Arrived.In(await UploadAsync(Server, "/albums/5", "cover", "cover")));
+        Assert.Equal("400 cover", BoundValues.In(await UploadAsync(Server, "/albums/5", "cover", "cover")));
 
     [Fact]
     public async Task An_empty_file_input_is_not_bound_as_a_file()
@@ -173,16 +173,16 @@ public sealed class FormTests(FormTests.Endpoints endpoints) : IClassFixture<For
         IRequestHandler<AddAlbum, JsonElement>, IRequestHandler<AddScans, JsonElement>
     {
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(
-            AddPerson request, CancellationToken cancellationToken) => Arrived.AsJson(request);
+            AddPerson request, CancellationToken cancellationToken) => BoundValues.AsJson(request);
 
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(
-            AddNested request, CancellationToken cancellationToken) => Arrived.AsJson(request.Person);
+            AddNested request, CancellationToken cancellationToken) => BoundValues.AsJson(request.Person);
 
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(AddAlbum request, CancellationToken cancellationToken) =>
-            Arrived.AsJson(new { request.Title, request.ApprovedBy, Photos = NamesOf(request.Photos) });
+            BoundValues.AsJson(new { request.Title, request.ApprovedBy, Photos = NamesOf(request.Photos) });
 
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(AddScans request, CancellationToken cancellationToken) =>
-            Arrived.AsJson($"{string.Join(',', NamesOf(request.Pages))} {string.Join(',', NamesOf(request.Backs))}");
+            BoundValues.AsJson($"{string.Join(',', NamesOf(request.Pages))} {string.Join(',', NamesOf(request.Backs))}");
     }
 
     private static IEnumerable<string> NamesOf(IEnumerable<IFormFile> files) => files.Select(file => file.FileName);

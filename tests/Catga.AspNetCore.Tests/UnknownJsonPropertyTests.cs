@@ -21,7 +21,7 @@ public sealed class UnknownJsonPropertyTests
         Answer ours = await server.SendAsync("PUT", "/ours/5", body);
         Answer theirs = await server.SendAsync("PUT", "/theirs/5", body);
 
-        Assert.Equal(theirs.Text, Arrived.In(ours));
+        Assert.Equal(theirs.Text, BoundValues.In(ours));
     }
 
     public sealed record EditTag : ICommand<JsonElement>
@@ -37,6 +37,6 @@ public sealed class UnknownJsonPropertyTests
     internal sealed class EditTagHandler : IRequestHandler<EditTag, JsonElement>
     {
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(EditTag request, CancellationToken cancellationToken) =>
-            Arrived.AsJson(request);
+            BoundValues.AsJson(request);
     }
 }

@@ -11,14 +11,14 @@ namespace Catga.Jobs.Tests;
 public sealed class InterruptedRunTests : IAsyncDisposable
 {
     private readonly FakeTimeProvider _clock = new();
-    private readonly Journal _journal = new();
+    private readonly CallLog _callLog = new();
     private readonly IHost _host;
 
     public InterruptedRunTests()
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(_journal).AddJournalHandlers().AddJobs().AddHealthChecks();
+        builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(_callLog).AddCallLogHandlers().AddJobs().AddHealthChecks();
         _host = builder.Build();
     }
 
@@ -35,22 +35,22 @@ public sealed class InterruptedRunTests : IAsyncDisposable
     {
         await StartAsync(starts: 1);
 
-        await Poll.UntilAsync("all three runs", () => _journal.Count("wait") == 3);
+        await Poll.UntilAsync("all three runs", () => _callLog.Count("wait") == 3);
 
-        Assert.False(_journal.Release.Task.IsCompleted);
+        Assert.False(_callLog.Release.Task.IsCompleted);
     }
 
     [Fact]
     public async Task After_two_crashes_interrupted_runs_execute_one_at_a_time_and_the_health_check_is_degraded()
     {
         await StartAsync(starts: 2);
-        await Poll.UntilAsync("the first run", () => _journal.Count("wait") > 0);
+        await Poll.UntilAsync("the first run", () => _callLog.Count("wait") > 0);
 
         _clock.Advance(TimeSpan.FromMinutes(2));
         HealthReport health = await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken);
-        int atOnce = _journal.Count("wait");
-        _journal.Release.SetResult();
-        await Poll.UntilAsync("the other runs", () => _journal.Count("wait") == 3);
+        int atOnce = _callLog.Count("wait");
+        _callLog.Release.SetResult();
+        await Poll.UntilAsync("the other runs", () => _callLog.Count("wait") == 3);
 
         Assert.Equal((1, HealthStatus.Degraded), (atOnce, health.Status));
     }

@@ -18,7 +18,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
 
     private protected IJobScheduler Jobs => _host!.Services.GetRequiredService<IJobScheduler>();
 
-    private protected Journal Journal => _host!.Services.GetRequiredService<Journal>();
+    private protected CallLog CallLog => _host!.Services.GetRequiredService<CallLog>();
 
     public async ValueTask DisposeAsync()
     {
@@ -39,7 +39,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         {
             Advance(night == 1 ? TimeSpan.FromHours(1) : TimeSpan.FromDays(1));
             await Ended("shop.close_day", night);
-            Assert.Equal(night, Journal.Count("close day"));
+            Assert.Equal(night, CallLog.Count("close day"));
         }
 
         IReadOnlyList<JobRun> runs = await History("shop.close_day");
@@ -55,7 +55,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         await Ended("shop.remind", 1);
         Advance(TimeSpan.FromSeconds(30));
         await Ended("shop.remind", 2);
-        Assert.Equal(2, Journal.Count("remind Ada"));
+        Assert.Equal(2, CallLog.Count("remind Ada"));
     }
 
     [Fact]
@@ -67,14 +67,14 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         {
             Advance(TimeSpan.FromSeconds(1));
             await Ended("second", second);
-            Assert.Equal(second, Journal.Count("remind Ada"));
+            Assert.Equal(second, CallLog.Count("remind Ada"));
         }
 
         // Now only the clock wakes the scheduler.
         await Until(() =>
         {
             Clock.Advance(TimeSpan.FromSeconds(0.1));
-            return Journal.Count("remind Ada") >= 6;
+            return CallLog.Count("remind Ada") >= 6;
         });
     }
 
@@ -93,7 +93,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         Assert.Equal(
             [(due.AddMinutes(10), JobRunState.Succeeded), (due, JobRunState.Succeeded)],
             (await Ended("often", 2)).Select(run => (run.DueAt, run.State)));
-        Assert.Equal(1, Journal.Count("remind Ada"));
+        Assert.Equal(1, CallLog.Count("remind Ada"));
     }
 
     [Fact]
@@ -105,9 +105,9 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         Assert.True((await Jobs.CancelAsync(id, TestToken)).IsSuccess);
         Assert.True((await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow().AddHours(2), cancellationToken: TestToken)).IsSuccess);
         Advance(TimeSpan.FromHours(2));
-        await Until(() => Journal.Count("remind Alan") == 1);
+        await Until(() => CallLog.Count("remind Alan") == 1);
 
-        Assert.Equal(0, Journal.Count("remind Grace"));
+        Assert.Equal(0, CallLog.Count("remind Grace"));
         Assert.Equal(CatgaErrorCodes.NotFound, (await Jobs.CancelAsync(Guid.NewGuid(), TestToken)).Error?.Code);
     }
 
@@ -127,10 +127,10 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         await Until(() =>
         {
             Clock.Advance(TimeSpan.FromSeconds(1));
-            return Journal.Count("remind Alan") == 1;
+            return CallLog.Count("remind Alan") == 1;
         });
 
-        Assert.Equal(0, Journal.Count("remind Grace"));
+        Assert.Equal(0, CallLog.Count("remind Grace"));
     }
 
     [Fact]
@@ -141,15 +141,15 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
         Assert.True((await Jobs.PauseAsync("minute", TestToken)).IsSuccess);
 
         Advance(TimeSpan.FromMinutes(1));
-        await Until(() => Journal.Count("remind Alan") == 1);
-        Assert.Equal(0, Journal.Count("remind Ada"));
+        await Until(() => CallLog.Count("remind Alan") == 1);
+        Assert.Equal(0, CallLog.Count("remind Ada"));
 
         Assert.True((await Jobs.RunNowAsync("minute", TestToken)).IsSuccess);
-        await Until(() => Journal.Count("remind Ada") == 1);
+        await Until(() => CallLog.Count("remind Ada") == 1);
         await Ended("minute", 1);
         Assert.True((await Jobs.ResumeAsync("minute", TestToken)).IsSuccess);
         Advance(TimeSpan.FromMinutes(1));
-        await Until(() => Journal.Count("remind Ada") == 2);
+        await Until(() => CallLog.Count("remind Ada") == 2);
     }
 
     [Fact]
@@ -220,14 +220,14 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     {
         await Start(services => services.AddSchedule(new Wait(), every: TimeSpan.FromMinutes(1), "slow"));
         Advance(TimeSpan.FromMinutes(1));
-        await Until(() => Journal.Count("wait") == 1);
+        await Until(() => CallLog.Count("wait") == 1);
 
         Advance(TimeSpan.FromMinutes(1));
         await Until(async () => (await History("slow")).Count == 2);
 
         Assert.Equal(
             [JobRunState.Skipped, JobRunState.Running], (await History("slow")).Select(run => run.State));
-        Journal.Release.SetResult();
+        CallLog.Release.SetResult();
     }
 
     [Theory]
@@ -254,7 +254,7 @@ public abstract class SchedulerContract(int defaults) : IAsyncDisposable
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<TimeProvider>(Clock).AddSingleton<Journal>().AddJournalHandlers().UseDefaults(defaults).AddJobs();
+        builder.Services.AddSingleton<TimeProvider>(Clock).AddSingleton<CallLog>().AddCallLogHandlers().UseDefaults(defaults).AddJobs();
         configure?.Invoke(builder.Services);
         IHost host = builder.Build();
         await host.StartAsync(TestToken);

@@ -11,7 +11,7 @@ public sealed class Version1SchedulerTests() : SchedulerContract(defaults: 1)
 
         for (int attempt = 1; attempt <= 3; attempt++)
         {
-            await Until(() => Journal.Count("print invoice") == attempt);
+            await Until(() => CallLog.Count("print invoice") == attempt);
             await Until(async () => (await History("")).Single().Failures == attempt);
             Advance(TimeSpan.FromMinutes(1));
         }
@@ -19,7 +19,7 @@ public sealed class Version1SchedulerTests() : SchedulerContract(defaults: 1)
         JobRun failed = Assert.Single((await Jobs.ReadFailedRunsAsync(cancellationToken: TestToken)).Value);
         Assert.Contains("The tray is empty.", failed.Error, StringComparison.Ordinal);
 
-        Journal.HasPaper = true;
+        CallLog.HasPaper = true;
         Assert.True((await Jobs.RetryRunAsync(id, TestToken)).IsSuccess);
         await Until(async () => (await History("")).Single().State == JobRunState.Succeeded);
     }
@@ -33,12 +33,12 @@ public sealed class Version1SchedulerTests() : SchedulerContract(defaults: 1)
         Advance(TimeSpan.FromSeconds(9.9));
         await Until(async () => (await History("")).Single().State == JobRunState.Running);
         _ = await Jobs.SendAtAsync(new Remind("Alan"), Clock.GetUtcNow(), cancellationToken: TestToken);
-        await Until(() => Journal.Count("remind Alan") == 1);
-        Assert.Equal(0, Journal.Count("remind Grace"));
+        await Until(() => CallLog.Count("remind Alan") == 1);
+        Assert.Equal(0, CallLog.Count("remind Grace"));
         await Until(() =>
         {
             Clock.Advance(TimeSpan.FromSeconds(0.1));
-            return Journal.Count("remind Grace") == 1;
+            return CallLog.Count("remind Grace") == 1;
         });
         Assert.Contains(await Ended("", 2), run => run.BeganAt == due);
     }
@@ -62,11 +62,11 @@ public sealed class Version1SchedulerTests() : SchedulerContract(defaults: 1)
         Assert.Equal(id, (await Jobs.SendAtAsync(new Remind("Grace"), Clock.GetUtcNow(), id, TestToken)).Value);
 
         Advance(TimeSpan.FromMinutes(59));
-        Assert.Equal(0, Journal.Count("remind Grace"));
+        Assert.Equal(0, CallLog.Count("remind Grace"));
         Advance(TimeSpan.FromMinutes(1));
 
         Assert.Equal(JobRunState.Succeeded, Assert.Single(await Ended("", 1)).State);
-        Assert.Equal(1, Journal.Count("remind Grace"));
+        Assert.Equal(1, CallLog.Count("remind Grace"));
         Assert.Equal(CatgaErrorCodes.Conflict, (await Jobs.CancelAsync(id, TestToken)).Error?.Code);
     }
 }

@@ -13,20 +13,20 @@ internal static class Containers
     /// </summary>
     internal static ServiceProvider Build(Action<IServiceCollection>? afterCatga = null)
     {
-        IServiceCollection services = new ServiceCollection().AddJournal().AddCatga();
+        IServiceCollection services = new ServiceCollection().AddCallLog().AddCatga();
         afterCatga?.Invoke(services);
         return services.BuildChecked();
     }
 
-    internal static IServiceCollection AddJournal(this IServiceCollection services) =>
+    internal static IServiceCollection AddCallLog(this IServiceCollection services) =>
         services
-            .AddSingleton<Journal>()
-            .AddSingleton<IShopJournal>(provider => provider.GetRequiredService<Journal>());
+            .AddSingleton<CallLog>()
+            .AddSingleton<IShopJournal>(provider => provider.GetRequiredService<CallLog>());
 
     internal static ServiceProvider BuildChecked(this IServiceCollection services) =>
         services.BuildServiceProvider(AllChecks);
 
     internal static IMediator Mediator(this IServiceProvider services) => services.GetRequiredService<IMediator>();
 
-    internal static string[] Journal(this IServiceProvider services) => services.GetRequiredService<Journal>().Lines;
+    internal static string[] CallLog(this IServiceProvider services) => services.GetRequiredService<CallLog>().Lines;
 }

@@ -14,7 +14,7 @@ public sealed class LinkTests
     [InlineData("![a picture](/docs/picture.png)")]
     [InlineData("[glossary]: glossary.md")]
     [InlineData("<img src=\"picture.png\" alt=\"\">")]
-    public void A_link_without_a_target_is_found(string line) =>
+    public void A_link_without_a_target_is_reported(string line) =>
         Rule.IsBrokenAt(LinkRule.Check([new SourceFile("docs/page.md", "# Page\n" + line)], _ => false), "docs/page.md:2");
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class LinkTests
         Rule.Holds(LinkRule.CheckHeadings([.. Repository.Files(".md")]));
 
     [Fact]
-    public void A_link_to_a_heading_that_does_not_exist_is_found()
+    public void A_link_to_a_heading_that_does_not_exist_is_reported()
     {
         SourceFile page = new("docs/page.md", "[here](#nothing)\n[there](other.md#a-b-and-c)\n[there](other.md#b)");
         SourceFile other = new("docs/other.md", "# Other\n\n## A `B`, and C\n\n```\n# B\n```");

@@ -19,7 +19,7 @@ public sealed class SampleTests
     [InlineData("int Open()\n{\n    return 8;")]
     [InlineData("return 8;\n// …\nWait();")]
     [InlineData("int Close()")]
-    public void A_sample_with_other_code_is_found(string code) => Rule.IsBrokenAt(Check(code), "docs/page.md:2");
+    public void A_sample_with_other_code_is_reported(string code) => Rule.IsBrokenAt(Check(code), "docs/page.md:2");
 
     private static IEnumerable<Violation> Check(string code) =>
         SampleRule.Check([new("docs/page.md", $"<!-- from: shop.cs -->\n```cs\n{code}\n```")], _ => File);

@@ -6,29 +6,29 @@ public sealed class LineAndMethodLengthTests
 {
     [Fact]
     public void No_line_is_longer_than_120_columns() =>
-        Rule.Holds(FileSizeRule.CheckLines(Repository.CodeIn("src", "examples", "benchmarks")));
+        Rule.Holds(LineAndMethodLengthRule.CheckLines(Repository.CodeIn("src", "examples", "benchmarks")));
 
     [Fact]
-    public void No_method_is_longer_than_60_lines() => Rule.Holds(FileSizeRule.CheckMethods(Repository.Source));
+    public void No_method_is_longer_than_60_lines() => Rule.Holds(LineAndMethodLengthRule.CheckMethods(Repository.Source));
 
     [Theory]
     [InlineData(120, true)]
     [InlineData(121, false)]
-    public void A_line_with_121_columns_is_found(int columns, bool isRight)
+    public void A_line_with_121_columns_is_reported(int columns, bool isRight)
     {
         SourceFile file = new("src/Catga/Wide.cs", "// narrow\n" + new string('/', columns) + "\n");
 
-        Rule.IsBrokenAt(FileSizeRule.CheckLines([file]), isRight ? [] : ["src/Catga/Wide.cs:2"]);
+        Rule.IsBrokenAt(LineAndMethodLengthRule.CheckLines([file]), isRight ? [] : ["src/Catga/Wide.cs:2"]);
     }
 
     [Theory]
     [InlineData(60, true)]
     [InlineData(61, false)]
-    public void A_method_with_61_lines_is_found(int lines, bool isRight)
+    public void A_method_with_61_lines_is_reported(int lines, bool isRight)
     {
         string body = string.Concat(Enumerable.Repeat("\n", lines - 1));
         SourceFile file = new("src/Catga/Deep.cs", $"class Deep {{ void Go() {{{body}}} }}");
 
-        Rule.IsBrokenAt(FileSizeRule.CheckMethods([file]), isRight ? [] : ["src/Catga/Deep.cs:1"]);
+        Rule.IsBrokenAt(LineAndMethodLengthRule.CheckMethods([file]), isRight ? [] : ["src/Catga/Deep.cs:1"]);
     }
 }

@@ -8,7 +8,7 @@ public sealed class RegionTests
     public void There_are_no_regions() => Rule.Holds(RegionRule.Check(Repository.Code));
 
     [Fact]
-    public void A_region_is_found()
+    public void A_region_is_reported()
     {
         SourceFile file = new("src/Catga/Folded.cs", "\n#region Locks\nclass Folded;\n#endregion\n");
 

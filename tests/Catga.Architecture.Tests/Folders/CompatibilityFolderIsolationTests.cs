@@ -16,7 +16,7 @@ public sealed class CompatibilityFolderIsolationTests
     [InlineData("using Catga.Jobs.Compatibility;")]
     [InlineData("class It { Compatibility.UnqueuedRuns? _runs; }")]
     [InlineData("class It { bool Is(CatgaOptions options) => options.Defaults == 2; }")]
-    public void A_use_of_compatibility_code_outside_its_folder_is_found(string code)
+    public void A_use_of_compatibility_code_outside_its_folder_is_reported(string code)
     {
         Rule.IsBrokenAt(Check([new("src/Catga.Jobs/Execution/It.cs", code)]), "src/Catga.Jobs/Execution/It.cs:1");
         Rule.Holds(Check([new("src/Catga.Jobs/Compatibility/It.cs", code)]));

@@ -15,24 +15,24 @@ public sealed class FolderDependencyTests
     [MemberData(nameof(Projects))]
     [Trait("Suite", "Full")]
     public void No_project_has_circular_dependencies_between_folders(string project) =>
-        Rule.Holds(FolderRule.CheckCircles(Draw(project)));
+        Rule.Holds(FolderDependencyRule.CheckCircles(Draw(project)));
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void The_library_has_no_circular_dependencies_between_folders() => Rule.Holds(FolderRule.CheckCircles(Library));
+    public void The_library_has_no_circular_dependencies_between_folders() => Rule.Holds(FolderDependencyRule.CheckCircles(Library));
 
     [Fact]
     [Trait("Suite", "Full")]
     public void Dispatch_does_not_use_the_folders_above_it() =>
-        Rule.Holds(FolderRule.CheckClosed(Library, "Dispatch", "Messaging", "Outbox", "Inbox", "Telemetry"));
+        Rule.Holds(FolderDependencyRule.CheckClosed(Library, "Dispatch", "Messaging", "Outbox", "Inbox", "Telemetry"));
 
     [Fact]
     [Trait("Suite", "Full")]
-    public void Dependencies_between_the_folders_of_the_library_are_found() =>
+    public void Dependencies_between_the_folders_of_the_library_are_detected() =>
         Assert.Contains(Library, arrow => arrow is { From: "DependencyInjection", To: "Dispatch" });
 
     [Fact]
-    public void A_dependency_between_two_folders_is_found()
+    public void A_dependency_between_two_folders_is_detected()
     {
         IReadOnlyList<FolderUse> arrows = FolderMap.Draw(
         [
@@ -43,12 +43,12 @@ public sealed class FolderDependencyTests
         FolderUse arrow = Assert.Single(arrows);
 
         Assert.Equal(new FolderUse("Dispatch", "Outbox", "src/Catga/Dispatch/Chain.cs:1", "Relay"), arrow);
-        Rule.IsBrokenAt(FolderRule.CheckClosed(arrows, "Dispatch", "Outbox"), arrow.Place);
-        Rule.Holds(FolderRule.CheckCircles(arrows));
+        Rule.IsBrokenAt(FolderDependencyRule.CheckClosed(arrows, "Dispatch", "Outbox"), arrow.Place);
+        Rule.Holds(FolderDependencyRule.CheckCircles(arrows));
     }
 
     [Fact]
-    public void A_type_that_is_used_without_its_name_is_found()
+    public void A_type_that_is_used_without_its_name_is_detected()
     {
         IReadOnlyList<FolderUse> arrows = FolderMap.Draw(
         [
@@ -61,11 +61,11 @@ public sealed class FolderDependencyTests
     }
 
     [Fact]
-    public void A_circular_dependency_between_three_folders_is_found()
+    public void A_circular_dependency_between_three_folders_is_reported()
     {
         FolderUse[] arrows = [Arrow("A", "B"), Arrow("B", "C"), Arrow("C", "A"), Arrow("D", "A")];
 
-        Rule.IsBrokenAt(FolderRule.CheckCircles(arrows), "A.cs:1", "B.cs:1", "C.cs:1");
+        Rule.IsBrokenAt(FolderDependencyRule.CheckCircles(arrows), "A.cs:1", "B.cs:1", "C.cs:1");
     }
 
     private static FolderUse Arrow(string from, string to) => new(from, to, from + ".cs:1", "It");

@@ -8,10 +8,10 @@ public sealed class GeneratorFolderDependencyTests
 
     [Fact]
     public void Only_some_folders_of_the_generator_use_compiler_types() =>
-        Rule.Holds(GeneratorRule.CheckSymbols(Generator));
+        Rule.Holds(GeneratorFolderDependencyRule.CheckSymbols(Generator));
 
     [Fact]
-    public void The_generator_does_not_contain_the_word_leader() => Rule.Holds(GeneratorRule.CheckLeader(Generator));
+    public void The_generator_does_not_contain_the_word_leader() => Rule.Holds(GeneratorFolderDependencyRule.CheckLeader(Generator));
 
     [Theory]
     [InlineData("record HandlerModel(INamedTypeSymbol Handler);")]
@@ -20,24 +20,24 @@ public sealed class GeneratorFolderDependencyTests
     [InlineData("record HandlerModel(SyntaxNode Node);")]
     [InlineData("record HandlerModel(Compilation Compilation);")]
     [InlineData("class HandlerModel { bool Is(object it) => it is ClassDeclarationSyntax { Arity: 0 }; }")]
-    public void A_model_with_a_compiler_type_is_found(string code)
+    public void A_model_with_a_compiler_type_is_reported(string code)
     {
         SourceFile file = new("src/Catga.SourceGen/Models/HandlerModel.cs", code);
 
-        Rule.IsBrokenAt(GeneratorRule.CheckSymbols([file]), file.Path + ":1");
+        Rule.IsBrokenAt(GeneratorFolderDependencyRule.CheckSymbols([file]), file.Path + ":1");
     }
 
     [Theory]
     [InlineData("Models", "record CallModel(string Location, int Syntax);")]
     [InlineData("Reading", "class HandlerReader { ISymbol? _symbol; }")]
-    public void Allowed_uses_of_compiler_types_are_fine(string folder, string code) =>
-        Rule.Holds(GeneratorRule.CheckSymbols([new SourceFile($"src/Catga.SourceGen/{folder}/It.cs", code)]));
+    public void Allowed_uses_of_compiler_types_are_not_reported(string folder, string code) =>
+        Rule.Holds(GeneratorFolderDependencyRule.CheckSymbols([new SourceFile($"src/Catga.SourceGen/{folder}/It.cs", code)]));
 
     [Fact]
-    public void The_word_leader_is_found()
+    public void The_word_leader_is_reported()
     {
         SourceFile file = new("src/Catga.SourceGen/Planning/It.cs", "\n// LeaderOnly comes first.\n");
 
-        Rule.IsBrokenAt(GeneratorRule.CheckLeader([file]), file.Path + ":2");
+        Rule.IsBrokenAt(GeneratorFolderDependencyRule.CheckLeader([file]), file.Path + ":2");
     }
 }

@@ -11,7 +11,7 @@ public sealed class SealedClassTests
     [Theory]
     [InlineData("public class Open;")]
     [InlineData("internal record Open(int Number);")]
-    public void A_class_that_is_not_sealed_is_found(string code) =>
+    public void A_class_that_is_not_sealed_is_reported(string code) =>
         Rule.IsBrokenAt(SealedRule.Check([new SourceFile("src/Catga/Open.cs", code)]), "src/Catga/Open.cs:1");
 
     [Theory]
@@ -22,6 +22,6 @@ public sealed class SealedClassTests
     [InlineData("internal struct Closed;")]
     [InlineData("public class Base { protected virtual void Go() { } }")]
     [InlineData("public class Base; public sealed class Derived : Base;")]
-    public void Sealed_static_and_abstract_classes_are_fine(string code) =>
+    public void Sealed_static_and_abstract_classes_are_not_reported(string code) =>
         Rule.Holds(SealedRule.Check([new SourceFile("src/Catga/Closed.cs", code)]));
 }

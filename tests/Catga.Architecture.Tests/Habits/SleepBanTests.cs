@@ -5,21 +5,21 @@ namespace Catga.Architecture.Tests.Habits;
 public sealed class SleepBanTests
 {
     [Fact]
-    public void No_test_sleeps() => Rule.Holds(WaitingRule.Check(Repository.CodeIn("tests")));
+    public void No_test_sleeps() => Rule.Holds(SleepBanRule.Check(Repository.CodeIn("tests")));
 
     [Theory]
     [InlineData("Thread.Sleep(1);")]
     [InlineData("System.Threading.Thread.Sleep(1);")]
     [InlineData("await Task.Delay(500);")]
     [InlineData("await Task.Delay(TimeSpan.FromSeconds(1), token).ConfigureAwait(false);")]
-    public void A_sleeping_test_is_found(string statement) =>
-        Rule.IsBrokenAt(WaitingRule.Check([new SourceFile("tests/A/B.cs", statement)]), "tests/A/B.cs:1");
+    public void A_sleeping_test_is_reported(string statement) =>
+        Rule.IsBrokenAt(SleepBanRule.Check([new SourceFile("tests/A/B.cs", statement)]), "tests/A/B.cs:1");
 
     [Theory]
     [InlineData("await Task.Delay(Timeout.Infinite, token);")]
     [InlineData("await Task.Delay(Timeout.InfiniteTimeSpan, token);")]
     [InlineData("clock.Sleep(1);")]
     [InlineData("string text = \"Thread.Sleep(1)\";")]
-    public void An_infinite_delay_is_fine(string statement) =>
-        Rule.Holds(WaitingRule.Check([new SourceFile("tests/A/B.cs", statement)]));
+    public void An_infinite_delay_is_not_reported(string statement) =>
+        Rule.Holds(SleepBanRule.Check([new SourceFile("tests/A/B.cs", statement)]));
 }

@@ -15,7 +15,7 @@ public sealed class StaticStateTests
     [InlineData("internal static string Name { get; set; } = \"\";")]
     [InlineData("internal static List<int> All { get; } = [];")]
     [InlineData("internal static event EventHandler? Changed;")]
-    public void A_static_field_that_can_change_is_found(string member)
+    public void A_static_field_that_can_change_is_reported(string member)
     {
         SourceFile file = new("src/Catga/Shared.cs", $"class Shared {{ {member} }}");
 
@@ -29,6 +29,6 @@ public sealed class StaticStateTests
     [InlineData("internal static Shared Instance { get; } = new();")]
     [InlineData("internal static List<int> Fresh => [];")]
     [InlineData("private int _count;")]
-    public void A_static_field_that_cannot_change_is_fine(string member) =>
+    public void A_static_field_that_cannot_change_is_not_reported(string member) =>
         Rule.Holds(StaticStateRule.Check([new SourceFile("src/Catga/Shared.cs", $"class Shared {{ {member} }}")]));
 }

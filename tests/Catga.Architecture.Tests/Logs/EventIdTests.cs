@@ -13,7 +13,7 @@ public sealed class EventIdTests
         Assert.Contains(Repository.Source, file => file.Text.Contains("[LoggerMessage(EventId = ", StringComparison.Ordinal));
 
     [Fact]
-    public void An_id_that_two_files_use_is_found_in_both_files()
+    public void An_id_that_two_files_use_is_reported_in_both_files()
     {
         SourceFile one = Log("src/A/ALog.cs", "1 to 9", 7);
         SourceFile other = Log("src/B/BLog.cs", "1 to 9", 7);
@@ -22,7 +22,7 @@ public sealed class EventIdTests
     }
 
     [Fact]
-    public void An_id_outside_the_range_of_its_file_is_found() =>
+    public void An_id_outside_the_range_of_its_file_is_reported() =>
         Rule.IsBrokenAt(EventIdRule.Check([Log("src/A/ALog.cs", "1 to 9", 10)]), "src/A/ALog.cs:4");
 
     private static SourceFile Log(string path, string block, int id) => new(

@@ -13,7 +13,7 @@ public sealed class CancellationTokenTests
     [InlineData("override Task ExecuteAsync(CancellationToken stoppingToken)", true)]
     [InlineData("void Send(int order, CancellationToken ct)", false)]
     [InlineData("void Send(CancellationToken cancellationToken, int order)", false)]
-    public void A_token_with_another_name_or_position_is_found(string method, bool isRight)
+    public void A_token_with_another_name_or_position_is_reported(string method, bool isRight)
     {
         SourceFile file = new("src/Catga/Sending.cs", $"interface Sending {{ {method}; }}");
 

@@ -13,13 +13,13 @@ public sealed class FileNameTests
     [InlineData("LockOfT.cs", "struct Lock<T>;")]
     [InlineData("Lock.cs", "namespace Catga; record Lock<T>;")]
     [InlineData("Usings.cs", "global using System;")]
-    public void Correct_file_names_are_fine(string file, string code) =>
+    public void Correct_file_names_are_not_reported(string file, string code) =>
         Rule.Holds(FileNameRule.Check([new SourceFile("src/Catga/" + file, code)]));
 
     [Theory]
     [InlineData("Cluster.cs", "class LockTable;")]
     [InlineData("Cluster.cs", "namespace Catga { delegate void Go(); class Cluster; }")]
     [InlineData("Cluster.cs", "class LockTable { class Cluster; }")]
-    public void A_file_with_another_name_is_found(string file, string code) =>
+    public void A_file_with_another_name_is_reported(string file, string code) =>
         Rule.IsBrokenAt(FileNameRule.Check([new SourceFile("src/Catga/" + file, code)]), "src/Catga/" + file);
 }

@@ -17,7 +17,7 @@ public sealed class NamespaceTests
     [InlineData("tests/Fixtures/ShopLibrary/Orders/PlaceOrder.cs", "namespace ShopLibrary.Orders;")]
     [InlineData("tests/Catga.Tests/Handlers/Confusing.cs", "namespace Mediator.Unsafe { }")]
     [InlineData("examples/OrderSystem/Program.cs", "return 0;")]
-    public void Correct_namespaces_are_fine(string path, string code) =>
+    public void Correct_namespaces_are_not_reported(string path, string code) =>
         Rule.Holds(NamespaceRule.Check([new SourceFile(path, code)]));
 
     [Theory]
@@ -27,6 +27,6 @@ public sealed class NamespaceTests
     [InlineData("src/Catga/Relay.cs", "namespace OpenTelemetry.Trace;")]
     [InlineData("tests/Catga.Tests/Handlers/HandlerTests.cs", "namespace Catga.Tests;")]
     [InlineData("src/Catga/DependencyInjection/Registrations.cs", "namespace Microsoft.Extensions.DependencyInjection;")]
-    public void Wrong_namespaces_are_found(string path, string code) =>
+    public void Wrong_namespaces_are_reported(string path, string code) =>
         Rule.IsBrokenAt(NamespaceRule.Check([new SourceFile(path, code)]), path + ":1");
 }

@@ -12,7 +12,7 @@ public sealed class TypeNameTests
         Rule.Holds(TypeNameRule.CheckRetiredWords(Repository.Source));
 
     [Fact]
-    public void A_retired_word_in_a_type_name_is_found() => Rule.IsBrokenAt(
+    public void A_retired_word_in_a_type_name_is_reported() => Rule.IsBrokenAt(
         TypeNameRule.CheckRetiredWords([new SourceFile("src/Catga/Named.cs", "class LockKeeper;")]), "src/Catga/Named.cs:1");
 
     [Theory]
@@ -22,7 +22,7 @@ public sealed class TypeNameTests
     [InlineData("enum InfoKind;")]
     [InlineData("delegate void MediatorImpl();")]
     [InlineData("class Outer { class DateUtils; }")]
-    public void A_vague_word_in_a_type_name_is_found(string code) =>
+    public void A_vague_word_in_a_type_name_is_reported(string code) =>
         Rule.IsBrokenAt(TypeNameRule.Check([new SourceFile("src/Catga/Named.cs", code)]), "src/Catga/Named.cs:1");
 
     [Theory]

@@ -19,7 +19,7 @@ public sealed class ExampleInternalsAccessTests
     [InlineData("src/Catga/Catga.csproj", """<InternalsVisibleTo Include="CounterNode" />""")]
     [InlineData("Directory.Build.props", """<InternalsVisibleTo Include="Catga.Tests;Signups.Web" />""")]
     [InlineData("src/Catga/Friends.cs", """[assembly: InternalsVisibleTo("OrderSystem")]""")]
-    public void A_grant_to_an_example_is_found(string path, string text) =>
+    public void A_grant_to_an_example_is_reported(string path, string text) =>
         Rule.IsBrokenAt(Check([new SourceFile(path, text)]), path);
 
     // The released versions of CounterNode need their grant.

@@ -34,7 +34,7 @@ public sealed class LayerTests
     [InlineData("<PackageReference Include='Microsoft.Extensions.DependencyInjection' />")]
     [InlineData("<PackageReference Include='Polly.Core' />")]
     [InlineData("<FrameworkReference Include='Microsoft.AspNetCore.App' />")]
-    public void Forbidden_references_of_the_library_are_found(string reference)
+    public void Forbidden_references_of_the_library_are_reported(string reference)
     {
         SourceFile project = Project("Catga", reference);
 
@@ -48,7 +48,7 @@ public sealed class LayerTests
     [InlineData("Catga.SourceGen", "<ProjectReference Include='../Catga/Catga.csproj' />")]
     [InlineData("Catga.Cluster.Abstractions", "<FrameworkReference Include='Microsoft.AspNetCore.App' />")]
     [InlineData("Catga.Cluster.Abstractions", "<PackageReference Include='Polly.Core' />")]
-    public void Forbidden_references_of_other_projects_are_found(string project, string reference)
+    public void Forbidden_references_of_other_projects_are_reported(string project, string reference)
     {
         IEnumerable<Violation> violations = LayerRule.Check(LayerPlan.Catga, [Project(project, reference)]);
 
@@ -56,11 +56,11 @@ public sealed class LayerTests
     }
 
     [Fact]
-    public void A_project_that_is_not_in_the_layer_plan_is_found() =>
+    public void A_project_that_is_not_in_the_layer_plan_is_reported() =>
         Rule.IsBrokenAt(LayerRule.Check(LayerPlan.Catga, [Project("Catga.Attic", "")]), "src/Catga.Attic/Catga.Attic.csproj");
 
     [Fact]
-    public void A_library_with_the_web_SDK_is_found()
+    public void A_library_with_the_web_SDK_is_reported()
     {
         SourceFile project = new("src/Catga.Cluster/Catga.Cluster.csproj", "<Project Sdk='Microsoft.NET.Sdk.Web' />");
 
@@ -68,7 +68,7 @@ public sealed class LayerTests
     }
 
     [Fact]
-    public void A_reference_to_a_higher_layer_is_found()
+    public void A_reference_to_a_higher_layer_is_reported()
     {
         LayerPlan plan = LayerPlan.Parse(
             """

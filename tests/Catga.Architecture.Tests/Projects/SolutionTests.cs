@@ -15,7 +15,7 @@ public sealed class SolutionTests
             ["Catga.sln"], Directory.GetFiles(Repository.Root, "*.sln*").Select(Path.GetFileName));
 
     [Fact]
-    public void A_project_outside_the_solution_is_found()
+    public void A_project_outside_the_solution_is_reported()
     {
         SourceFile[] projects = [new("src/In/In.csproj", ""), new("src/Out/Out.csproj", "")];
 

@@ -5,7 +5,7 @@ namespace Catga.Architecture.Tests.Versions;
 public sealed class PackageVersionTests
 {
     [Fact]
-    public void Every_package_version_is_exact_and_in_its_file() => Rule.Holds(VersionRule.Check(
+    public void Every_package_version_is_exact_and_in_its_file() => Rule.Holds(PackageVersionRule.Check(
         Repository.Files(".csproj", ".props", ".targets").Where(file => !Repository.IsGuest(file))));
 
     [Theory]
@@ -18,13 +18,13 @@ public sealed class PackageVersionTests
     [InlineData("Directory.Packages.props", "<PackageVersion Include='Npgsql' />")]
     [InlineData("src/Directory.Packages.props", "<PackageVersion Include='Npgsql' Version='10.0.0' />")]
     [InlineData("src/Directory.Packages.props", "<PackageVersion Update='Npgsql' Version='10.*' />")]
-    public void A_version_that_is_not_exact_is_found(string path, string line) =>
-        Rule.IsBrokenAt(VersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]), path);
+    public void A_version_that_is_not_exact_is_reported(string path, string line) =>
+        Rule.IsBrokenAt(PackageVersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]), path);
 
     [Theory]
     [InlineData("src/Catga/Catga.csproj", "<PackageReference Include='Npgsql' />")]
     [InlineData("Directory.Packages.props", "<PackageVersion Include='Npgsql' Version='10.0.0-rc.1' />")]
     [InlineData("src/Directory.Packages.props", "<PackageVersion Update='Npgsql' Version='10.0.0' />")]
-    public void An_exact_version_is_fine(string path, string line) =>
-        Rule.Holds(VersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]));
+    public void An_exact_version_is_not_reported(string path, string line) =>
+        Rule.Holds(PackageVersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]));
 }

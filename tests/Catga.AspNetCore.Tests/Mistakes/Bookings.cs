@@ -83,11 +83,11 @@ internal sealed class BookingHandler :
     IRequestHandler<BlockRooms, JsonElement>
 {
     public ValueTask<CatgaResult<JsonElement>> HandleAsync(Book request, CancellationToken cancellationToken) =>
-        Arrived.AsJson(request);
+        BoundValues.AsJson(request);
 
     public ValueTask<CatgaResult<JsonElement>> HandleAsync(FindBookings request, CancellationToken cancellationToken) =>
-        Arrived.AsJson(request);
+        BoundValues.AsJson(request);
 
     public ValueTask<CatgaResult<JsonElement>> HandleAsync(BlockRooms request, CancellationToken cancellationToken) =>
-        Arrived.AsJson(request);
+        BoundValues.AsJson(request);
 }

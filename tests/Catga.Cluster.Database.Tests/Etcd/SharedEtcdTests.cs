@@ -39,7 +39,7 @@ public sealed class SharedEtcdTests
     public async Task A_cluster_whose_name_is_a_prefix_of_another_has_its_own_leader()
     {
         await using EtcdMembers etcd = await EtcdMembers.StartAsync();
-        await new Electorate(Open(etcd, "shop/europe")).ElectAsync();
+        await new LeaseElectionNodes(Open(etcd, "shop/europe")).ElectAsync();
 
         Assert.Empty(await Open(etcd, "shop").ReadAsync(TestToken));
     }

@@ -88,10 +88,10 @@ public sealed class DatabaseServerSettingsTests(TestServers servers)
 
     private async Task RunAsync(DatabaseKind kind, string setting, int commands, int claims)
     {
-        string connection = await WithQueues.CreateAsync(servers, kind);
+        string connection = await QueueTablesCustomizer.CreateAsync(servers, kind);
         await using NoteContext database = NoteContext.Open(kind, connection);
         await using Replicas replicas = await Replicas.StartAsync(kind, connection + setting, more: services => services
-            .ConfigureDbContext<NoteContext>(options => WithQueues.Apply(ChooseStrategy(options, kind, setting)))
+            .ConfigureDbContext<NoteContext>(options => QueueTablesCustomizer.Apply(ChooseStrategy(options, kind, setting)))
             .Configure<RaftClusterConfiguration>(options => options.Forwarding.Timeout = TimeSpan.FromSeconds(90))
             .AddRequestHandler<AddNote, Unit, AddNoteHandler>()
             .AddPipelineBehavior<AddNote, Unit, TransactionalBehavior<AddNote, Unit>>(BehaviorOrder.Transaction)

@@ -52,7 +52,7 @@ public sealed class FrozenProcessRowLockTests(TestServers servers)
         await using ServiceProvider frozen = StaleLeaderTests.Build(kind, connection, freeze, ShortLease);
         using DatabaseLeaseStore first = new(frozen.GetRequiredService<ApplicationDatabase>());
         using DatabaseLeaseStore second = new(frozen.GetRequiredService<ApplicationDatabase>());
-        Electorate nodes = new(first, second);
+        LeaseElectionNodes nodes = new(first, second);
         Voter old = await nodes.ElectAsync();
         Task<CatgaResult<Unit>> late = StaleLeaderTests.WriteAsync(frozen, old, "late");
         await freeze.Pause.Begun;

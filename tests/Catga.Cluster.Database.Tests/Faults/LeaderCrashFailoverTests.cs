@@ -24,34 +24,34 @@ public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etc
     internal static readonly TimeSpan WithoutALease = TimeSpan.FromSeconds(6);
 
     [Fact(Explicit = true)]
-    public Task Commands_and_events_continue_in_a_service_on_PostgreSQL() => KillAsync(Setup.Service, Route.Postgres);
+    public Task Commands_and_events_continue_in_a_service_on_PostgreSQL() => KillAsync(Setup.Service, DatabaseRoute.Postgres);
 
     [Fact(Explicit = true)]
-    public Task Commands_and_events_continue_in_a_service_on_MariaDB() => KillAsync(Setup.Service, Route.MariaDb);
-
-    [Fact(Explicit = true)]
-    [Trait("Suite", "Soak")]
-    public Task Commands_and_events_continue_in_a_service_behind_PgBouncer() => KillAsync(Setup.Service, Route.TransactionPool);
-
-    [Fact(Explicit = true)]
-    public Task Commands_and_events_continue_with_the_individual_calls() => KillAsync(Setup.Database, Route.Postgres);
+    public Task Commands_and_events_continue_in_a_service_on_MariaDB() => KillAsync(Setup.Service, DatabaseRoute.MariaDb);
 
     [Fact(Explicit = true)]
     [Trait("Suite", "Soak")]
-    public Task Commands_and_events_continue_with_Raft() => KillAsync(Setup.Raft, Route.Postgres);
+    public Task Commands_and_events_continue_in_a_service_behind_PgBouncer() => KillAsync(Setup.Service, DatabaseRoute.TransactionPool);
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_continue_with_the_individual_calls() => KillAsync(Setup.Database, DatabaseRoute.Postgres);
 
     [Fact(Explicit = true)]
     [Trait("Suite", "Soak")]
-    public Task Commands_and_events_continue_with_etcd() => KillAsync(Setup.Etcd, Route.Postgres);
+    public Task Commands_and_events_continue_with_Raft() => KillAsync(Setup.Raft, DatabaseRoute.Postgres);
 
     [Fact(Explicit = true)]
     [Trait("Suite", "Soak")]
-    public Task Commands_and_events_resume_sooner_with_etcd_and_a_short_lease() => KillAsync(Setup.Etcd, Route.Postgres, ShortLease);
+    public Task Commands_and_events_continue_with_etcd() => KillAsync(Setup.Etcd, DatabaseRoute.Postgres);
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
+    public Task Commands_and_events_resume_sooner_with_etcd_and_a_short_lease() => KillAsync(Setup.Etcd, DatabaseRoute.Postgres, ShortLease);
 
     /// <summary>Kills one leader after the other, and starts it again when the others work.</summary>
     internal static async Task KillAsync(SaleReplicas replicas, TimeSpan limit, string name)
     {
-        (Times commands, Times events, Times jobs, Times whole) = (new(), new(), new(), new());
+        (RoundDurations commands, RoundDurations events, RoundDurations jobs, RoundDurations whole) = (new(), new(), new(), new());
         for (int round = 0; round < Rounds.Of(brief: 2, extended: 5, soak: 30); round++)
         {
             await replicas.LeaderAsync();
@@ -87,7 +87,7 @@ public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etc
     private static Task<long?> FindJobTokenAsync(SaleReplicas replicas) => replicas.ReadAsync(
         database => FenceTable.FindAsync(database, FenceName.Jobs, TestContext.Current.CancellationToken));
 
-    private async Task KillAsync(Setup setup, Route route, TimeSpan? lease = null)
+    private async Task KillAsync(Setup setup, DatabaseRoute route, TimeSpan? lease = null)
     {
         string direct = SaleReplicas.NewDatabase(servers, route);
         await using Pooler pooler = await Pooler.StartAsync(route, direct);

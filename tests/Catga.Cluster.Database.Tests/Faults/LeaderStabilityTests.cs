@@ -24,7 +24,7 @@ public sealed class LeaderStabilityTests(TestServers servers)
         ];
         try
         {
-            await Task.WhenAll(((Route[])[Route.Postgres, Route.MariaDb, Route.TransactionPool]).Select(route => StayAsync(
+            await Task.WhenAll(((DatabaseRoute[])[DatabaseRoute.Postgres, DatabaseRoute.MariaDb, DatabaseRoute.TransactionPool]).Select(route => StayAsync(
                 route,
                 SaleReplicas.NewDatabase(servers, route),
                 _ => Poll.LastAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 10, extended: 20, soak: 600))))));
@@ -40,17 +40,17 @@ public sealed class LeaderStabilityTests(TestServers servers)
     }
 
     [Theory(Explicit = true)]
-    [InlineData(Route.Postgres)]
-    [InlineData(Route.MariaDb, Traits = ["Suite", "Soak"])]
-    [InlineData(Route.TransactionPool)]
-    public async Task The_leader_stays_when_the_database_restarts(Route route)
+    [InlineData(DatabaseRoute.Postgres)]
+    [InlineData(DatabaseRoute.MariaDb, Traits = ["Suite", "Soak"])]
+    [InlineData(DatabaseRoute.TransactionPool)]
+    public async Task The_leader_stays_when_the_database_restarts(DatabaseRoute route)
     {
         _ = SaleReplicas.NewDatabase(servers, route); // It skips the test if the server is not installed.
         string folder = Directory.CreateTempSubdirectory("catga-restart-").FullName;
         await using (PostgresServer postgres = new(folder))
         await using (MariaDbServer mariaDb = new(folder))
         {
-            bool isPostgres = route != Route.MariaDb;
+            bool isPostgres = route != DatabaseRoute.MariaDb;
             await (isPostgres ? postgres.StartAsync() : mariaDb.StartAsync());
 
             await StayAsync(route, $"{(isPostgres ? postgres.Connection : mariaDb.Connection)};Database=sales", async replicas =>
@@ -68,7 +68,7 @@ public sealed class LeaderStabilityTests(TestServers servers)
         Directory.Delete(folder, recursive: true);
     }
 
-    private static async Task StayAsync(Route route, string direct, Func<SaleReplicas, Task> trouble)
+    private static async Task StayAsync(DatabaseRoute route, string direct, Func<SaleReplicas, Task> trouble)
     {
         await using Pooler pooler = await Pooler.StartAsync(route, direct);
         await using SaleReplicas replicas = new(Setup.Service, count: 2, direct, new() { ["Database"] = pooler.Connection });

@@ -25,7 +25,7 @@ public sealed class ReplicaPauseTests(TestServers servers)
     [InlineData(Setup.Database, Traits = ["Suite", "Soak"])]
     [InlineData(Setup.Relay)]
     public Task The_other_replica_works_and_no_late_write_commits(Setup setup) =>
-        Task.WhenAll(PauseAsync(setup, Route.Postgres), PauseAsync(setup, Route.MariaDb));
+        Task.WhenAll(PauseAsync(setup, DatabaseRoute.Postgres), PauseAsync(setup, DatabaseRoute.MariaDb));
 
     /// <summary>Pauses one replica after the other.</summary>
     /// <param name="replicas">The replicas.</param>
@@ -36,7 +36,7 @@ public sealed class ReplicaPauseTests(TestServers servers)
     internal static async Task<List<(long Term, int Sales)>> PauseAsync(
         SaleReplicas replicas, int rounds, bool hasLeader, TimeSpan limit, string name)
     {
-        Times times = new();
+        RoundDurations times = new();
         List<(long Term, int Sales)> ended = [];
         for (int round = 0; round < rounds; round++)
         {
@@ -66,7 +66,7 @@ public sealed class ReplicaPauseTests(TestServers servers)
     private static Task<int> CountAsync(SaleReplicas replicas, long term) =>
         replicas.ReadAsync(database => database.Sales.CountAsync(sale => sale.Term == term, TestToken));
 
-    private async Task PauseAsync(Setup setup, Route route)
+    private async Task PauseAsync(Setup setup, DatabaseRoute route)
     {
         bool hasLeader = setup != Setup.Relay;
         Dictionary<string, string> leases =

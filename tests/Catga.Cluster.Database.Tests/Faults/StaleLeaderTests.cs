@@ -30,7 +30,7 @@ public sealed class StaleLeaderTests(TestServers servers)
         await using ServiceProvider services = Build(kind, connection);
         using DatabaseLeaseStore first = new(services.GetRequiredService<ApplicationDatabase>());
         using DatabaseLeaseStore second = new(services.GetRequiredService<ApplicationDatabase>());
-        Electorate nodes = new(first, second);
+        LeaseElectionNodes nodes = new(first, second);
         int rounds = Rounds.Of(brief: 5, extended: 20, soak: 200);
 
         for (int round = 0; round < rounds; round++)
@@ -79,7 +79,7 @@ public sealed class StaleLeaderTests(TestServers servers)
         .AddSingleton<ILeaseStore, DatabaseLeaseStore>()
         .AddSingleton<IHostApplicationLifetime, Lifetime>()
         .AddSingleton(new LeaseAcquisitionPolicy(
-            new() { NodeId = "test", Endpoint = "http://test", Machine = "test" }, lease ?? Electorate.Lease))
+            new() { NodeId = "test", Endpoint = "http://test", Machine = "test" }, lease ?? LeaseElectionNodes.Lease))
         .AddSingleton<IClusterEngine, LeaseEngine>()
         .BuildServiceProvider();
 

@@ -5,7 +5,7 @@ using Catga.Cluster.Database.Tests.Servers;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Engines;
 using Catga.TestKit.Waiting;
-using static Catga.Cluster.Database.Tests.Keys.KeyNotes;
+using static Catga.Cluster.Database.Tests.Keys.KeyedTaskNotes;
 
 namespace Catga.Cluster.Database.Tests.Keys;
 

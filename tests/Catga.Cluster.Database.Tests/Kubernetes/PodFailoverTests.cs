@@ -116,7 +116,7 @@ public sealed class PodFailoverTests(TestServers servers)
         if (lease is not null)
             settings["Cluster__Lease"] = $"{lease}";
         await using SaleReplicas replicas = new(
-            Setup.Kubernetes, count: 3, SaleReplicas.NewDatabase(servers, Route.Postgres), settings, server.AsInPod);
+            Setup.Kubernetes, count: 3, SaleReplicas.NewDatabase(servers, DatabaseRoute.Postgres), settings, server.AsInPod);
         await replicas.StartAsync();
         await test(server, replicas);
     }

@@ -4,7 +4,7 @@ using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.Cluster.Database.Tests.Locking;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Waiting;
-using static Catga.Cluster.Database.Tests.Keys.KeyNotes;
+using static Catga.Cluster.Database.Tests.Keys.KeyedTaskNotes;
 
 namespace Catga.Cluster.Database.Tests.Owners;
 
@@ -27,7 +27,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     public async Task Commands_follow_thirty_devices_when_they_reconnect_and_the_leader_restarts()
     {
         await using HubCluster cluster = await HubCluster.StartAsync(Engine.Raft, servers);
-        using Fleet fleet = new(cluster);
+        using DeviceFleet fleet = new(cluster);
         DeviceConnection[] devices = await ConnectAsync(cluster, fleet, count: 30);
 
         await SendFromEveryNodeAsync(cluster, fleet, devices);
@@ -43,7 +43,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     public async Task Commands_from_every_node_reach_a_thousand_devices_without_asking_the_leader_twice(Engine engine)
     {
         await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using Fleet fleet = new(cluster);
+        using DeviceFleet fleet = new(cluster);
         DeviceConnection[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
 
         await SendFromEveryNodeAsync(cluster, fleet, devices);
@@ -58,7 +58,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     {
         const int Reconnects = 50;
         await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using Fleet fleet = new(cluster);
+        using DeviceFleet fleet = new(cluster);
         Queue<DeviceConnection> devices = new(await ConnectAsync(cluster, fleet, count: 1_000));
 
         foreach (bool hasHangingCommand in (bool[])[false, true])
@@ -82,7 +82,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     public async Task A_rolling_restart_loses_no_acknowledged_command(Engine engine)
     {
         await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using Fleet fleet = new(cluster);
+        using DeviceFleet fleet = new(cluster);
         DeviceConnection[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
 
         await RestartUnderLoadAsync(cluster, fleet, devices, cluster.Nodes);
@@ -99,7 +99,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         Engine engine, bool isKilled)
     {
         await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using Fleet fleet = new(cluster);
+        using DeviceFleet fleet = new(cluster);
         foreach (bool leads in (bool[])[false, true])
         {
             LedgerProcess leader = await cluster.LeaderAsync();
@@ -119,7 +119,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
                 owner.Pause();
             DeviceConnection moved = await fleet.ConnectAsync(command.Device, others[1]);
             double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-            Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(new(command.Device), others[0]));
+            Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(command.Device), others[0]));
             Report($"{engine}: {(leads ? "the leader" : "a follower")} is {(isKilled ? "killed" : "frozen")}; "
                 + $"the device is claimed after {seconds:0.00} s; the held command: {await sending}");
             await ResumeAsync(cluster, owner, isKilled);
@@ -129,7 +129,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
             Assert.InRange((await fleet.CountReceiptsAsync()).GetValueOrDefault(command.Text), 0, int.Min(repeats, 1));
             if (engine == Engine.Raft && !isKilled)
                 Assert.Equal(refusals + 1, await cluster.CountRequestsAsync(StoreReceipt, CatgaErrorCodes.Fenced));
-            Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(command, owner));
+            Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(command, owner));
             await fleet.VerifyAsync();
         }
     }
@@ -145,7 +145,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         await Poll.UntilAsync("the held handler has ended", async () => await owner.GetAsync("/gate") == "0");
     }
 
-    private static async Task SendFromEveryNodeAsync(HubCluster cluster, Fleet fleet, DeviceConnection[] devices)
+    private static async Task SendFromEveryNodeAsync(HubCluster cluster, DeviceFleet fleet, DeviceConnection[] devices)
     {
         List<int> lookups = [await cluster.CountRequestsAsync(FindHolder)];
         for (int wave = 1; wave <= 2; wave++)
@@ -154,7 +154,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
             await Parallel.ForEachAsync(
                 devices.SelectMany(_ => cluster.Nodes, (device, node) => (device.Device, Node: node)),
                 new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = TestToken },
-                async (each, _) => Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(new(each.Device), each.Node)));
+                async (each, _) => Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(each.Device), each.Node)));
             lookups.Add(await cluster.CountRequestsAsync(FindHolder));
             Report($"Wave {wave}: {devices.Length * cluster.Nodes.Count} commands take "
                 + $"{Stopwatch.GetElapsedTime(start).TotalSeconds:0.0} s and {lookups[^1] - lookups[^2]} lookups at the leader");
@@ -167,7 +167,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
             Assert.Equal("503 catga.no_owner", await fleet.SendAsync(new("offline"), node));
     }
 
-    private async Task<DeviceConnection[]> ConnectAsync(HubCluster cluster, Fleet fleet, int count)
+    private async Task<DeviceConnection[]> ConnectAsync(HubCluster cluster, DeviceFleet fleet, int count)
     {
         // The first claim waits for the grace period of the new leader.
         await fleet.ConnectAsync("first", cluster.Nodes[0]);
@@ -180,11 +180,11 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
 
     /// <summary>Moves a device to another node, and measures the time until a command arrives there.</summary>
     private async Task<(DeviceConnection Moved, double Seconds)> ReconnectAsync(
-        HubCluster cluster, Fleet fleet, DeviceConnection old, bool hasHangingCommand)
+        HubCluster cluster, DeviceFleet fleet, DeviceConnection old, bool hasHangingCommand)
     {
         // The sender now remembers the old owner.
         LedgerProcess sender = Choose(cluster.Nodes);
-        Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
+        Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
         old.Silence();
         List<Task<string>> commands = [];
         if (hasHangingCommand)
@@ -197,14 +197,14 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         long start = Stopwatch.GetTimestamp();
         DeviceConnection moved = fleet.Open(old.Device, Choose(cluster.Except(old.Node)));
         Assert.True(await moved.Ready.WaitAsync(TestToken));
-        Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
+        Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
 
         await Task.WhenAll([.. commands, old.Closed]).WaitAsync(TimeSpan.FromMinutes(1), TestToken);
         return (moved, Stopwatch.GetElapsedTime(start, moved.Received.First().At).TotalSeconds);
     }
 
     private async Task RestartUnderLoadAsync(
-        HubCluster cluster, Fleet fleet, DeviceConnection[] devices, IReadOnlyList<LedgerProcess> restarted)
+        HubCluster cluster, DeviceFleet fleet, DeviceConnection[] devices, IReadOnlyList<LedgerProcess> restarted)
     {
         using CancellationTokenSource sending = new(), reconnecting = new();
         ConcurrentQueue<string> outcomes = new();
@@ -228,14 +228,14 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
 
             await sending.CancelAsync();
             await Task.WhenAll(senders);
-            Report($"The commands during the restarts: {Fleet.Summarize(outcomes)}");
+            Report($"The commands during the restarts: {DeviceFleet.Summarize(outcomes)}");
             await fleet.VerifyAsync();
 
             // A caller repeats a command whose outcome is unknown, and every device is reachable again.
             await Parallel.ForEachAsync(
                 fleet.Unknown.Concat(devices.Select(device => new DeviceCommand(device.Device))),
                 new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = TestToken },
-                async (command, _) => Assert.Equal(Fleet.Acknowledged, await fleet.SendAsync(command, Choose(cluster.Nodes))));
+                async (command, _) => Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(command, Choose(cluster.Nodes))));
         }
         finally
         {
@@ -262,7 +262,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     }
 
     private async Task KeepConnectedAsync(
-        HubCluster cluster, Fleet fleet, DeviceConnection[] devices, int index, CancellationToken cancellationToken)
+        HubCluster cluster, DeviceFleet fleet, DeviceConnection[] devices, int index, CancellationToken cancellationToken)
     {
         while (true)
         {

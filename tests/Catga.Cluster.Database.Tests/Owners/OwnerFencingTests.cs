@@ -307,7 +307,7 @@ public sealed class OwnerFencingTests(TestServers servers) : IDisposable
     }
 
     private void Connect(DbContextOptionsBuilder options) =>
-        NoteContext.Connect(options.ReplaceService<IModelCustomizer, WithQueues>(), _kind, _connection, retries: false);
+        NoteContext.Connect(options.ReplaceService<IModelCustomizer, QueueTablesCustomizer>(), _kind, _connection, retries: false);
 
     internal sealed record Bill(string Tenant) : ICommand<string>;
 

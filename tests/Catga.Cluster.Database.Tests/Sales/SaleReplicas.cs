@@ -55,8 +55,8 @@ internal sealed class SaleReplicas : IAsyncDisposable
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    public static string NewDatabase(TestServers servers, Route route) =>
-        $"{(route == Route.MariaDb ? servers.MariaDb : servers.Postgres)};Database=sales_{Guid.NewGuid():N}";
+    public static string NewDatabase(TestServers servers, DatabaseRoute route) =>
+        $"{(route == DatabaseRoute.MariaDb ? servers.MariaDb : servers.Postgres)};Database=sales_{Guid.NewGuid():N}";
 
     /// <summary>Creates the database, and starts the replicas and their clients.</summary>
     public async Task StartAsync()

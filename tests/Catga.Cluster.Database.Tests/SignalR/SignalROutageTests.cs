@@ -3,7 +3,7 @@ using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Http.Connections;
-using static Catga.Cluster.Database.Tests.Keys.KeyNotes;
+using static Catga.Cluster.Database.Tests.Keys.KeyedTaskNotes;
 
 namespace Catga.Cluster.Database.Tests.SignalR;
 

@@ -45,8 +45,8 @@ public sealed class MessengerTests
         IReadOnlyList<NodeAnswer<Unit>> all = await messenger.PublishToAllAsync(new Rang("all"), TestToken);
 
         Assert.All(all, answer => Assert.True(answer.Result.IsSuccess, answer.ToString()));
-        Assert.Equal(["one", "all"], RealCluster.JournalOf(follower).Lines);
-        Assert.Equal(["leader", "all"], RealCluster.JournalOf(leader).Lines);
+        Assert.Equal(["one", "all"], RealCluster.CallLogOf(follower).Lines);
+        Assert.Equal(["leader", "all"], RealCluster.CallLogOf(leader).Lines);
     }
 
     [Fact(Timeout = 120_000)]
@@ -68,7 +68,7 @@ public sealed class MessengerTests
         }
 
         Assert.All(cluster.Nodes, node =>
-            Assert.Equal([knock.MessageId.ToString(), "all"], RealCluster.JournalOf(node).Lines));
+            Assert.Equal([knock.MessageId.ToString(), "all"], RealCluster.CallLogOf(node).Lines));
     }
 
     [Fact(Timeout = 120_000)]
@@ -87,7 +87,7 @@ public sealed class MessengerTests
                 : (MessageOutcome.NotExecuted, ClusterErrorCodes.NotLeader),
             (answer.Outcome, answer.Result.Error?.Code)));
         Assert.Equal((MessageOutcome.NotExecuted, CatgaErrorCodes.NotFound), (nobody.Outcome, nobody.Result.Error?.Code));
-        Assert.Single(RealCluster.JournalOf(leader).Lines);
+        Assert.Single(RealCluster.CallLogOf(leader).Lines);
     }
 
     [Fact(Timeout = 300_000)]
@@ -98,7 +98,7 @@ public sealed class MessengerTests
         await using RealCluster cluster = await RealCluster.StartAsync(endpoints);
         await ConnectedAsync(cluster);
         WebApplication sender = cluster.Nodes[0];
-        List<(string Node, Journal Journal)> journals = [.. cluster.Nodes.Select(Open)];
+        List<(string Node, CallLog CallLog)> callLogs = [.. cluster.Nodes.Select(Open)];
         ConcurrentQueue<SentMessage> sent = [];
         using CancellationTokenSource enough = new();
         Task[] senders =
@@ -111,14 +111,14 @@ public sealed class MessengerTests
             string endpoint = $"http://{NameOf(victim)}";
             await cluster.CrashAsync(victim);
             await Poll.UntilAsync("answers after the crash", () => sent.Count > before + 50);
-            journals.Add(Open(await cluster.AddAsync(endpoint, endpoints)));
+            callLogs.Add(Open(await cluster.AddAsync(endpoint, endpoints)));
             await ConnectedAsync(cluster);
         }
 
         await enough.CancelAsync();
         await Task.WhenAll(senders).InTimeAsync();
-        ILookup<string, string> effects = journals
-            .SelectMany(each => each.Journal.Lines.Select(line => (Line: line, each.Node)))
+        ILookup<string, string> effects = callLogs
+            .SelectMany(each => each.CallLog.Lines.Select(line => (Line: line, each.Node)))
             .ToLookup(each => each.Line, each => each.Node);
         Assert.All(sent, message => Assert.True(
             message.IsTrue(effects[message.Id.ToString()]),
@@ -146,7 +146,7 @@ public sealed class MessengerTests
 
     private static string NameOf(WebApplication node) => RealCluster.CoordinatorOf(node).NodeId;
 
-    private static (string Node, Journal Journal) Open(WebApplication node) => (NameOf(node), RealCluster.JournalOf(node));
+    private static (string Node, CallLog CallLog) Open(WebApplication node) => (NameOf(node), RealCluster.CallLogOf(node));
 
     private static IClusterMessenger MessengerOf(WebApplication node) =>
         node.Services.GetRequiredService<IClusterMessenger>();

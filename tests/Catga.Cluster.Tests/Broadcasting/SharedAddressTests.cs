@@ -22,7 +22,7 @@ public sealed class SharedAddressTests
         IReadOnlyList<NodeAnswer<string>> answers = await messenger.SendToAllAsync(new Knock(Guid.NewGuid()), TestContext.Current.CancellationToken);
 
         Assert.Equal([MessageOutcome.Executed, MessageOutcome.NotExecuted], answers.Select(answer => answer.Outcome));
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
         Assert.Contains(nodes.LeaderEndpoint, Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("CATGA7421")));
     }
 }

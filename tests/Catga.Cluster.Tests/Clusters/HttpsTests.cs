@@ -43,7 +43,7 @@ public sealed class HttpsTests : IDisposable
         }
 
         Assert.StartsWith("https://", RealCluster.CoordinatorOf(leader).LeaderEndpoint);
-        Assert.Equal(3, RealCluster.JournalOf(leader).Lines.Length);
+        Assert.Equal(3, RealCluster.CallLogOf(leader).Lines.Length);
     }
 
     [Fact(Timeout = 120_000)]

@@ -52,7 +52,7 @@ internal sealed class RealCluster : IAsyncDisposable
 
     internal static IMediator MediatorOf(WebApplication node) => node.Services.GetRequiredService<IMediator>();
 
-    internal static Journal JournalOf(WebApplication node) => node.Services.GetRequiredService<Journal>();
+    internal static CallLog CallLogOf(WebApplication node) => node.Services.GetRequiredService<CallLog>();
 
     /// <summary>Waits until all nodes that run agree on a leader among them.</summary>
     internal async Task<WebApplication> LeaderAsync()
@@ -123,7 +123,7 @@ internal sealed class RealCluster : IAsyncDisposable
             .JoinCluster(clusterConfig.LocalNodeEndpoint, clusterConfig.Members);
         builder.Services.AddCatgaCluster();
         builder.Services.AddHealthChecks().AddClusterHealthCheck();
-        builder.Services.AddSingleton<Journal>().AddSingleton<Parking>().AddCatga();
+        builder.Services.AddSingleton<CallLog>().AddSingleton<Parking>().AddCatga();
         configure?.Invoke(builder);
         WebApplication node = builder.Build();
         map?.Invoke(node);

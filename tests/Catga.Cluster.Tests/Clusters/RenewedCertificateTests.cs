@@ -34,7 +34,7 @@ public sealed class RenewedCertificateTests : IDisposable
         int after = await SendUntilAsync(
             cluster, () => _shownByCallers.ContainsKey(renewed) && _shownByServers.ContainsKey(renewed));
 
-        Assert.Equal(before + after, cluster.Nodes.Sum(node => RealCluster.JournalOf(node).Lines.Length));
+        Assert.Equal(before + after, cluster.Nodes.Sum(node => RealCluster.CallLogOf(node).Lines.Length));
     }
 
     // The server closes its port to apply the new certificate.
@@ -59,7 +59,7 @@ public sealed class RenewedCertificateTests : IDisposable
         _certificates.Renew();
         int after = await SendUntilAsync(cluster, () => _shownByServers.ContainsKey(_certificates.Serial));
 
-        Assert.Equal(before + after, cluster.Nodes.Sum(node => RealCluster.JournalOf(node).Lines.Length));
+        Assert.Equal(before + after, cluster.Nodes.Sum(node => RealCluster.CallLogOf(node).Lines.Length));
     }
 
     // The connections for commands are replaced after 30 seconds.
@@ -80,7 +80,7 @@ public sealed class RenewedCertificateTests : IDisposable
         int after = await SendUntilAsync(cluster, () => _shownByServers.ContainsKey(_certificates.Serial));
 
         Assert.InRange(TimeProvider.System.GetElapsedTime(start), TimeSpan.Zero, TimeSpan.FromMinutes(1));
-        Assert.Equal(before + after, cluster.Nodes.Sum(node => RealCluster.JournalOf(node).Lines.Length));
+        Assert.Equal(before + after, cluster.Nodes.Sum(node => RealCluster.CallLogOf(node).Lines.Length));
     }
 
     [Fact(Timeout = 120_000)]

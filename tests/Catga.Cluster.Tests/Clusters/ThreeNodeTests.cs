@@ -20,7 +20,7 @@ public sealed class ThreeNodeTests
             Assert.True(result.IsSuccess, $"{result.Error}\n{string.Join('\n', cluster.Log.Lines)}");
         }
 
-        Assert.Equal(3, RealCluster.JournalOf(leader).Lines.Length);
+        Assert.Equal(3, RealCluster.CallLogOf(leader).Lines.Length);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ThreeNodeTests
         Assert.DoesNotContain(cluster.Log.Lines, line => line.Contains("could not hand leadership over"));
         foreach (WebApplication node in cluster.Nodes)
             Assert.True((await RealCluster.MediatorOf(node).SendAsync(new PlaceOrder("tea")).InTimeAsync()).IsSuccess);
-        Assert.Equal(2, RealCluster.JournalOf(leader).Lines.Length);
+        Assert.Equal(2, RealCluster.CallLogOf(leader).Lines.Length);
     }
 
     [Fact]

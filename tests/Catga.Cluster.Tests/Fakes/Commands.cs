@@ -4,12 +4,12 @@ namespace Catga.Cluster.Tests.Fakes;
 internal sealed record CloseShop(string Reason) : ICommand<string>;
 
 [LeaderOnly]
-internal sealed class CloseShopHandler(Journal journal, LeadershipScope leadership, CommandScope commands, Parking parking)
+internal sealed class CloseShopHandler(CallLog callLog, LeadershipScope leadership, CommandScope commands, Parking parking)
     : IRequestHandler<CloseShop, string>
 {
     public async ValueTask<CatgaResult<string>> HandleAsync(CloseShop request, CancellationToken cancellationToken)
     {
-        journal.Write($"close {request.Reason} under {leadership.FencingToken}");
+        callLog.Write($"close {request.Reason} under {leadership.FencingToken}");
         Assert.NotNull(commands.Current);
         await parking.StopAsync(cancellationToken);
         return "closed";
@@ -20,12 +20,12 @@ internal sealed class CloseShopHandler(Journal journal, LeadershipScope leadersh
 internal sealed record PlaceOrder(string Item, Guid MessageId = default) : ICommand<string>, IIdentified;
 
 [ForwardToLeader]
-internal sealed class PlaceOrderHandler(Journal journal, LeadershipScope leadership, CommandScope commands, Parking parking)
+internal sealed class PlaceOrderHandler(CallLog callLog, LeadershipScope leadership, CommandScope commands, Parking parking)
     : IRequestHandler<PlaceOrder, string>
 {
     public async ValueTask<CatgaResult<string>> HandleAsync(PlaceOrder request, CancellationToken cancellationToken)
     {
-        journal.Write($"{request.Item} {commands.Current!.CommandId} under {leadership.FencingToken}");
+        callLog.Write($"{request.Item} {commands.Current!.CommandId} under {leadership.FencingToken}");
         await parking.StopAsync(cancellationToken);
         return request.Item switch
         {
@@ -41,11 +41,11 @@ internal sealed record Restock(int Count) : ICommand;
 
 [LeaderOnly]
 [ForwardToLeader]
-internal sealed class RestockHandler(Journal journal, CommandScope commands) : IRequestHandler<Restock, Unit>
+internal sealed class RestockHandler(CallLog callLog, CommandScope commands) : IRequestHandler<Restock, Unit>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Restock request, CancellationToken cancellationToken)
     {
-        journal.Write($"restock {request.Count} {commands.Current!.CommandId}");
+        callLog.Write($"restock {request.Count} {commands.Current!.CommandId}");
         return new(CatgaResult.Success());
     }
 }

@@ -33,7 +33,7 @@ internal sealed class HttpNode : IAsyncDisposable
 
     internal IMediator Mediator => Services.GetRequiredService<IMediator>();
 
-    internal Journal Journal => Services.GetRequiredService<Journal>();
+    internal CallLog CallLog => Services.GetRequiredService<CallLog>();
 
     internal Parking Parking => Services.GetRequiredService<Parking>();
 
@@ -55,7 +55,7 @@ internal sealed class HttpNode : IAsyncDisposable
         });
         builder.Services
             .AddSingleton<IRaftHost>(host)
-            .AddSingleton<Journal>()
+            .AddSingleton<CallLog>()
             .AddSingleton<Parking>()
             .AddCatga();
         builder.Services.AddCatgaCluster();

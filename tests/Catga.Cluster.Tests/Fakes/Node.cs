@@ -21,7 +21,7 @@ internal sealed class Node : IAsyncDisposable
             .AddSingleton<IRaftHost>(Host)
             .AddSingleton<TimeProvider>(Clock)
             .AddSingleton<IClusterForwarder>(Forwarder)
-            .AddSingleton<Journal>()
+            .AddSingleton<CallLog>()
             .AddSingleton<Parking>()
             .AddCatga();
         services.UseInMemoryConfigurationStorage().JoinCluster(FakeRaftHost.Here, [FakeRaftHost.There]);
@@ -47,7 +47,7 @@ internal sealed class Node : IAsyncDisposable
 
     internal Parking Parking => _services.GetRequiredService<Parking>();
 
-    internal Journal Journal => _services.GetRequiredService<Journal>();
+    internal CallLog CallLog => _services.GetRequiredService<CallLog>();
 
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 }

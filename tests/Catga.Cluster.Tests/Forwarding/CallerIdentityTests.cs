@@ -55,11 +55,11 @@ public sealed class CallerIdentityTests
 
         Assert.Equal("catga.invalid", refused.Error?.Code);
         Assert.Contains("IInboxCaller", refused.Error!.Message);
-        Assert.Empty(nodes.Leader.Journal.Lines);
+        Assert.Empty(nodes.Leader.CallLog.Lines);
     }
 
     private static IEnumerable<string> CallersAt(HttpNode node) =>
-        node.Journal.Lines.Where(line => line.StartsWith("from", StringComparison.Ordinal));
+        node.CallLog.Lines.Where(line => line.StartsWith("from", StringComparison.Ordinal));
 
     // The leader is built first.
     private void AddCaller(WebApplicationBuilder builder)
@@ -75,7 +75,7 @@ public sealed class CallerIdentityTests
         public string? Name { get; set; }
     }
 
-    private sealed class NoteCaller(Journal journal, CommandCallerResolver caller, CommandScope commands)
+    private sealed class NoteCaller(CallLog callLog, CommandCallerResolver caller, CommandScope commands)
         : IPipelineBehavior<PlaceOrder, string>
     {
         public ValueTask<CatgaResult<string>> HandleAsync<TNext>(
@@ -83,7 +83,7 @@ public sealed class CallerIdentityTests
             where TNext : struct, INext<PlaceOrder, string>
         {
             Assert.Equal(caller.Name, commands.Current?.Caller);
-            journal.Write($"from {caller.Name ?? "nobody"}");
+            callLog.Write($"from {caller.Name ?? "nobody"}");
             return next.InvokeAsync(request, cancellationToken);
         }
     }

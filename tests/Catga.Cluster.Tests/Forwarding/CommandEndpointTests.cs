@@ -17,8 +17,8 @@ public sealed class CommandEndpointTests
         string? message, string body, string code, string sentence)
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests = new(nodes.Leader);
-        ForwardedCommand command = HandmadeRequests.Command(body);
+        using RawNodeRequests requests = new(nodes.Leader);
+        ForwardedCommand command = RawNodeRequests.Command(body);
 
         ForwardedCommandResponse answer = await requests.AskOneAsync(command with { Message = message ?? command.Message });
 
@@ -30,7 +30,7 @@ public sealed class CommandEndpointTests
     public async Task A_body_that_is_not_an_array_of_commands_is_rejected()
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests = new(nodes.Leader);
+        using RawNodeRequests requests = new(nodes.Leader);
         byte[] body = "{}"u8.ToArray();
         string header = requests.Proof.SignRequest(nodes.Leader.Number, body);
 
@@ -46,13 +46,13 @@ public sealed class CommandEndpointTests
     public async Task A_node_that_stores_no_replies_does_not_run_a_command_that_requires_a_stored_reply(long? begunTerm)
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests = new(nodes.Leader);
+        using RawNodeRequests requests = new(nodes.Leader);
 
         ForwardedCommandResponse answer = await requests.AskOneAsync(
-            HandmadeRequests.Command() with { RecordedSince = 7, BegunTerm = begunTerm });
+            RawNodeRequests.Command() with { RecordedSince = 7, BegunTerm = begunTerm });
 
         Assert.Equal(ForwardedOutcome.NotRecordable, answer.Outcome);
-        Assert.Empty(nodes.Leader.Journal.Lines);
+        Assert.Empty(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -60,11 +60,11 @@ public sealed class CommandEndpointTests
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync(
             builder => builder.Configuration["Cluster:Forwarding:MaxRequestBytes"] = "1024");
-        using HandmadeRequests requests = new(nodes.Leader);
+        using RawNodeRequests requests = new(nodes.Leader);
         string large = $$"""{"item":"{{new string('x', 1024)}}"}""";
 
         ForwardedCommandResponse[] answers = await requests
-            .AskAsync(HandmadeRequests.Command(large), HandmadeRequests.Command())
+            .AskAsync(RawNodeRequests.Command(large), RawNodeRequests.Command())
             .OrderBy(answer => answer.Index)
             .ToArrayAsync();
 
@@ -83,7 +83,7 @@ public sealed class CommandEndpointTests
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, result.Error?.Code);
         Assert.Contains("MaxReplyBytes", result.Error!.Message);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -91,9 +91,9 @@ public sealed class CommandEndpointTests
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         nodes.Leader.Host.Follows("http://node9:5000", term: 8);
-        using HandmadeRequests requests = new(nodes.Leader);
+        using RawNodeRequests requests = new(nodes.Leader);
 
-        ForwardedCommandResponse answer = await requests.AskOneAsync(HandmadeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(RawNodeRequests.Command());
 
         Assert.Equal(
             (ForwardedOutcome.NotExecuted, ClusterErrorCodes.NotLeader, "http://node9:5000", 8),
@@ -105,9 +105,9 @@ public sealed class CommandEndpointTests
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
         nodes.Leader.Host.Loses();
-        using HandmadeRequests requests = new(nodes.Leader);
+        using RawNodeRequests requests = new(nodes.Leader);
 
-        ForwardedCommandResponse answer = await requests.AskOneAsync(HandmadeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(RawNodeRequests.Command());
 
         Assert.Equal((ClusterErrorCodes.NoLeader, true), (answer.Error?.Code, answer.MayRetry));
     }
@@ -118,11 +118,11 @@ public sealed class CommandEndpointTests
     public async Task A_slow_command_does_not_hold_up_the_others_in_its_request(bool blocksThread)
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests = new(nodes.Leader);
+        using RawNodeRequests requests = new(nodes.Leader);
         nodes.Leader.Parking.BlocksThread = blocksThread;
         nodes.Leader.Parking.Close();
-        ForwardedCommand slow = HandmadeRequests.Command();
-        ForwardedCommand fast = HandmadeRequests.Command("""{"count":1}""") with { Message = typeof(Restock).FullName! };
+        ForwardedCommand slow = RawNodeRequests.Command();
+        ForwardedCommand fast = RawNodeRequests.Command("""{"count":1}""") with { Message = typeof(Restock).FullName! };
 
         List<int> order = [];
         await foreach (ForwardedCommandResponse answer in requests.AskAsync(slow, fast, slow with { CommandId = Guid.NewGuid() }))
@@ -138,13 +138,13 @@ public sealed class CommandEndpointTests
     [Fact]
     public void A_request_body_is_readable_JSON()
     {
-        ForwardedCommand command = HandmadeRequests.Command() with { CommandId = Guid.Empty, Caller = "ann" };
+        ForwardedCommand command = RawNodeRequests.Command() with { CommandId = Guid.Empty, Caller = "ann" };
 
         string expected =
             "[{'commandId':'00000000-0000-0000-0000-000000000000','message':'Catga.Cluster.Tests.Fakes.PlaceOrder',"
             + "'body':{'item':'tea'},'timeout':'00:00:30','age':'00:00:00','caller':'ann'}]";
         Assert.Equal(
             expected.Replace('\'', '"'),
-            Encoding.UTF8.GetString(HandmadeRequests.Write(command)));
+            Encoding.UTF8.GetString(RawNodeRequests.Write(command)));
     }
 }

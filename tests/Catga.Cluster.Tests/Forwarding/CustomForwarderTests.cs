@@ -23,7 +23,7 @@ public sealed class CustomForwarderTests
 
         Assert.Equal("ordered tea", result.Value);
         Assert.Equal(2, lost);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Theory]

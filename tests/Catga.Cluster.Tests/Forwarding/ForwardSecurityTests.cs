@@ -13,9 +13,9 @@ public sealed class ForwardSecurityTests
     public async Task A_signed_request_gets_a_signed_response()
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests = new(nodes.Leader);
+        using RawNodeRequests requests = new(nodes.Leader);
 
-        ForwardedCommandResponse answer = await requests.AskOneAsync(HandmadeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(RawNodeRequests.Command());
 
         Assert.Equal(ForwardedOutcome.Succeeded, answer.Outcome);
         Assert.Equal("\"ordered tea\"", Encoding.UTF8.GetString(answer.Value!.Value.Span));
@@ -31,13 +31,13 @@ public sealed class ForwardSecurityTests
     public async Task A_caller_without_a_valid_signature_gets_401_and_an_empty_body(string attack)
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests =
+        using RawNodeRequests requests =
             new(nodes.Leader, attack == "foreign node" ? "the secret of another cluster" : HttpNode.Secret);
-        byte[] body = HandmadeRequests.Write(HandmadeRequests.Command());
+        byte[] body = RawNodeRequests.Write(RawNodeRequests.Command());
         string header = requests.Proof.SignRequest(nodes.Leader.Number, body);
 
         using HttpResponseMessage response = await requests.PostAsync(
-            attack == "changed body" ? HandmadeRequests.Write(HandmadeRequests.Command()) : body,
+            attack == "changed body" ? RawNodeRequests.Write(RawNodeRequests.Command()) : body,
             attack switch
             {
                 "no proof" => null,
@@ -50,44 +50,44 @@ public sealed class ForwardSecurityTests
         Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
         Assert.Equal("", await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
         Assert.False(response.Headers.Contains(RequestSigner.Header));
-        Assert.Empty(nodes.Leader.Journal.Lines);
+        Assert.Empty(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
     public async Task A_replayed_request_is_rejected()
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests = new(nodes.Leader);
-        byte[] body = HandmadeRequests.Write(HandmadeRequests.Command());
+        using RawNodeRequests requests = new(nodes.Leader);
+        byte[] body = RawNodeRequests.Write(RawNodeRequests.Command());
         string header = requests.Proof.SignRequest(nodes.Leader.Number, body);
         using HttpResponseMessage first = await requests.PostAsync(body, header);
 
         using HttpResponseMessage second = await requests.PostAsync(body, header);
 
         Assert.Equal((HttpStatusCode.OK, HttpStatusCode.Unauthorized), (first.StatusCode, second.StatusCode));
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
     public async Task A_request_signed_for_another_process_is_rejected_with_the_number_of_the_current_process()
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests requests = new(nodes.Leader);
-        byte[] body = HandmadeRequests.Write(HandmadeRequests.Command());
+        using RawNodeRequests requests = new(nodes.Leader);
+        byte[] body = RawNodeRequests.Write(RawNodeRequests.Command());
         string header = requests.Proof.SignRequest(nodes.Follower.Number, body);
 
         using HttpResponseMessage response = await requests.PostAsync(body, header);
 
         Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
         Assert.Equal(nodes.Leader.Number, requests.Proof.ReadRefusal(response, header[^RequestSigner.Length..]));
-        Assert.Empty(nodes.Leader.Journal.Lines);
+        Assert.Empty(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
     public async Task An_attacker_can_neither_flood_the_log_nor_lock_out_a_node()
     {
         await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using HandmadeRequests attacker = new(nodes.Leader, "a secret that was guessed");
+        using RawNodeRequests attacker = new(nodes.Leader, "a secret that was guessed");
         for (int attempt = 0; attempt < 100; attempt++)
             (await attacker.PostAsync([], attacker.Proof.SignRequest(nodes.Leader.Number, []))).Dispose();
 
@@ -110,7 +110,7 @@ public sealed class ForwardSecurityTests
 
         Assert.Equal(ClusterErrorCodes.NoLeader, result.Error?.Code);
         Assert.Contains("did not authenticate", result.Error!.Message);
-        Assert.Empty(stranger.Journal.Lines);
+        Assert.Empty(stranger.CallLog.Lines);
     }
 
     [Theory]

@@ -18,8 +18,8 @@ public sealed class ForwardingTests
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea", id));
 
         Assert.Equal("ordered tea", result.Value);
-        Assert.Equal([$"tea {id} under 5"], nodes.Leader.Journal.Lines);
-        Assert.Empty(nodes.Follower.Journal.Lines);
+        Assert.Equal([$"tea {id} under 5"], nodes.Leader.CallLog.Lines);
+        Assert.Empty(nodes.Follower.CallLog.Lines);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class ForwardingTests
             async () => await nodes.Follower.Mediator.SendAsync(new PlaceOrder("bomb")));
 
         Assert.Equal("A secret of the shop.", thrown.Message);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class ForwardingTests
         CatgaResult<string> second = await nodes.Follower.Mediator.SendAsync(order);
 
         Assert.Equal(first, second);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class ForwardingTests
         for (int resend = 0; resend < 2; resend++)
             Assert.Equal(first, await nodes.Follower.Mediator.SendAsync(order));
 
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
         Assert.Equal(warnings, nodes.Leader.Log.Lines.Count(IsWarning));
 
         static bool IsWarning(string line) => line.Contains("CATGA7906: PlaceOrder", StringComparison.Ordinal);
@@ -101,7 +101,7 @@ public sealed class ForwardingTests
         CatgaResult<string> other = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("coffee", id));
 
         Assert.Equal(ClusterErrorCodes.IdReused, other.Error?.Code);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class ForwardingTests
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea"));
 
         Assert.Equal("ordered tea", result.Value);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
         Assert.Contains(nodes.Follower.Log.Lines, line => line.Contains("NotRecordable"));
     }
 
@@ -142,7 +142,7 @@ public sealed class ForwardingTests
 
         Assert.Equal("ordered tea", (await first.InTimeAsync()).Value);
         Assert.Equal("ordered tea", (await second.InTimeAsync()).Value);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class ForwardingTests
         nodes.Leader.Parking.Open();
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -188,7 +188,7 @@ public sealed class ForwardingTests
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
         _ = await handingOver.InTimeAsync();
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
 
         int CountAttempts() => nodes.Follower.Log.Lines.Count(line => line.Contains("was forwarded to"));
     }
@@ -204,7 +204,7 @@ public sealed class ForwardingTests
         nodes.Leader.Host.Loses();
 
         Assert.Equal("catga.outcome_unknown", (await sending.InTimeAsync()).Error?.Code);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -216,7 +216,7 @@ public sealed class ForwardingTests
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
 
         Assert.Equal("catga.no_leader", result.Error?.Code);
-        Assert.Empty(nodes.Leader.Journal.Lines);
+        Assert.Empty(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -257,7 +257,7 @@ public sealed class ForwardingTests
             await nodes.Follower.Mediator.SendAsync(new PlaceOrder(new string('x', 2000))).InTimeAsync();
 
         Assert.Equal("catga.too_large", result.Error?.Code);
-        Assert.Empty(nodes.Leader.Journal.Lines);
+        Assert.Empty(nodes.Leader.CallLog.Lines);
     }
 
     /// <summary>A transaction runner that claims to store replies.</summary>

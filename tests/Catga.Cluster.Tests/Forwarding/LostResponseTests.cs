@@ -34,7 +34,7 @@ public sealed class LostResponseTests
         Elect(successor, nodes, third);
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
-        Assert.Single([.. nodes.Leader.Journal.Lines, .. nodes.Follower.Journal.Lines, .. third.Journal.Lines]);
+        Assert.Single([.. nodes.Leader.CallLog.Lines, .. nodes.Follower.CallLog.Lines, .. third.CallLog.Lines]);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class LostResponseTests
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, error.Code);
         Assert.Matches($"^{crashed} [^.]*connection", error.Message);
         Assert.DoesNotContain("Timeout", error.Message);
-        Assert.Empty(nodes.Follower.Journal.Lines.Concat(third.Journal.Lines));
+        Assert.Empty(nodes.Follower.CallLog.Lines.Concat(third.CallLog.Lines));
         nodes.Leader.Parking.Open();
     }
 

@@ -45,8 +45,8 @@ public sealed class RetryTests
         proxy.Break();
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await sending.InTimeAsync()).Error?.Code);
-        Assert.Single(nodes.Leader.Journal.Lines);
-        Assert.Empty(next.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
+        Assert.Empty(next.CallLog.Lines);
         nodes.Leader.Parking.Open();
     }
 

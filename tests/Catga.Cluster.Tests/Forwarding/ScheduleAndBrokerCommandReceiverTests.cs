@@ -20,8 +20,8 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
         ];
 
         Assert.All(answers, answer => Assert.Equal("ordered tea", answer.Value));
-        Assert.Equal([$"tea {context.CommandId} under 5"], nodes.Leader.Journal.Lines);
-        Assert.Empty(nodes.Follower.Journal.Lines);
+        Assert.Equal([$"tea {context.CommandId} under 5"], nodes.Leader.CallLog.Lines);
+        Assert.Empty(nodes.Follower.CallLog.Lines);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
         CatgaResult<string> answer = await ReceiveAsync(nodes.Leader, new PlaceOrder("tea"), context);
 
         Assert.Equal("ordered tea", answer.Value);
-        Assert.Equal([$"tea {context.CommandId} under 5"], nodes.Leader.Journal.Lines);
+        Assert.Equal([$"tea {context.CommandId} under 5"], nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
         CatgaResult<string> answer = await ReceiveAsync(nodes.Follower, new WhereFrom(), Context(Guid.NewGuid()));
 
         Assert.Equal("nightly schedule of ann", answer.Value);
-        Assert.Single(nodes.Follower.Journal.Lines);
+        Assert.Single(nodes.Follower.CallLog.Lines);
     }
 
     private static CommandContext Context(Guid id) => new()
@@ -71,11 +71,11 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
 
     internal sealed record WhereFrom : ICommand<string>;
 
-    internal sealed class WhereFromHandler(CommandScope commands, Journal journal) : IRequestHandler<WhereFrom, string>
+    internal sealed class WhereFromHandler(CommandScope commands, CallLog callLog) : IRequestHandler<WhereFrom, string>
     {
         public ValueTask<CatgaResult<string>> HandleAsync(WhereFrom request, CancellationToken cancellationToken)
         {
-            journal.Write("asked");
+            callLog.Write("asked");
             return new($"{commands.Current!.Origin} of {commands.Current.Caller}");
         }
     }

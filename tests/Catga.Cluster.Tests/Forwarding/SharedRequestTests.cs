@@ -28,7 +28,7 @@ public sealed class SharedRequestTests
         CatgaResult<string>[] results = await Task.WhenAll(sending).InTimeAsync();
 
         Assert.Equal(items.Select(item => $"ordered {item}"), results.Select(result => result.Value));
-        Assert.Equal(500, nodes.Leader.Journal.Lines.Length);
+        Assert.Equal(500, nodes.Leader.CallLog.Lines.Length);
         Assert.InRange(sent.Requests, 1, 50);
     }
 
@@ -151,7 +151,7 @@ public sealed class SharedRequestTests
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("salt")).InTimeAsync();
 
         Assert.Equal("ordered salt", result.Value);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class SharedRequestTests
         nodes.Leader.Parking.Open();
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
     [Fact]
@@ -180,7 +180,7 @@ public sealed class SharedRequestTests
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
 
         Assert.Equal("ordered tea", result.Value);
-        Assert.Single(nodes.Leader.Journal.Lines);
+        Assert.Single(nodes.Leader.CallLog.Lines);
         Assert.True(proxy.HasChanged);
         Assert.Contains(nodes.Follower.Log.Lines, line => line.Contains("A response has an invalid signature"));
     }

@@ -20,7 +20,7 @@ public sealed class ForwardToLeaderTests
 
         Assert.Equal("There is no tea.", result.Error?.Message);
         Assert.Equal((new PlaceOrder("tea"), FakeRaftHost.There), (node.Forwarder.Carried[0].Request, node.Forwarder.Carried[0].Leader));
-        Assert.Empty(node.Journal.Lines);
+        Assert.Empty(node.CallLog.Lines);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class ForwardToLeaderTests
         CatgaResult<string> result = await node.Mediator.SendAsync(new PlaceOrder("tea", id));
 
         Assert.Equal("ordered tea", result.Value);
-        Assert.Equal([$"tea {id} under 9"], node.Journal.Lines);
+        Assert.Equal([$"tea {id} under 9"], node.CallLog.Lines);
         Assert.Empty(node.Forwarder.Carried);
     }
 
@@ -115,7 +115,7 @@ public sealed class ForwardToLeaderTests
         await handingOver.InTimeAsync();
         await sending.InTimeAsync();
         Assert.Equal(FakeRaftHost.There, Assert.Single(node.Forwarder.Carried).Leader);
-        Assert.Empty(node.Journal.Lines);
+        Assert.Empty(node.CallLog.Lines);
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class ForwardToLeaderTests
         using (node.Services.GetRequiredService<LeadershipScope>().Enter(leadershipTerm))
             Assert.True((await node.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync()).IsSuccess);
 
-        Assert.Single(node.Journal.Lines);
+        Assert.Single(node.CallLog.Lines);
         running.Dispose();
         await handingOver.InTimeAsync();
     }
@@ -193,7 +193,7 @@ public sealed class ForwardToLeaderTests
         CatgaResult<string> result = await node.Mediator.SendAsync(new PlaceOrder("tea"));
 
         Assert.Equal(ClusterErrorCodes.NotLeader, result.Error?.Code);
-        Assert.Empty(node.Journal.Lines);
+        Assert.Empty(node.CallLog.Lines);
     }
 
     [Fact]
@@ -222,7 +222,7 @@ public sealed class ForwardToLeaderTests
         CatgaResult<Unit> result = await node.Mediator.SendAsync(new Restock(3));
 
         Assert.True(result.IsSuccess);
-        Assert.Single(node.Journal.Lines);
+        Assert.Single(node.CallLog.Lines);
     }
 
     /// <summary>A transaction that has changed nothing when the leadership ends.</summary>

@@ -17,7 +17,7 @@ public sealed class LeaderOnlyTests
 
         Assert.Equal("catga.not_leader", result.Error!.Code);
         Assert.Equal("This node is not the leader. Leader: http://leader:5000", result.Error.Message);
-        Assert.Empty(node.Journal.Lines);
+        Assert.Empty(node.CallLog.Lines);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class LeaderOnlyTests
         CatgaResult<string> result = await node.Mediator.SendAsync(new CloseShop("night"));
 
         Assert.Equal("closed", result.Value);
-        Assert.Equal(["close night under 7"], node.Journal.Lines);
+        Assert.Equal(["close night under 7"], node.CallLog.Lines);
     }
 
     [Fact]

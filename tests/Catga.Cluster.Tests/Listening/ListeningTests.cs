@@ -109,7 +109,7 @@ public sealed class ListeningTests
         builder.Logging.ClearProviders();
         builder.Services.UseInMemoryConfigurationStorage().JoinCluster(endpoint, []);
         builder.Services.AddCatgaCluster(settings => settings.Secret = secret);
-        builder.Services.AddSingleton<Journal>().AddSingleton<Parking>().AddCatga();
+        builder.Services.AddSingleton<CallLog>().AddSingleton<Parking>().AddCatga();
         configure(builder);
         return builder.Build();
     }

@@ -28,7 +28,7 @@ public sealed class ClaimEndTests : IDisposable
     [InlineData("kill", KeyClaimEndReason.Expired)]
     public async Task A_claim_has_its_reason_when_it_is_lost_and_keeps_it(string cause, KeyClaimEndReason expected)
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TestNode owner = cluster.Nodes[1];
         KeyClaim claim = await owner.ClaimAsync("a", new("a"));
         TaskCompletionSource<KeyClaimEndReason?> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,7 +54,7 @@ public sealed class ClaimEndTests : IDisposable
     [Fact]
     public async Task A_request_for_the_key_that_arrives_after_a_process_pause_does_not_count_as_a_replacement()
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1);
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes: 1);
         IServiceProvider services = cluster.Leader.Services;
         LocksWithLateTimers locks = new();
         using ClaimHost host = ActivatorUtilities.CreateInstance<ClaimHost>(
@@ -72,7 +72,7 @@ public sealed class ClaimEndTests : IDisposable
     [InlineData(3)]
     public async Task Exactly_one_of_several_simultaneous_claims_remains(int nodes)
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes);
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes);
 
         KeyClaim[] claims = await Task.WhenAll(
             Enumerable.Range(0, 90).Select(number => cluster.Nodes[number % nodes].ClaimAsync($"{number / 3}", new("a"))));
@@ -85,7 +85,7 @@ public sealed class ClaimEndTests : IDisposable
     public async Task A_late_request_of_an_older_claim_does_not_end_the_newest_one()
     {
         FirstRequestDelay delay = new();
-        await using TestCluster cluster = await Chargers.StartAsync(
+        await using TestCluster cluster = await ChargerCluster.StartAsync(
             nodes: 1, services => services.AddSingleton(delay).AddPipelineBehavior<YieldKey, bool, DelayingBehavior>());
         KeyClaim oldest = await cluster.Leader.ClaimAsync("a", new("oldest"));
         Task<KeyClaim> late = cluster.Leader.ClaimAsync("a", new("late"));
@@ -105,7 +105,7 @@ public sealed class ClaimEndTests : IDisposable
     [Fact]
     public async Task Claims_and_their_ends_are_counted()
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1, services => services.AddKeyClaims<Counted>());
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes: 1, services => services.AddKeyClaims<Counted>());
         using Measurements active = new(ClusterTelemetry.ActiveClaims), ended = new(ClusterTelemetry.EndedClaims);
         IKeyClaims<Counted> claims = cluster.Leader.Services.GetRequiredService<IKeyClaims<Counted>>();
         string tags = $"{ClusterTelemetry.Node}={cluster.Leader.Name}, {ClusterTelemetry.ClaimName}=Counted";
@@ -220,7 +220,7 @@ public sealed class ClaimEndTests : IDisposable
         (await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == "catga-claims", TestToken))
         .Entries["catga-claims"].Status;
 
-    private Task<TestCluster> StartAsync(Action<KeyedTaskOptions> configure) => Chargers.StartAsync(configure: services =>
+    private Task<TestCluster> StartAsync(Action<KeyedTaskOptions> configure) => ChargerCluster.StartAsync(configure: services =>
         services.Configure(configure).AddLogging(logging => logging.AddProvider(_log)).AddHealthChecks().AddKeyClaimsHealthCheck());
 
     private string[] Warnings(string code) => [.. _log.Lines.Where(line => line.Contains(code, StringComparison.Ordinal))];

@@ -16,7 +16,7 @@ public sealed class ClaimTests
     [InlineData(3)]
     public async Task A_command_from_any_node_reaches_the_owner_of_its_key_with_its_user(int nodes)
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes);
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes);
         (Charger first, Charger second) = (new("first"), new("second"));
         await cluster.Nodes[^1].ClaimAsync("a/1", first);
         await cluster.Nodes[0].ClaimAsync("A/1", second);
@@ -37,7 +37,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task A_key_has_no_owner_before_it_is_claimed_or_after_the_claim_ends()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TestNode sender = cluster.Nodes[1];
         CatgaError? before = (await sender.SendAsync(new Unlock("a"), TestToken)).Error;
         KeyClaim claim = await cluster.Nodes[2].ClaimAsync("a", new("charger"));
@@ -55,7 +55,7 @@ public sealed class ClaimTests
     [InlineData(2)]
     public async Task A_newer_claim_cancels_the_older_one_and_its_running_command(int newNode)
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         Charger silent = new("old", (_, token) => new TaskCompletionSource<CatgaResult<string>>().Task.WaitAsync(token));
         KeyClaim older = await cluster.Nodes[1].ClaimAsync("a", silent);
         Task<CatgaResult<string>> hanging = cluster.Leader.SendAsync(new Unlock("a"), TestToken);
@@ -75,7 +75,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task The_store_rejects_writes_from_the_handler_of_a_former_owner()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TaskCompletionSource moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Charger stubborn = new("old", async (mediator, _) =>
         {
@@ -97,7 +97,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task A_fenced_scope_applies_to_the_commands_of_a_claim_and_to_those_of_other_owners()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TestNode node = cluster.Nodes[1];
         KeyClaim claim = await node.ClaimAsync("a", new("a"));
         await cluster.Nodes[2].ClaimAsync("b", new("b", (mediator, _) => Charger.CountAsync(mediator)));
@@ -116,7 +116,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task A_stopping_node_finishes_its_commands_and_accepts_no_new_claims()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TestNode owner = cluster.Nodes[2];
         TaskCompletionSource<CatgaResult<string>> reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Charger busy = new("busy", async (mediator, token) =>
@@ -139,7 +139,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task A_command_whose_reply_is_lost_does_not_run_on_the_next_owner()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         (Charger first, Charger second) = (new("first"), new("second"));
         (TestNode sender, TestNode next) = (cluster.Nodes[0], cluster.Nodes[1]);
         KeyClaim claim = await cluster.Nodes[2].ClaimAsync("a", first);
@@ -156,7 +156,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task The_owner_returns_the_recorded_response_for_a_repeated_ID()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         Charger charger = new("a");
         await cluster.Nodes[1].ClaimAsync("a", charger);
         Unlock command = new("a", Guid.NewGuid());
@@ -171,7 +171,7 @@ public sealed class ClaimTests
     public async Task A_handler_can_send_to_its_own_key_and_runs_on_the_owner_despite_ForwardToLeader()
     {
         await using TestCluster cluster =
-            await Chargers.StartAsync(configure: services => services.AddForwardToLeaderBehavior<Unlock, string>());
+            await ChargerCluster.StartAsync(configure: services => services.AddForwardToLeaderBehavior<Unlock, string>());
         int depth = 0;
         await cluster.Nodes[1].ClaimAsync(
             "a", new("a", async (mediator, token) => ++depth < 3 ? await mediator.SendAsync(new Unlock("a"), token) : "innermost"));
@@ -182,7 +182,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task An_exception_gives_the_same_error_on_the_owner_as_on_other_nodes()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         await cluster.Nodes[1].ClaimAsync("a", new("a", (_, _) => throw new IOException("The socket is closed.")));
 
         foreach (TestNode node in cluster.Nodes)
@@ -195,7 +195,7 @@ public sealed class ClaimTests
     [InlineData(201, "has 201 characters, but the limit is 200")]
     public async Task An_invalid_key_is_rejected_with_the_reason(int length, string cause)
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1);
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes: 1);
         string? key = length < 0 ? null : new('k', length);
 
         CatgaError? error = (await cluster.Leader.SendAsync(new Unlock(key), TestToken)).Error;
@@ -209,7 +209,7 @@ public sealed class ClaimTests
     [Fact]
     public async Task A_node_refuses_claims_above_its_limit_but_replaces_existing_ones()
     {
-        await using TestCluster cluster = await Chargers.StartAsync(
+        await using TestCluster cluster = await ChargerCluster.StartAsync(
             nodes: 1, services => services.Configure<KeyedTaskOptions>(options => options.MaxKeys = 1));
         await cluster.Leader.ClaimAsync("a", new("a"));
 

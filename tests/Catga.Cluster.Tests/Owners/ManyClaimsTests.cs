@@ -73,7 +73,7 @@ public sealed class ManyClaimsTests
     {
         _requests.IsEarlierRelease = isEarlierRelease;
         await using TestCluster cluster =
-            await Chargers.StartAsync(configure: services => Watch<YieldKeys, bool[]>(Watch<YieldKey, bool>(services)));
+            await ChargerCluster.StartAsync(configure: services => Watch<YieldKeys, bool[]>(Watch<YieldKey, bool>(services)));
         KeyClaim[] older = await ClaimAllAsync(cluster.Nodes[1], Keys);
         ClaimYieldBatcher yields = new(cluster.Nodes[2].Services.GetRequiredService<IClusterMessenger>());
 
@@ -94,7 +94,7 @@ public sealed class ManyClaimsTests
     public async Task Claims_whose_batches_keep_failing_store_new_tokens_one_by_one()
     {
         ScriptedFences store = new();
-        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1);
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes: 1);
         KeyedTaskServices parts = ActivatorUtilities.CreateInstance<KeyedTaskServices>(cluster.Leader.Services, store);
         using ClaimHost host = ActivatorUtilities.CreateInstance<ClaimHost>(cluster.Leader.Services, parts);
         ConcurrentBag<KeyFence> failed = [];
@@ -127,7 +127,7 @@ public sealed class ManyClaimsTests
     [Fact]
     public async Task The_replicated_store_changes_many_fences_and_keeps_newer_tokens()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         IKeyFences fences = cluster.Followers[0].Services.GetRequiredService<IKeyFences>();
         await fences.TryRaiseAllAsync([Fence("older", 1), Fence("newer", 9)], TestToken);
         KeyFence[] all = [Fence("older", 5), Fence("newer", 5), Fence("new", 6)];
@@ -148,7 +148,7 @@ public sealed class ManyClaimsTests
     {
         _requests.IsEarlierRelease = true;
         _requests.Gate.SetResult();
-        await using TestCluster cluster = await Chargers.StartAsync(configure: services => Watch<ChangeKeyFences, bool[]>(services));
+        await using TestCluster cluster = await ChargerCluster.StartAsync(configure: services => Watch<ChangeKeyFences, bool[]>(services));
         IKeyFences fences = cluster.Followers[0].Services.GetRequiredService<IKeyFences>();
 
         Assert.Equal((bool[])[false, false], await fences.TryRaiseAllAsync([new("task", "a", 1), new("task", "b", 1)], TestToken));

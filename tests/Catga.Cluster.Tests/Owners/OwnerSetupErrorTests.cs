@@ -124,7 +124,7 @@ public sealed class OwnerSetupErrorTests
 
     private static async Task AssertRefusedAsync(Action<IServiceCollection> configure, params string[] expected)
     {
-        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => Chargers.StartAsync(nodes: 1, configure));
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => ChargerCluster.StartAsync(nodes: 1, configure));
 
         Assert.All(expected, text => Assert.Contains(text, failure.Message));
     }

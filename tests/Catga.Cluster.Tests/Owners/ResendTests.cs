@@ -20,7 +20,7 @@ public sealed class ResendTests
     [InlineData(3)]
     public async Task A_resend_reaches_a_device_that_has_returned_to_the_node_that_interrupted_its_command(int nodes)
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes);
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes);
         TestNode home = cluster.Nodes[^1];
         Charger silent = Silent();
         await home.ClaimAsync("a", silent);
@@ -46,7 +46,7 @@ public sealed class ResendTests
     [InlineData(CatgaErrorCodes.Conflict, 1)]
     public async Task A_resend_runs_the_handler_again_only_after_a_transient_error(string code, int runs)
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         Charger charger = new("a", (_, _) => Task.FromResult<CatgaResult<string>>(new CatgaError(code, "It has failed.")));
         await cluster.Nodes[1].ClaimAsync("a", charger);
 
@@ -59,7 +59,7 @@ public sealed class ResendTests
     [Fact]
     public async Task A_resend_runs_the_handler_again_after_an_exception()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         await cluster.Nodes[1].ClaimAsync("a", Broken());
         Assert.Equal(CatgaErrorCodes.HandlerFailed, (await cluster.Leader.SendAsync(_command, TestToken)).Error?.Code);
 
@@ -73,7 +73,7 @@ public sealed class ResendTests
     [InlineData(false)]
     public async Task An_exception_after_the_end_of_the_claim_is_an_unknown_outcome_unless_it_is_forwarded(bool isForwarded)
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes: 2, services =>
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes: 2, services =>
         {
             if (isForwarded)
                 services.AddForwardedException<IOException, string>(static failure => failure.Message, static text => new(text));
@@ -100,7 +100,7 @@ public sealed class ResendTests
     [Fact]
     public async Task A_resend_runs_the_handler_again_after_the_store_has_refused_a_former_owner()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TaskCompletionSource moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Charger stubborn = new("old", async (mediator, _) =>
         {
@@ -120,7 +120,7 @@ public sealed class ResendTests
     [Fact]
     public async Task A_resend_runs_the_handler_again_after_a_transient_error_in_a_result_type()
     {
-        await using TestCluster cluster = await Chargers.StartAsync(configure: services => services
+        await using TestCluster cluster = await ChargerCluster.StartAsync(configure: services => services
             .AddRequestHandler<Probe, Reading, ProbeHandler>()
             .AddPipelineBehavior<Probe, Reading, ForwardToOwnerBehavior<Probe, Reading>>(BehaviorOrder.ForwardToOwner));
         Charger charger = new("a");
@@ -134,7 +134,7 @@ public sealed class ResendTests
     [Fact]
     public async Task A_command_from_a_custom_source_can_be_resubmitted_when_its_device_has_connected()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         ICommandReceiver receiver = cluster.Nodes[1].Services.GetRequiredService<ICommandReceiver>();
         Assert.Equal(ClusterErrorCodes.NoOwner, (await receiver.ReceiveAsync(_command, FromFile, TestToken)).Error?.Code);
 
@@ -146,7 +146,7 @@ public sealed class ResendTests
     [Fact]
     public async Task A_command_from_a_custom_source_runs_again_after_an_exception()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         ICommandReceiver receiver = cluster.Nodes[1].Services.GetRequiredService<ICommandReceiver>();
         await cluster.Nodes[2].ClaimAsync("a", Broken());
         Assert.Equal(CatgaErrorCodes.HandlerFailed, (await receiver.ReceiveAsync(_command, FromFile, TestToken)).Error?.Code);
@@ -159,7 +159,7 @@ public sealed class ResendTests
     [Fact]
     public async Task Each_interrupted_attempt_of_a_run_counts_and_the_next_one_reaches_the_device_on_the_same_node()
     {
-        await using TestCluster cluster = await Chargers.StartAsync(nodes: 1, services => services.AddJobs());
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes: 1, services => services.AddJobs());
         Charger charger = Silent();
         await cluster.Leader.ClaimAsync("a", charger);
         await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();

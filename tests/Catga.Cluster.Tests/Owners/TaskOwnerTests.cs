@@ -15,7 +15,7 @@ public sealed class TaskOwnerTests
     [InlineData(false)]
     public async Task A_query_follows_its_key_to_another_node(bool isKilled)
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
         await AssertOwnerAsync(cluster, owner);
 
@@ -30,7 +30,7 @@ public sealed class TaskOwnerTests
     [Fact]
     public async Task A_query_waits_while_its_key_is_paused()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
         TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
         Assert.True((await owner.Control().PauseKeyAsync(nameof(Meter), "north", TestToken)).IsSuccess);
 
@@ -49,7 +49,7 @@ public sealed class TaskOwnerTests
     public async Task The_error_for_a_paused_key_mentions_the_pause_and_a_wait_causes_a_warning(bool rejects)
     {
         using LogLines log = new();
-        await using TestCluster cluster = await Chargers.StartAsync(nodes: 2, services => services
+        await using TestCluster cluster = await ChargerCluster.StartAsync(nodes: 2, services => services
             .Configure<KeyedTaskOptions>(options => options.RejectsCommandsWhilePaused = rejects)
             .AddLogging(logging => logging.AddProvider(log)));
         TestNode owner = (await cluster.SpreadKeysAsync<Meter>())["north"];
@@ -71,7 +71,7 @@ public sealed class TaskOwnerTests
     [Fact]
     public async Task A_key_that_the_task_does_not_list_is_refused_at_once()
     {
-        await using TestCluster cluster = await Chargers.StartAsync();
+        await using TestCluster cluster = await ChargerCluster.StartAsync();
 
         CatgaError? error = (await cluster.Nodes[1].SendAsync(new ReadMeter("west"), TestToken)).Error;
 

@@ -9,14 +9,14 @@ namespace Catga.Cluster.Tests.Receiving;
 internal sealed record MarkPaid(int OrderId, Guid MessageId = default) : ICommand, IIdentified;
 
 [ForwardToLeader]
-internal sealed class MarkPaidHandler(CommandScope commands, Journal journal) : IRequestHandler<MarkPaid, Unit>
+internal sealed class MarkPaidHandler(CommandScope commands, CallLog callLog) : IRequestHandler<MarkPaid, Unit>
 {
     internal const int Unpaid = 13;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(MarkPaid request, CancellationToken cancellationToken)
     {
         CommandContext context = commands.Current!;
-        journal.Write($"{request.OrderId} {request.MessageId} from {context.Caller} in {context.Origin}");
+        callLog.Write($"{request.OrderId} {request.MessageId} from {context.Caller} in {context.Origin}");
         return new(request.OrderId == Unpaid ? CatgaError.Unavailable("The bank is closed.") : Unit.Value);
     }
 }
@@ -25,11 +25,11 @@ internal sealed class MarkPaidHandler(CommandScope commands, Journal journal) : 
 [MessageName("billing.closed")]
 internal sealed record MonthClosed(string Month) : INotification;
 
-internal sealed class MonthClosedHandler(ReceivedMessage message, Journal journal) : INotificationHandler<MonthClosed>
+internal sealed class MonthClosedHandler(ReceivedMessage message, CallLog callLog) : INotificationHandler<MonthClosed>
 {
     public ValueTask HandleAsync(MonthClosed notification, CancellationToken cancellationToken)
     {
-        journal.Write($"{notification.Month} {message.Id}");
+        callLog.Write($"{notification.Month} {message.Id}");
         return default;
     }
 }

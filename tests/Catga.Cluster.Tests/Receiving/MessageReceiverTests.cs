@@ -34,8 +34,8 @@ public sealed class MessageReceiverTests
         ];
 
         Assert.All(results, result => Assert.True(result.IsSuccess));
-        Assert.Equal([$"7 {_id} from bank in queue shop"], nodes.Leader.Journal.Lines);
-        Assert.Empty(nodes.Follower.Journal.Lines);
+        Assert.Equal([$"7 {_id} from bank in queue shop"], nodes.Leader.CallLog.Lines);
+        Assert.Empty(nodes.Follower.CallLog.Lines);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class MessageReceiverTests
         CatgaResult<Unit> second = await ReceiveAsync(nodes.Leader.Services, envelope, failedAttempts: 1);
 
         Assert.All([first, second], result => Assert.Equal(CatgaErrorCodes.Unavailable, result.Error?.Code));
-        Assert.Equal(2, nodes.Leader.Journal.Lines.Length);
+        Assert.Equal(2, nodes.Leader.CallLog.Lines.Length);
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class MessageReceiverTests
         Assert.True(result.IsSuccess);
         Assert.Equal(
             [expected.Replace("{0}", _id.ToString(), StringComparison.Ordinal)],
-            services.GetRequiredService<Journal>().Lines);
+            services.GetRequiredService<CallLog>().Lines);
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class MessageReceiverTests
     // Handlers that are registered by hand have no behaviors, so that the command is not forwarded.
     private static ServiceProvider BuildWithoutCluster() => new ServiceCollection()
         .AddLogging()
-        .AddSingleton<Journal>()
+        .AddSingleton<CallLog>()
         .AddMessageReceiver()
         .AddRequestHandler<MarkPaid, Unit, MarkPaidHandler>()
         .AddRequestHandler<Internal, Unit, InternalHandler>()

@@ -31,7 +31,7 @@ public sealed class LeaderRedirectTests : IDisposable
             Assert.Equal($"{RealCluster.CoordinatorOf(leader).NodeId} has taken 2 large tea", await PostAndFollowAsync(url, "2"));
         }
 
-        Assert.Equal(3, RealCluster.JournalOf(leader).Lines.Length);
+        Assert.Equal(3, RealCluster.CallLogOf(leader).Lines.Length);
     }
 
     [Fact(Timeout = 120_000)]
@@ -53,7 +53,7 @@ public sealed class LeaderRedirectTests : IDisposable
         Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
         JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(TestToken);
         Assert.Equal(ClusterErrorCodes.NoLeader, problem.GetProperty("code").GetString());
-        Assert.Empty(RealCluster.JournalOf(cluster.Nodes[0]).Lines);
+        Assert.Empty(RealCluster.CallLogOf(cluster.Nodes[0]).Lines);
     }
 
     [Theory]
@@ -94,11 +94,11 @@ public sealed class LeaderRedirectTests : IDisposable
     private static void Map(WebApplication app)
     {
         app.UseLeaderRedirect("/orders");
-        app.MapPost("/orders/{item}", async (string item, string? size, HttpRequest request, IClusterCoordinator cluster, Journal journal) =>
+        app.MapPost("/orders/{item}", async (string item, string? size, HttpRequest request, IClusterCoordinator cluster, CallLog callLog) =>
         {
             using StreamReader body = new(request.Body);
             string count = await body.ReadToEndAsync();
-            journal.Write(item);
+            callLog.Write(item);
             return $"{cluster.NodeId} has taken {count} {size} {item}";
         });
     }

@@ -36,7 +36,7 @@ public sealed class FailoverTests
         Assert.Equal(("sold 1", "sold 1"), (Answer(await one, cluster), Answer(await other, cluster)));
         WebApplication next = await cluster.LeaderAsync();
         Assert.Equal(("1", "1"), (await ReadAsync(next, "tea"), await ReadAsync(next, "coffee")));
-        Assert.All(followers, node => Assert.Empty(RealCluster.JournalOf(node).Lines));
+        Assert.All(followers, node => Assert.Empty(RealCluster.CallLogOf(node).Lines));
     }
 
     [Fact(Timeout = 120_000)]
@@ -78,7 +78,7 @@ public sealed class FailoverTests
         Assert.Equal("sold 1", Answer(await sending.InTimeAsync(), cluster));
         WebApplication next = await cluster.LeaderAsync();
         Assert.Equal("1", await ReadAsync(next, "slow tea"));
-        Assert.Single(RealCluster.JournalOf(next).Lines);
+        Assert.Single(RealCluster.CallLogOf(next).Lines);
     }
 
     [Fact(Timeout = 120_000)]
@@ -96,7 +96,7 @@ public sealed class FailoverTests
         parking.Open();
 
         Assert.Equal("sold 1", Answer(await sending.InTimeAsync(), cluster));
-        Assert.Single(RealCluster.JournalOf(leader).Lines);
+        Assert.Single(RealCluster.CallLogOf(leader).Lines);
     }
 
     [Fact(Timeout = 120_000)]
@@ -116,7 +116,7 @@ public sealed class FailoverTests
         await cluster.CrashAsync(leader);
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await sending.InTimeAsync()).Error?.Code);
-        Assert.All(cluster.Nodes, node => Assert.Empty(RealCluster.JournalOf(node).Lines));
+        Assert.All(cluster.Nodes, node => Assert.Empty(RealCluster.CallLogOf(node).Lines));
     }
 
     [Fact(Timeout = 120_000)]

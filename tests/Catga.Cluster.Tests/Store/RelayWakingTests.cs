@@ -76,7 +76,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     private static async Task<Seen> SettledAsync(RealCluster cluster)
     {
         WebApplication leader = await cluster.LeaderAsync();
-        WatchedOutbox outbox = leader.Services.GetRequiredService<WatchedOutbox>();
+        CallCountingOutbox outbox = leader.Services.GetRequiredService<CallCountingOutbox>();
         StoreOutbox stored = leader.Services.GetRequiredService<StoreOutbox>();
 
         // The relay also appears to be waiting when it has been woken but not yet scheduled.
@@ -98,7 +98,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
     private static Seen Look(RealCluster cluster) => new(
         cluster.Nodes.Max(node => RealCluster.CoordinatorOf(node).Status.Term),
         cluster.Nodes.Max(EntriesOf),
-        cluster.Nodes.Sum(node => node.Services.GetRequiredService<WatchedOutbox>().Operations));
+        cluster.Nodes.Sum(node => node.Services.GetRequiredService<CallCountingOutbox>().Operations));
 
     private static long EntriesOf(WebApplication node) =>
         node.Services.GetRequiredService<StoreStateMachine>().State.Counters.Index;
@@ -116,7 +116,7 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
         long began = heard.Times.ElementAt(count - 1);
 
         // The next message must wake the relay up.
-        WatchedOutbox outbox = leader.Services.GetRequiredService<WatchedOutbox>();
+        CallCountingOutbox outbox = leader.Services.GetRequiredService<CallCountingOutbox>();
         await Poll.UntilAsync("the relay sleeps", () => outbox.IsWaiting);
         TimeSpan sinceAnswer = Stopwatch.GetElapsedTime(answered, began);
         return (Stopwatch.GetElapsedTime(sent, began), sinceAnswer > TimeSpan.Zero ? sinceAnswer : TimeSpan.Zero);
@@ -131,8 +131,8 @@ public sealed class RelayWakingTests(ITestOutputHelper output) : IDisposable
             .AddSingleton<Listener>()
             .AddShop()
             .AddNotificationHandler<Bought, BoughtHandler>()
-            .AddSingleton(static provider => new WatchedOutbox(provider.GetRequiredService<StoreOutbox>()))
-            .AddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<WatchedOutbox>());
+            .AddSingleton(static provider => new CallCountingOutbox(provider.GetRequiredService<StoreOutbox>()))
+            .AddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<CallCountingOutbox>());
     }
 
     /// <summary>The term and the last entry of a cluster, and the number of calls of its outboxes.</summary>

@@ -22,12 +22,12 @@ internal static class Sales
 }
 
 [NotRegistered]
-internal sealed class SellHandler(IStoreTransaction transaction, Journal? journal = null, Parking? parking = null)
+internal sealed class SellHandler(IStoreTransaction transaction, CallLog? callLog = null, Parking? parking = null)
     : IRequestHandler<Sell, string>
 {
     public async ValueTask<CatgaResult<string>> HandleAsync(Sell request, CancellationToken cancellationToken)
     {
-        journal?.Write($"sell {request.Sku}");
+        callLog?.Write($"sell {request.Sku}");
         if (request.Sku == "nothing")
             return CatgaError.NotFound("nothing");
         _ = transaction.TryGet(request.Sku, out string? sold);

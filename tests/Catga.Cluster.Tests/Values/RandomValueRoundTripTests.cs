@@ -32,7 +32,7 @@ public sealed class RandomValueRoundTripTests
         await CheckAsync(seed, samples, types, async (index, value) =>
         {
             object? answer = await roundTrips[index].ForwardAsync(follower, library, value);
-            Assert.True(SameValue.Is(value, arrival.Value), $"Seed {seed}: the leader got another {types[index]}.");
+            Assert.True(DeepEquality.Is(value, arrival.Value), $"Seed {seed}: the leader got another {types[index]}.");
             return answer;
         });
         await CheckAsync(seed, samples, types, async (index, value) =>
@@ -101,7 +101,7 @@ public sealed class RandomValueRoundTripTests
             {
                 object? arrived = await carryAsync(index, value);
                 Assert.False(samples.MustBeRefused, $"{what}: it should be refused.");
-                Assert.True(SameValue.Is(value, arrived), $"{what}: {value} arrived as {arrived}.");
+                Assert.True(DeepEquality.Is(value, arrived), $"{what}: {value} arrived as {arrived}.");
             }
             catch (Exception refusal)
                 when (refusal is RefusedException or InvalidOperationException or NotSupportedException)

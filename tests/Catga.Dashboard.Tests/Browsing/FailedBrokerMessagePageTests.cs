@@ -8,12 +8,12 @@ namespace Catga.Dashboard.Tests.Browsing;
 [Collection(DashboardApplication.Collection)]
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class FailedBrokerMessagePageTests(Warehouse warehouse, Browser browser) : IClassFixture<Warehouse>
+public sealed class FailedBrokerMessagePageTests(WarehouseApplication warehouse, Browser browser) : IClassFixture<WarehouseApplication>
 {
     [Fact]
     public async Task An_operator_finds_received_messages_that_have_failed_and_has_them_handled_after_the_repair()
     {
-        Warehouse.RequireBroker();
+        WarehouseApplication.RequireBroker();
         foreach (string part in new[] { "lathe", "drill", "saw", "anvil", "red paint", "blue paint" })
             await warehouse.SendAsync(new StorePart(part));
         await using BrowserWindow window = await browser.OpenAsync(warehouse.Page);
@@ -23,7 +23,7 @@ public sealed class FailedBrokerMessagePageTests(Warehouse warehouse, Browser br
         ILocator drill = window.Items("The drill is outside.");
         await Expect(drill).ToContainTextAsync("from factory");
         await Expect(drill.Locator("time")).ToContainTextAsync("ago");
-        await Expect(drill.GetByText(Workshop.Markup)).ToBeVisibleAsync();
+        await Expect(drill.GetByText(WorkshopApplication.Markup)).ToBeVisibleAsync();
         await window.TakePicturesAsync("received-messages");
         await drill.GetByRole(AriaRole.Link).ClickAsync();
         await Expect(window.Page.Locator("#opened-content")).ToContainTextAsync("\"drill\"");
@@ -50,7 +50,7 @@ public sealed class FailedBrokerMessagePageTests(Warehouse warehouse, Browser br
     [Fact]
     public async Task An_operator_sees_a_received_message_that_waits_for_its_next_attempt()
     {
-        Warehouse.RequireBroker();
+        WarehouseApplication.RequireBroker();
         await warehouse.SendAsync(new OrderPart("hammer"));
         await using BrowserWindow window = await browser.OpenAsync(warehouse.Page);
 

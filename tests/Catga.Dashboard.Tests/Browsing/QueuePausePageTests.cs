@@ -13,7 +13,7 @@ namespace Catga.Dashboard.Tests.Browsing;
 [Trait("Kind", "RealTime")]
 public sealed class QueuePausePageTests(Browser browser) : IAsyncLifetime
 {
-    private readonly Workshop _workshop = new();
+    private readonly WorkshopApplication _workshop = new();
     private readonly int _proxy = FreePorts.Choose(1)[0];
 
     public ValueTask InitializeAsync() => _workshop.InitializeAsync();

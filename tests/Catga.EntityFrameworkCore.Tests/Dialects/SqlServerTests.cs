@@ -36,7 +36,7 @@ public sealed class SqlServerTests(TestServers servers)
     [InlineData(false)]
     public async Task Startup_warns_if_the_database_has_snapshot_reads_turned_off(bool hasSnapshots)
     {
-        using RecordedLines log = [];
+        using RecordingLoggerProvider log = [];
         using IHost host = await CreateAsync(hasSnapshots, log);
 
         await host.StartAsync(TestToken);
@@ -199,7 +199,7 @@ public sealed class SqlServerTests(TestServers servers)
             Assert.Contains(hint, SqlServerStandIn.StatementsOf(_database).Last());
     }
 
-    private async Task<IHost> CreateAsync(bool hasSnapshots = true, RecordedLines? log = null, TimeProvider? clock = null)
+    private async Task<IHost> CreateAsync(bool hasSnapshots = true, RecordingLoggerProvider? log = null, TimeProvider? clock = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         if (log is not null)

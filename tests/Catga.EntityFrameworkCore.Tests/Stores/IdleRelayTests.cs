@@ -23,7 +23,7 @@ public sealed class IdleRelayTests(TestServers servers)
     public async Task An_idle_service_logs_nothing_and_uses_the_database_at_most_once_a_second(DatabaseKind kind)
     {
         FakeTimeProvider clock = new();
-        RecordedLines lines = new();
+        RecordingLoggerProvider lines = new();
         CountedConnections connections = new();
         await using TestDatabase shop = TestDatabase.Create(servers, kind, clock, connections, services => services
             .AddLogging(logging => logging.AddProvider(lines))

@@ -16,7 +16,7 @@ namespace Catga.EntityFrameworkCore.Tests.Stores;
 public sealed class RelayLeaseRetentionTests(TestServers servers) : IDisposable
 {
     private readonly FakeTimeProvider _clock = new();
-    private readonly RecordedLines _log = new();
+    private readonly RecordingLoggerProvider _log = new();
     private readonly BeforeOpening _opening = new();
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;

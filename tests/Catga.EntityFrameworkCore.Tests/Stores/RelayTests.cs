@@ -160,7 +160,7 @@ public sealed class RelayTests(TestServers servers)
     public async Task A_process_warns_when_its_messages_wait_and_nothing_publishes_them()
     {
         FakeTimeProvider clock = new();
-        RecordedLines lines = new();
+        RecordingLoggerProvider lines = new();
         await using TestDatabase shop = TestDatabase.Create(
             servers, DatabaseKind.Sqlite, clock, more: services => services.AddLogging(logging => logging.AddProvider(lines)));
         await StartAsync(shop);

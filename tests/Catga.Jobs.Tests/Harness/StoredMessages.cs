@@ -17,7 +17,7 @@ internal static class StoredMessages
             ContentType = "application/json",
             Payload = Encoding.UTF8.GetBytes($$"""{"text":"{{each.Text}}","filling":"{{new string('x', filling)}}"}"""),
         });
-        (await outbox.AppendAsync([.. envelopes.Select(each => new EnqueuedMessage(each, TimeSpan.Zero))], Site.TestToken))
+        (await outbox.AppendAsync([.. envelopes.Select(each => new EnqueuedMessage(each, TimeSpan.Zero))], TwoReplicaSite.TestToken))
             .GetValueOrThrow();
     }
 }

@@ -11,7 +11,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
 {
     private static readonly string[] Texts = ["undone", "kept"];
 
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
@@ -20,7 +20,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
     [InlineData(StoreKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task Enqueued_and_delayed_commands_belong_to_the_transaction_of_a_context(StoreKind store)
     {
-        await using Site site = await new Site(servers, store).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync(replicas: 1);
 
         foreach (string text in Texts)
         {
@@ -41,7 +41,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task Enqueued_and_delayed_commands_belong_to_a_transaction_scope(StoreKind store)
     {
-        await using Site site = await new Site(servers, store).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync(replicas: 1);
 
         foreach (string text in Texts)
         {
@@ -61,7 +61,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
     public async Task A_transaction_scope_that_the_connection_does_not_join_is_reported()
     {
         string connection = $"{servers.Postgres};Database=d{Guid.NewGuid():N};Enlist=false;Pooling=false";
-        await using Site site = await new Site(servers, StoreKind.Postgres) { Connection = connection }.StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Postgres) { Connection = connection }.StartAsync(replicas: 1);
 
         await using (AsyncServiceScope scope = site.Replicas[0].CreateAsyncScope())
         {
@@ -84,7 +84,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
             .GetValueOrThrow();
     }
 
-    private static async Task CheckAsync(Site site)
+    private static async Task CheckAsync(TwoReplicaSite site)
     {
         await site.AdvanceUntilAsync(
             "the runs",

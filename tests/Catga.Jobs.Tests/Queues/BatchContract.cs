@@ -19,7 +19,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task The_final_command_runs_once_and_reads_the_counts()
     {
-        await using Site site = await CreateSite(call => call.Error = call.Text == "bad" ? CatgaError.Permanent("No.") : null).StartAsync();
+        await using TwoReplicaSite site = await CreateSite(call => call.Error = call.Text == "bad" ? CatgaError.Permanent("No.") : null).StartAsync();
 
         Guid id = await StartAsync(site, [new Book("a"), new Mail("bad"), new Quote("b", 1), new Ship("c", 1), new Mail("d")]);
 
@@ -38,7 +38,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     public async Task A_handler_starts_a_batch_in_its_transaction_and_an_item_can_start_an_empty_one()
     {
         (Guid undone, Guid outer, Guid inner) = (Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         Func<Call, Task> report = site.Act;
         site.Act = async call =>
         {
@@ -61,7 +61,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     public async Task A_repeated_start_adds_nothing_and_another_tenant_cannot_use_the_id()
     {
         ConcurrentQueue<string> items = [];
-        await using Site site = await CreateSite(call => items.Enqueue($"{call.Services.GetRequiredService<Tenant>().Name} {call.Text}")).StartAsync();
+        await using TwoReplicaSite site = await CreateSite(call => items.Enqueue($"{call.Services.GetRequiredService<Tenant>().Name} {call.Text}")).StartAsync();
         (Guid north, Guid south) = (Guid.NewGuid(), Guid.NewGuid());
 
         CatgaError?[] errors = await Task.WhenAll(site.Replicas.Select(replica => Task.Run(() => StartAsAsync(replica, "north", north, "a"))));
@@ -92,7 +92,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     [InlineData("search")]
     public async Task Stopping_affects_one_batch_and_its_final_command_still_runs(string way)
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         Guid stopped = await StartAsync(site, Enumerable.Repeat(new Mail("wrong"), 600));
         Guid other = await StartAsync(site, [new Mail("right")]);
@@ -120,7 +120,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task No_item_starts_after_the_call_to_stop_has_returned()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("wrong"), 300));
 
@@ -135,7 +135,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     public async Task An_item_that_is_retried_before_the_end_counts_with_its_last_outcome()
     {
         bool isRepaired = false;
-        await using Site site = await CreateSite(call => call.Error = call.Text == "held" || isRepaired ? null : CatgaError.Permanent("No.")).StartAsync();
+        await using TwoReplicaSite site = await CreateSite(call => call.Error = call.Text == "held" || isRepaired ? null : CatgaError.Permanent("No.")).StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         Guid id = await StartAsync(site, [new Book("retried"), new Book("discarded"), new Book("late"), new Mail("held")]);
         await site.WakeUntilAsync("three failures", async () => (await ReadAsync(site, id)).Failed == 3);
@@ -156,7 +156,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task The_counts_outlive_the_history()
     {
-        await using Site site = await CreateSite(configure: static jobs => jobs.IdWindow = TimeSpan.Zero).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await CreateSite(configure: static jobs => jobs.IdWindow = TimeSpan.Zero).StartAsync(replicas: 1);
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         Guid id = await StartAsync(site, [.. Enumerable.Repeat(new Mail("held"), 250), new Book("early")]);
         RunSearch early = new() { Name = typeof(Book).FullName };
@@ -180,7 +180,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_batch_that_is_too_large_stores_nothing()
     {
-        await using Site site = await CreateSite(configure: static jobs => jobs.MaxCommandBytes = 1_000).StartAsync();
+        await using TwoReplicaSite site = await CreateSite(configure: static jobs => jobs.MaxCommandBytes = 1_000).StartAsync();
         Export final = new("never");
 
         CatgaError? many = (await site.Jobs.EnqueueBatchAsync(Enumerable.Repeat(new Mail("a"), int.MaxValue), final, null, Token)).Error;
@@ -196,7 +196,7 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
     [Trait("Suite", "Full")]
     public async Task Busy_workers_do_not_outrun_the_stop_of_a_batch()
     {
-        await using Site site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 4)).StartAsync();
+        await using TwoReplicaSite site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 4)).StartAsync();
         Func<Call, Task> report = site.Act;
         site.Act = async call =>
         {
@@ -219,18 +219,18 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
         Assert.Equal(3_000, batch.Succeeded + batch.Stopped);
     }
 
-    private Task WaitForReportAsync(Site site) => site.UntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
+    private Task WaitForReportAsync(TwoReplicaSite site) => site.UntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
 
-    private protected static async Task<Guid> StartAsync(Site site, IEnumerable<object> items)
+    private protected static async Task<Guid> StartAsync(TwoReplicaSite site, IEnumerable<object> items)
     {
         Guid id = Guid.NewGuid();
         return (await site.Jobs.EnqueueBatchAsync(items, then: new Export($"{id}"), id, Token)).GetValueOrThrow();
     }
 
-    private protected static async Task<BatchStatus> ReadAsync(Site site, Guid id) =>
+    private protected static async Task<BatchStatus> ReadAsync(TwoReplicaSite site, Guid id) =>
         (await site.Jobs.GetBatchAsync(id, Token)).GetValueOrThrow();
 
-    private protected Site CreateSite(
+    private protected TwoReplicaSite CreateSite(
         Action<Call>? runItem = null, Action<JobOptions>? configure = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults: 2)
     {
         More = more,
@@ -263,7 +263,7 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
     [Fact]
     public async Task A_batch_whose_compressed_items_exceed_a_transaction_stores_nothing()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         IEnumerable<Mail> items = Enumerable.Range(0, 1_500).Select(_ => new Mail(Random.Shared.GetHexString(2_000)));
 
         CatgaResult<Guid> result = await site.Jobs.EnqueueBatchAsync(items, new Export("never"), null, TestContext.Current.CancellationToken);
@@ -278,7 +278,7 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
     [Trait("Suite", "Full")]
     public async Task The_documented_numbers_of_items_fit_in_a_transaction(int count, bool hasGuid)
     {
-        await using Site site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync();
+        await using TwoReplicaSite site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync();
         IEnumerable<Mail> items = Enumerable.Range(0, count).Select(number => new Mail(hasGuid ? $"{Guid.NewGuid()}" : $"{number}"));
 
         Guid id = await StartAsync(site, items);
@@ -289,7 +289,7 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
     [Fact]
     public async Task Pages_that_exceed_a_transaction_are_unpacked_in_parts()
     {
-        await using Site site = await CreateSite(
+        await using TwoReplicaSite site = await CreateSite(
             more: static services => services.Configure<StoreOptions>(store => store.MaxTransactionBytes = 60_000)).StartAsync();
 
         await StartAsync(site, Enumerable.Repeat(new Mail("a"), 300));
@@ -302,7 +302,7 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
     public async Task Items_that_are_stopped_before_they_are_unpacked_never_start_and_get_their_stop_events()
     {
         StopCounter stops = new();
-        await using Site site = await CreateSite(
+        await using TwoReplicaSite site = await CreateSite(
             more: services => services.AddSingleton(stops).AddNotificationHandler<RunStopped<Mail>, StopListener>()).StartAsync();
         (Guid id, Func<Call, Task> report) = (Guid.NewGuid(), site.Act);
         site.Act = async call =>
@@ -328,7 +328,7 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
     public async Task An_item_that_reads_its_batch_does_not_conflict_with_new_counts()
     {
         (Guid id, TaskCompletionSource hasRead) = (Guid.NewGuid(), new(TaskCreationOptions.RunContinuationsAsynchronously));
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         site.Act = async call =>
         {
             if (call.Text == "reads")
@@ -353,7 +353,7 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
     [Trait("Suite", "Full")]
     public async Task A_batch_that_fills_the_store_continues_when_its_items_expire()
     {
-        await using Site site = await CreateSite(
+        await using TwoReplicaSite site = await CreateSite(
             configure: static jobs => (jobs.IdWindow, jobs.KeptDelayedCommands) = (TimeSpan.Zero, 2),
             more: static services => services.Configure<StoreOptions>(store => store.MaxStoreBytes = 1024 * 1024)).StartAsync(replicas: 1);
 
@@ -366,7 +366,7 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
     [Fact]
     public async Task A_batch_is_kept_until_its_failed_final_command_has_succeeded()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("No."));
         Guid id = await StartAsync(site, []);
         JobRun final = Assert.Single(await site.RunUntilIdleAsync());

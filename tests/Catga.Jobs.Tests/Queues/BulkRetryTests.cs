@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Queues;
 
 public sealed class BulkRetryTests(TestServers servers)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
@@ -31,7 +31,7 @@ public sealed class BulkRetryTests(TestServers servers)
     [InlineData(StoreKind.Replicated, 5, true)]
     public async Task The_oldest_run_gets_the_key_that_the_last_failure_still_holds(StoreKind store, int count, bool isInTransaction)
     {
-        await using Site site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 0) };
+        await using TwoReplicaSite site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 0) };
         await site.StartAsync(replicas: 1);
         DateTimeOffset then = site.Clock.GetUtcNow().AddHours(-1);
         JobRun[] failed =
@@ -55,7 +55,7 @@ public sealed class BulkRetryTests(TestServers servers)
     }
 
     // RunUntilIdleAsync can return while retried runs wait for their key. Each wait here covers at most 50 runs.
-    private static async Task DrainAsync(Site site, int count)
+    private static async Task DrainAsync(TwoReplicaSite site, int count)
     {
         for (int left = (count - 1) / 50 * 50; left >= 0; left -= 50)
         {
@@ -69,7 +69,7 @@ public sealed class BulkRetryTests(TestServers servers)
 
     private async Task FailAndRetryAsync(StoreKind store, int count, int keys)
     {
-        await using Site site = await new Site(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store, defaults: 2).StartAsync();
         Ship[] steps = [.. Enumerable.Range(0, count).Select(step => new Ship($"{step % keys}", step))];
         ConcurrentQueue<string> retried = [];
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The carrier is closed."));

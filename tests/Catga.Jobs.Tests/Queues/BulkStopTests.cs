@@ -20,7 +20,7 @@ public sealed class BulkStopTests(TestServers servers)
     [InlineData(StoreKind.Replicated, Traits = ["Suite", "Full"])]
     public async Task Busy_workers_do_not_outrun_a_bulk_stop(StoreKind store)
     {
-        await using Site site = new(servers, store)
+        await using TwoReplicaSite site = new(servers, store)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", WorkersPerReplica),
             Act = WorkAsync,
@@ -53,7 +53,7 @@ public sealed class BulkStopTests(TestServers servers)
     [InlineData(StoreKind.Replicated)]
     public async Task A_bulk_stop_does_not_resume_a_paused_queue(StoreKind store)
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         await site.EnqueueAsync(new Mail("wrong"));
 
@@ -67,7 +67,7 @@ public sealed class BulkStopTests(TestServers servers)
     [InlineData(true)]
     public async Task A_bulk_stop_in_a_transaction_warns_unless_the_queue_is_paused(bool isPaused)
     {
-        await using Site site = await new Site(servers, StoreKind.Replicated) { Configure = static (_, jobs) => jobs.AddQueue("mails", 0) }.StartAsync();
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Replicated) { Configure = static (_, jobs) => jobs.AddQueue("mails", 0) }.StartAsync();
         (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
         if (isPaused)
             (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
@@ -82,7 +82,7 @@ public sealed class BulkStopTests(TestServers servers)
     [Fact]
     public async Task The_check_for_a_pause_adds_no_conflict_to_the_transaction()
     {
-        await using Site site = await new Site(servers, StoreKind.Replicated).StartAsync();
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Replicated).StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
         site.Act = async call =>
@@ -106,7 +106,7 @@ public sealed class BulkStopTests(TestServers servers)
         await work.WaitForNextTickAsync(call.Cancelled);
     }
 
-    private static async Task<int> CountAsync(Site site, JobRunState state)
+    private static async Task<int> CountAsync(TwoReplicaSite site, JobRunState state)
     {
         int count = 0;
         while (await site.FindAsync(Mails with { State = state, Skip = count, Max = 1_000 }) is { Count: > 0 } page)

@@ -13,7 +13,7 @@ public sealed class ConcurrentEnqueueTests(TestServers servers)
 
     private static readonly DateTimeOffset Later = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData(StoreKind.MariaDb, "none")]
@@ -31,7 +31,7 @@ public sealed class ConcurrentEnqueueTests(TestServers servers)
     [OnRealSqlServer(StoreKind.SqlServer, "caller")]
     public async Task Concurrent_requests_that_add_the_same_run_all_succeed_and_store_it_once(StoreKind store, string transaction)
     {
-        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store, defaults: 2).StartAsync(replicas: 1);
         (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         Guid[] ids = [.. Enumerable.Range(0, 5).Select(_ => Guid.NewGuid())];
         (await site.Jobs.CancelAsync(await site.EnqueueAsync(new Mail("canceled"), ids[2]), TestToken)).GetValueOrThrow();

@@ -9,14 +9,14 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests the warnings for work that is dropped or reordered, and their remedies.</summary>
 public sealed class DroppedWorkTests(TestServers servers)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
     [InlineData(StoreKind.Replicated)]
     public async Task A_command_that_postpones_itself_warns_unless_it_has_a_new_id(StoreKind store)
     {
-        await using Site site = await StartAsync(store, static services => services.AddRequestHandler<Settle, Unit, SettleHandler>());
+        await using TwoReplicaSite site = await StartAsync(store, static services => services.AddRequestHandler<Settle, Unit, SettleHandler>());
 
         (await EnqueueManyContract.SendAsync(site, new Settle(Guid.NewGuid(), "new id"))).GetValueOrThrow();
         await site.RunUntilIdleAsync();
@@ -31,7 +31,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     [Fact]
     public async Task As_an_error_the_warning_rejects_a_timer_with_the_id_of_its_handler()
     {
-        await using Site site = await StartAsync(StoreKind.Sqlite, static services => services
+        await using TwoReplicaSite site = await StartAsync(StoreKind.Sqlite, static services => services
             .AddRequestHandler<Settle, Unit, SettleHandler>().Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7611")));
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
@@ -46,7 +46,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     [InlineData(StoreKind.Replicated)]
     public async Task The_id_of_a_failed_run_is_a_duplicate_until_the_run_is_discarded(StoreKind store)
     {
-        await using Site site = await StartAsync(store, static services => services.AddNotificationHandler<RunFailed<Book>, Listener>());
+        await using TwoReplicaSite site = await StartAsync(store, static services => services.AddNotificationHandler<RunFailed<Book>, Listener>());
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
         Guid id = await site.EnqueueAsync(new Book("charge"), Guid.NewGuid());
         await site.RunUntilIdleAsync();
@@ -67,7 +67,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     [InlineData(StoreKind.Replicated)]
     public async Task The_id_of_a_failed_run_can_be_refused_without_keeping_other_commands_out(StoreKind store)
     {
-        await using Site site = await StartAsync(store, static services => services.WithSafetyLevel(1));
+        await using TwoReplicaSite site = await StartAsync(store, static services => services.WithSafetyLevel(1));
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
         Guid id = await site.EnqueueAsync(new Book("charge"), Guid.NewGuid());
         await site.RunUntilIdleAsync();
@@ -88,7 +88,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     [InlineData(StoreKind.Replicated, 1)]
     public async Task A_result_warns_only_if_it_is_read_as_a_class_that_it_cannot_fill(StoreKind store, int replica)
     {
-        await using Site site = await StartAsync(store);
+        await using TwoReplicaSite site = await StartAsync(store);
         IJobScheduler jobs = site.Replicas[replica].GetRequiredService<IJobScheduler>();
         Guid id = (await jobs.EnqueueAsync(new Quote("tea", 0), null, TestToken)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
@@ -107,7 +107,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     [InlineData(StoreKind.Replicated)]
     public async Task A_nested_message_warns_only_if_it_overtakes_one_with_its_key(StoreKind store)
     {
-        await using Site site = await StartAsync(store, static services => services.AddNotificationHandler<Notice, Listener>());
+        await using TwoReplicaSite site = await StartAsync(store, static services => services.AddNotificationHandler<Notice, Listener>());
         site.Act = static async call =>
         {
             foreach (string step in call.Text.Split(' '))
@@ -132,7 +132,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     [InlineData("also applied", false)]
     public async Task A_behavior_that_is_only_registered_under_its_interface_warns_at_startup(string registration, bool warns)
     {
-        await using Site site = await StartAsync(StoreKind.Sqlite, services => _ = registration switch
+        await using TwoReplicaSite site = await StartAsync(StoreKind.Sqlite, services => _ = registration switch
         {
             "open" => services.AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>)),
             "closed" => services.AddScoped<IPipelineBehavior<Book, Unit>, AccessCheck<Book, Unit>>(),
@@ -149,7 +149,7 @@ public sealed class DroppedWorkTests(TestServers servers)
     public async Task Two_leader_services_of_one_type_warn_unless_they_have_names(bool hasNames)
     {
         Dictionary<string, TaskCompletionSource> started = new(StringComparer.Ordinal) { ["east"] = new(), ["west"] = new() };
-        await using Site site = await StartAsync(StoreKind.Replicated, services =>
+        await using TwoReplicaSite site = await StartAsync(StoreKind.Replicated, services =>
         {
             foreach ((string name, TaskCompletionSource signal) in started)
             {
@@ -164,8 +164,8 @@ public sealed class DroppedWorkTests(TestServers servers)
         Assert.Equal(!hasNames, site.Log.Contains("CATGA7915", StringComparison.Ordinal));
     }
 
-    private Task<Site> StartAsync(StoreKind store, Action<IServiceCollection>? more = null) =>
-        new Site(servers, store, defaults: 2) { More = more }.StartAsync(replicas: store == StoreKind.Replicated ? 2 : 1);
+    private Task<TwoReplicaSite> StartAsync(StoreKind store, Action<IServiceCollection>? more = null) =>
+        new TwoReplicaSite(servers, store, defaults: 2) { More = more }.StartAsync(replicas: store == StoreKind.Replicated ? 2 : 1);
 
     internal sealed record Settle(Guid MessageId, string Way) : ICommand, IIdentified;
 

@@ -11,12 +11,12 @@ public abstract class EnqueueManyContract(TestServers servers, StoreKind store)
 {
     protected TestServers Servers => servers;
 
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Fact]
     public async Task Commands_enqueued_together_join_the_transaction_and_keep_their_order_queues_and_tenant()
     {
-        await using Site site = await new Site(Servers, store).StartAsync();
+        await using TwoReplicaSite site = await new TwoReplicaSite(Servers, store).StartAsync();
         (IReadOnlyList<Guid> ids, string? tenant) = ([], null);
         site.Act = async call =>
         {
@@ -43,7 +43,7 @@ public abstract class EnqueueManyContract(TestServers servers, StoreKind store)
     [InlineData(true)]
     public async Task Duplicate_ids_are_stored_once_and_one_rejected_command_rejects_the_whole_batch(bool isInHandler)
     {
-        await using Site site = new(Servers, store)
+        await using TwoReplicaSite site = new(Servers, store)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", perReplica: 0).MaxCommandBytes = 1_000,
         };
@@ -77,7 +77,7 @@ public abstract class EnqueueManyContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task Two_replicas_that_enqueue_the_same_ids_at_once_store_each_once()
     {
-        await using Site site = await new Site(Servers, store) { Configure = static (_, jobs) => jobs.AddQueue("mails", 0) }.StartAsync();
+        await using TwoReplicaSite site = await new TwoReplicaSite(Servers, store) { Configure = static (_, jobs) => jobs.AddQueue("mails", 0) }.StartAsync();
         Guid[] ids = [.. Enumerable.Range(0, 60).Select(_ => Guid.NewGuid())];
 
         CatgaResult<IReadOnlyList<Guid>>[] results = await Task.WhenAll(site.Replicas.Select((replica, number) => Task.Run(async () =>
@@ -90,7 +90,7 @@ public abstract class EnqueueManyContract(TestServers servers, StoreKind store)
         Assert.Equal(ids.Order(), (await site.FindAsync(new RunSearch { Max = 200 })).Select(run => run.Id).Order());
     }
 
-    internal static Task<CatgaResult<Unit>> SendAsync(Site site, ICommand command) =>
+    internal static Task<CatgaResult<Unit>> SendAsync(TwoReplicaSite site, ICommand command) =>
         site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(command, TestToken).AsTask());
 }
 
@@ -102,7 +102,7 @@ public sealed class PostgresEnqueueManyTests(TestServers servers) : EnqueueManyC
     {
         string database = $"{Servers.Postgres};Database=many_{Guid.NewGuid():N}";
         using Gateway gateway = new(database);
-        await using Site site = new(Servers, StoreKind.Postgres)
+        await using TwoReplicaSite site = new(Servers, StoreKind.Postgres)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", 0),
             Connection = gateway.Connection,
@@ -132,12 +132,12 @@ public sealed class ReplicatedStoreEnqueueManyTests(TestServers servers) : Enque
     [Fact]
     public async Task A_handler_that_catches_the_error_for_an_oversized_batch_commits_none_of_its_commands()
     {
-        await using Site site = await new Site(Servers, StoreKind.Replicated).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(Servers, StoreKind.Replicated).StartAsync(replicas: 1);
         Mail[] many = [.. Enumerable.Repeat(new Mail(new('x', 100_000)), 100)];
         site.Act = call => Assert.ThrowsAsync<Store.StoreException>(
             () => call.Services.GetRequiredService<IJobScheduler>().EnqueueManyAsync(many).AsTask());
 
-        Assert.Equal(ClusterErrorCodes.TooLarge, (await site.Jobs.EnqueueManyAsync(many, null, Site.TestToken)).Error?.Code);
+        Assert.Equal(ClusterErrorCodes.TooLarge, (await site.Jobs.EnqueueManyAsync(many, null, TwoReplicaSite.TestToken)).Error?.Code);
         Assert.True((await SendAsync(site, new Book("sender"))).IsSuccess);
 
         Assert.Empty(await site.FindAsync(new RunSearch()));

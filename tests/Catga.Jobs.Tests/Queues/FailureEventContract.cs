@@ -10,12 +10,12 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
 {
     private readonly ConcurrentQueue<object> _events = [];
 
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Fact]
     public async Task Only_a_final_failure_raises_one_event_with_the_command_error_and_tenant()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         CatgaError invalid = CatgaError.Invalid(new Dictionary<string, IReadOnlyList<string>> { ["Text"] = ["Too \"rude\"."] });
         const string Text = "<Müller & \"Söhne\"> 😀";
         site.Act = call =>
@@ -42,7 +42,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
     [Fact]
     public async Task A_run_with_a_failure_event_is_retried_only_if_its_handler_allows_that()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The address is wrong."));
         Guid compensated = await site.EnqueueAsync(new Mail("compensated"));
         Guid reported = await site.EnqueueAsync(new Alert("reported"));
@@ -63,7 +63,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
     [Fact]
     public async Task A_delayed_command_a_timer_and_a_job_have_failure_events_too()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The order is gone."));
         DateTimeOffset now = site.Clock.GetUtcNow();
 
@@ -81,7 +81,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
     [Fact]
     public async Task The_third_crash_raises_the_failure_event_even_if_the_run_has_a_former_name_of_the_command()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         DateTimeOffset now = site.Clock.GetUtcNow();
         JobRun abandoned = new()
         {
@@ -101,7 +101,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
     [Fact]
     public async Task An_unreadable_command_causes_no_event_and_can_be_retried()
     {
-        await using Site site = await CreateSite().StartAsync();
+        await using TwoReplicaSite site = await CreateSite().StartAsync();
         DateTimeOffset now = site.Clock.GetUtcNow();
         JobRun unreadable = new()
         {
@@ -116,7 +116,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
         Assert.True((await site.Jobs.RetryRunAsync(unreadable.Id, TestToken)).IsSuccess);
     }
 
-    private protected Site CreateSite(Func<bool>? hasHandlers = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults)
+    private protected TwoReplicaSite CreateSite(Func<bool>? hasHandlers = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults)
     {
         More = services =>
         {
@@ -131,7 +131,7 @@ public abstract class FailureEventContract(TestServers servers, StoreKind store,
         },
     };
 
-    private static Task<Guid> EnqueueAsync(Site site, ICommand command, string tenant) => site.InScopeAsync(async services =>
+    private static Task<Guid> EnqueueAsync(TwoReplicaSite site, ICommand command, string tenant) => site.InScopeAsync(async services =>
     {
         services.GetRequiredService<Tenant>().Name = tenant;
         return (await services.GetRequiredService<IJobScheduler>().EnqueueAsync(command, null, TestToken)).GetValueOrThrow();
@@ -176,7 +176,7 @@ public sealed class PostgresFailureEventTests(TestServers servers) : FailureEven
     public async Task The_event_waits_for_a_handler_whose_process_is_down()
     {
         int replicas = 0;
-        await using Site site = await CreateSite(hasHandlers: () => replicas++ != 1).StartAsync();
+        await using TwoReplicaSite site = await CreateSite(hasHandlers: () => replicas++ != 1).StartAsync();
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The address is wrong."));
         await site.StopAsync(replica: 0);
 
@@ -192,7 +192,7 @@ public sealed class PostgresFailureEventTests(TestServers servers) : FailureEven
     [Fact]
     public async Task A_RunFailed_handler_for_a_type_that_is_not_a_command_stops_startup()
     {
-        await using Site site = CreateSite(
+        await using TwoReplicaSite site = CreateSite(
             more: services => services.AddNotificationHandler<RunFailed<MailHandler>, Compensation<MailHandler>>());
 
         Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => site.StartAsync(replicas: 1));

@@ -22,7 +22,7 @@ public sealed class FairRelayTests(TestServers servers)
     [InlineData(StoreKind.Replicated)]
     public async Task Messages_overtake_the_backlogs_of_other_keys_and_names_but_not_the_backlog_of_their_own_key(StoreKind store)
     {
-        await using Site site = await StartAsync(store, replicas: 1);
+        await using TwoReplicaSite site = await StartAsync(store, replicas: 1);
         (string Name, string Text, string? Key)[] messages =
         [
             .. Enumerable.Range(0, 100).Select(number => ("parcel", $"held a{number}", (string?)"first flood")),
@@ -49,7 +49,7 @@ public sealed class FairRelayTests(TestServers servers)
     [Fact]
     public async Task The_next_leader_marks_a_message_that_overtook_a_backlog_as_redelivered()
     {
-        await using Site site = await StartAsync(StoreKind.Replicated, replicas: 3);
+        await using TwoReplicaSite site = await StartAsync(StoreKind.Replicated, replicas: 3);
         await site.Replicas[0].GetRequiredService<IOutboxStore>().AddAsync(
             [.. Enumerable.Range(0, 100).Select(number => ("parcel", $"held {number}", (string?)"flood")), ("parcel", "held too", "sound")]);
         await site.UntilAsync("the first attempt", () => Task.FromResult(_bus.Begun.Any(message => message.Key == "sound")));
@@ -66,10 +66,10 @@ public sealed class FairRelayTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task Hanging_messages_of_a_type_that_has_failed_leave_capacity_for_other_messages()
     {
-        await using Site site = await StartAsync(StoreKind.Postgres, replicas: 1, parallelism: 4);
+        await using TwoReplicaSite site = await StartAsync(StoreKind.Postgres, replicas: 1, parallelism: 4);
         IOutboxStore outbox = site.Replicas[0].GetRequiredService<IOutboxStore>();
         await outbox.AddAsync([("slow", "fails", null)]);
-        await site.UntilAsync("the failure", async () => (await outbox.GetPendingAsync(10, Site.TestToken)).Count == 0);
+        await site.UntilAsync("the failure", async () => (await outbox.GetPendingAsync(10, TwoReplicaSite.TestToken)).Count == 0);
 
         await outbox.AddAsync([.. Enumerable.Range(0, 10).Select(number => ("slow", $"held {number}", (string?)null))]);
         await site.UntilAsync("they hang", () => Task.FromResult(_bus.Begun.Count >= 4));
@@ -81,7 +81,7 @@ public sealed class FairRelayTests(TestServers servers)
 
     private static string TextOf(MessageEnvelope message) => JsonElement.Parse(message.Payload.Span).GetProperty("text").GetString()!;
 
-    private Task<Site> StartAsync(StoreKind store, int replicas, int parallelism = 64) => new Site(servers, store)
+    private Task<TwoReplicaSite> StartAsync(StoreKind store, int replicas, int parallelism = 64) => new TwoReplicaSite(servers, store)
     {
         More = services => services.AddSingleton(provider => new OutboxRelay(
             provider.GetRequiredService<IOutboxStore>(),

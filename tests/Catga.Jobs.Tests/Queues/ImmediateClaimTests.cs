@@ -11,14 +11,14 @@ public sealed class ImmediateClaimTests(TestServers servers)
 {
     private static readonly AsyncLocal<string> Ambient = new();
 
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_run_is_stored_as_it_would_be_with_a_separate_claim(bool isPaused)
     {
-        await using Site site = await StartAsync(limit: 2);
+        await using TwoReplicaSite site = await StartAsync(limit: 2);
         if (isPaused)
             (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
         Dictionary<string, string> headers = new() { ["tenant"] = "north's \"shop\"" };
@@ -44,7 +44,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
     [Fact]
     public async Task A_new_run_does_not_overtake_one_that_the_worker_has_not_heard_of()
     {
-        await using Site site = await StartAsync(limit: 1);
+        await using TwoReplicaSite site = await StartAsync(limit: 1);
         site.Gate.SetResult();
         Assert.True(await Store(site).TryAddAsync(Create(site, "older"), TestToken));
 
@@ -57,7 +57,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
     [Fact]
     public async Task Simultaneous_enqueues_respect_the_concurrency_limit()
     {
-        await using Site site = await StartAsync(limit: 3);
+        await using TwoReplicaSite site = await StartAsync(limit: 3);
 
         await Task.WhenAll(Enumerable.Range(0, 4).Select(producer => Task.Run(async () =>
         {
@@ -76,7 +76,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
     [Fact]
     public async Task The_handler_does_not_inherit_the_execution_context_of_the_caller()
     {
-        await using Site site = await StartAsync(limit: 1);
+        await using TwoReplicaSite site = await StartAsync(limit: 1);
         TaskCompletionSource<string?> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
         site.Act = _ => Task.FromResult(seen.TrySetResult(Ambient.Value));
 
@@ -89,7 +89,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
     [Fact]
     public async Task A_run_whose_claim_was_not_confirmed_starts_without_losing_an_attempt()
     {
-        await using Site site = await StartAsync(limit: 1);
+        await using TwoReplicaSite site = await StartAsync(limit: 1);
         site.Gate.SetResult();
         JobRun run = Create(site, "once");
         bool isStored = false;
@@ -111,7 +111,7 @@ public sealed class ImmediateClaimTests(TestServers servers)
     [Fact]
     public async Task An_enqueue_that_hangs_does_not_stop_the_queue_and_its_run_starts_once()
     {
-        await using Site site = await StartAsync(limit: 2);
+        await using TwoReplicaSite site = await StartAsync(limit: 2);
         site.Gate.SetResult();
         JobRun run = Create(site, "late");
         TaskCompletionSource mayStore = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -136,16 +136,16 @@ public sealed class ImmediateClaimTests(TestServers servers)
         }
     }
 
-    private static IRunStore Store(Site site) => site.Replicas[0].GetRequiredService<IRunStore>();
+    private static IRunStore Store(TwoReplicaSite site) => site.Replicas[0].GetRequiredService<IRunStore>();
 
-    private static IFreeSlot? FindSlot(Site site) => site.Replicas[0].GetRequiredService<JobSignals>().FindFreeSlot("default");
+    private static IFreeSlot? FindSlot(TwoReplicaSite site) => site.Replicas[0].GetRequiredService<JobSignals>().FindFreeSlot("default");
 
-    private static JobRun Create(Site site, string text) =>
+    private static JobRun Create(TwoReplicaSite site, string text) =>
         site.Replicas[0].GetRequiredService<RunFactory>().Create(new Book(text), time: null, id: null, site.Replicas[0]).Value!;
 
-    private async Task<Site> StartAsync(int limit)
+    private async Task<TwoReplicaSite> StartAsync(int limit)
     {
-        Site site = new(servers, StoreKind.Postgres, defaults: 2) { Configure = (_, jobs) => jobs.AddQueue("default", limit) };
+        TwoReplicaSite site = new(servers, StoreKind.Postgres, defaults: 2) { Configure = (_, jobs) => jobs.AddQueue("default", limit) };
         site.Act = _ => site.Gate.Task;
         await site.StartAsync(replicas: 1);
         await site.UntilAsync("a free slot", () => Task.FromResult(FindSlot(site) is not null));

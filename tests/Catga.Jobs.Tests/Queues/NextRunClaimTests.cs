@@ -7,14 +7,14 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>When a run commits, it also claims the next run with the same key.</summary>
 public sealed class NextRunClaimTests(TestServers servers)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Replicated)]
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
     public async Task A_busy_key_does_not_overtake_older_runs_of_its_queue(StoreKind store)
     {
-        await using Site site = await StartAsync(new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 1) });
+        await using TwoReplicaSite site = await StartAsync(new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 1) });
         ICommand[] commands = [new Ship("a", 0), new Ship("a", 1), new Ship("a", 2), new Book("plain"), new Ship("a", 3), new Ship("b", 0), new Ship("a", 4)];
         (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
         (await site.Jobs.EnqueueManyAsync(commands, null, TestToken)).GetValueOrThrow();
@@ -33,7 +33,7 @@ public sealed class NextRunClaimTests(TestServers servers)
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
     public async Task Pausing_the_queue_stops_a_busy_key_and_a_stopped_run_does_not_hand_over_its_key(StoreKind store)
     {
-        await using Site site = await StartAsync(new(servers, store, defaults: 2));
+        await using TwoReplicaSite site = await StartAsync(new(servers, store, defaults: 2));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 4);
 
         (await site.Jobs.StopRunAsync(ids[0], TestToken)).GetValueOrThrow();
@@ -51,7 +51,7 @@ public sealed class NextRunClaimTests(TestServers servers)
     [Fact]
     public async Task Replacing_a_canceled_run_that_holds_a_key_gives_the_key_to_the_next_run()
     {
-        await using Site site = await StartAsync(new(servers, StoreKind.Replicated, defaults: 2));
+        await using TwoReplicaSite site = await StartAsync(new(servers, StoreKind.Replicated, defaults: 2));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 3);
         (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
         site.Gate.SetResult();
@@ -69,7 +69,7 @@ public sealed class NextRunClaimTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task On_PostgreSQL_only_the_first_run_of_a_key_needs_a_claim()
     {
-        await using Site site = await StartAsync(new(servers, StoreKind.Postgres, defaults: 2));
+        await using TwoReplicaSite site = await StartAsync(new(servers, StoreKind.Postgres, defaults: 2));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 20);
 
         site.Gate.SetResult();
@@ -81,13 +81,13 @@ public sealed class NextRunClaimTests(TestServers servers)
             Assert.True(await site.FindAsync(id) is { Version: 4, HoldsKey: false, Starts: 1 });
     }
 
-    private static Task<Site> StartAsync(Site site)
+    private static Task<TwoReplicaSite> StartAsync(TwoReplicaSite site)
     {
         site.Act = _ => site.Gate.Task;
         return site.StartAsync(replicas: 1);
     }
 
-    private static async Task<IReadOnlyList<Guid>> BlockAsync(Site site, int count)
+    private static async Task<IReadOnlyList<Guid>> BlockAsync(TwoReplicaSite site, int count)
     {
         IReadOnlyList<Guid> ids =
             (await site.Jobs.EnqueueManyAsync(Enumerable.Range(0, count).Select(step => new Ship("a", step)), null, TestToken)).GetValueOrThrow();

@@ -17,7 +17,7 @@ public sealed class OrderedEventTests(TestServers servers)
     [Fact]
     public async Task The_only_event_with_its_key_is_published_without_a_read()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
 
         // The trigger marks the stored copy. A relay that has just started can still read the first events.
         await ExecuteAsync(site, """
@@ -33,7 +33,7 @@ public sealed class OrderedEventTests(TestServers servers)
     [Fact]
     public async Task An_event_does_not_overtake_one_with_its_key_that_the_relay_has_not_heard_of()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
         await SendAsync(site, "other:the relay runs");
         await WaitForAsync(site, "other:the relay runs");
         await site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlAsync(
@@ -42,7 +42,7 @@ public sealed class OrderedEventTests(TestServers servers)
             VALUES ({Guid.NewGuid()}, 'notice', 'application/json', {JsonSerializer.SerializeToUtf8Bytes(new { text = "order:older" })},
                 'order', '2026-01-01', '2026-01-01', 0, 0, false)
             """,
-            Site.TestToken));
+            TwoReplicaSite.TestToken));
 
         await SendAsync(site, "order:newer");
 
@@ -53,7 +53,7 @@ public sealed class OrderedEventTests(TestServers servers)
     [Fact]
     public async Task An_event_waits_behind_a_failed_one_with_its_key()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
         await SendAsync(site, "order:fails");
         await WaitForAsync(site, "order:fails");
 
@@ -66,7 +66,7 @@ public sealed class OrderedEventTests(TestServers servers)
     [Fact]
     public async Task An_event_whose_commit_is_rejected_is_not_published()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
         await ExecuteAsync(site, """
             CREATE FUNCTION reject() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''Rejected''; END';
             CREATE CONSTRAINT TRIGGER reject AFTER INSERT ON "CatgaOutbox" INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION reject()
@@ -83,7 +83,7 @@ public sealed class OrderedEventTests(TestServers servers)
     [Fact]
     public async Task Events_of_concurrent_commands_and_runs_are_published_once_and_in_the_order_of_their_key()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
         string[] keys = ["sent a", "sent b", "enqueued"];
         string[] Expected(string key) => [.. Enumerable.Range(0, 40).Select(number => $"{key}:{number}")];
 
@@ -99,18 +99,18 @@ public sealed class OrderedEventTests(TestServers servers)
 
     private static string TextOf(MessageEnvelope message) => JsonElement.Parse(message.Payload.Span).GetProperty("text").GetString()!;
 
-    private static Task<CatgaResult<Unit>> SendAsync(Site site, string text) =>
-        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(new Book(text), Site.TestToken).AsTask());
+    private static Task<CatgaResult<Unit>> SendAsync(TwoReplicaSite site, string text) =>
+        site.InScopeAsync(services => services.GetRequiredService<ISender>().SendAsync(new Book(text), TwoReplicaSite.TestToken).AsTask());
 
-    private static Task<int> ExecuteAsync(Site site, string statement) =>
-        site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, Site.TestToken));
+    private static Task<int> ExecuteAsync(TwoReplicaSite site, string statement) =>
+        site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, TwoReplicaSite.TestToken));
 
     private string[] TextsOf(string key) => [.. _bus.Attempts.Where(message => message.Key == key).Select(TextOf)];
 
-    private Task WaitForAsync(Site site, string text) =>
+    private Task WaitForAsync(TwoReplicaSite site, string text) =>
         site.UntilAsync(text, () => Task.FromResult(_bus.Attempts.Any(message => TextOf(message) == text)));
 
-    private Task<Site> StartAsync() => new Site(servers, StoreKind.Postgres, defaults: 2)
+    private Task<TwoReplicaSite> StartAsync() => new TwoReplicaSite(servers, StoreKind.Postgres, defaults: 2)
     {
         Act = static call => Task.FromResult(
             call.Services.GetRequiredService<IOutbox>().Enqueue(new Notice(call.Text), key: call.Text.Split(':')[0])),

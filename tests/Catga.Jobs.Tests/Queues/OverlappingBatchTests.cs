@@ -14,7 +14,7 @@ public sealed class OverlappingBatchTests(TestServers servers)
     public async Task Two_batches_that_deadlock_on_a_shared_id_both_succeed()
     {
         ProbeReordering probes = new();
-        await using Site site = await new Site(servers, StoreKind.MariaDb)
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.MariaDb)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", 0),
             More = services => services.ConfigureDbContext<WorkContext>(options => options.AddInterceptors(probes)),
@@ -29,7 +29,7 @@ public sealed class OverlappingBatchTests(TestServers servers)
         Assert.Equal(ids, (await site.FindAsync(new RunSearch())).Select(run => run.Id).Order());
 
         async Task<CatgaError?> EnqueueAsync(Guid[] own) =>
-            (await site.Jobs.EnqueueManyAsync(own.Select(id => new Mail($"{id}")), own, Site.TestToken)).Error;
+            (await site.Jobs.EnqueueManyAsync(own.Select(id => new Mail($"{id}")), own, TwoReplicaSite.TestToken)).Error;
     }
 
     /// <summary>Holds the first call, which has locked its run, until the second one has inserted its probe rows.</summary>

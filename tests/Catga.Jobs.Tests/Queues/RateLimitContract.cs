@@ -8,14 +8,14 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Rate limits and holds, on every store.</summary>
 public abstract class RateLimitContract(TestServers servers, StoreKind store)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Fact]
     public async Task A_rate_limit_follows_the_test_clock_and_idle_time_allows_no_burst()
     {
         // The clock of a cluster also runs by itself, so a stall could use up a second.
         TimeSpan unit = store == StoreKind.Replicated ? TimeSpan.FromMinutes(1) : TimeSpan.FromSeconds(1);
-        await using Site site = new(servers, store, defaults: 2)
+        await using TwoReplicaSite site = new(servers, store, defaults: 2)
         {
             Configure = (_, jobs) => jobs.LimitRate("mails", 6, per: unit * 60),
         };
@@ -34,7 +34,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_handler_holds_its_queue_on_all_replicas_without_using_an_attempt()
     {
-        await using Site site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        await using TwoReplicaSite site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
         await site.StartAsync();
         site.Act = call =>
         {
@@ -61,7 +61,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     [InlineData("event")]
     public async Task A_hold_is_neither_retried_nor_logged_as_a_failure_and_an_operator_can_end_it(string kind)
     {
-        await using Site site = new(servers, store, defaults: 2)
+        await using TwoReplicaSite site = new(servers, store, defaults: 2)
         {
             More = static services => services.AddNotificationHandler<Ordered, PartnerHandler>()
                 .AddRequestHandler<CallPartner, Unit, RetriedPartnerHandler>()
@@ -92,7 +92,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_run_that_always_holds_its_queue_does_not_block_the_others()
     {
-        await using Site site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        await using TwoReplicaSite site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
         site.Act = call => Task.FromResult(
             call.Error = call.Text == "rejected" ? call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.Zero) : null);
         await site.StartAsync(replicas: 1);
@@ -106,7 +106,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task The_end_of_a_hold_does_not_end_the_pause_of_an_operator()
     {
-        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store, defaults: 2).StartAsync(replicas: 1);
         site.Act = call => Task.FromResult(call.Error = call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.FromSeconds(5)));
         await site.EnqueueAsync(new Mail("held"));
         await site.RunUntilIdleAsync();
@@ -123,7 +123,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task The_log_says_whether_a_queue_pause_requested_by_a_handler_was_committed()
     {
-        await using Site site = await new Site(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store, defaults: 2).StartAsync(replicas: 1);
         site.Act = async call =>
         {
             (await call.Services.GetRequiredService<IJobScheduler>().PauseQueueAsync(call.Text)).GetValueOrThrow();
@@ -140,7 +140,7 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
     }
 
     // A status counts the runs before it reads the holds, so its counts can predate the attempt that began the hold.
-    private static async Task WaitForHoldAsync(Site site)
+    private static async Task WaitForHoldAsync(TwoReplicaSite site)
     {
         await site.AdvanceUntilAsync("a call", () => Task.FromResult(site.Calls.Any(call => call.Error is not null)));
         await site.UntilAsync("the hold", async () => await site.ReadQueueAsync("mails") is { HeldUntil: not null, Running: 0 });

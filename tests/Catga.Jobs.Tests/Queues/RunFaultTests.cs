@@ -11,7 +11,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>A fault around a handler must neither lose nor duplicate its work.</summary>
 public sealed class RunFaultTests(TestServers servers)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Postgres)]
@@ -19,7 +19,7 @@ public sealed class RunFaultTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task The_heartbeat_continues_while_handlers_exhaust_the_connection_pool(StoreKind store)
     {
-        await using Site site = new(servers, store)
+        await using TwoReplicaSite site = new(servers, store)
         {
             PoolSize = 7,
             Configure = static (number, jobs) => jobs.AddQueue("default", number == 0 ? 10 : 0),
@@ -64,7 +64,7 @@ public sealed class RunFaultTests(TestServers servers)
     public async Task An_exception_from_disposing_a_service_after_the_commit_does_not_cause_a_retry(
         StoreKind store, bool isEnqueued)
     {
-        await using Site site = new(servers, store) { More = static services => services.AddScoped<BrokenClient>() };
+        await using TwoReplicaSite site = new(servers, store) { More = static services => services.AddScoped<BrokenClient>() };
         site.Act = static call => Task.FromResult(call.Services.GetRequiredService<BrokenClient>());
         await site.StartAsync(replicas: 1);
 
@@ -80,7 +80,7 @@ public sealed class RunFaultTests(TestServers servers)
     [Fact]
     public async Task A_handler_that_returns_early_because_its_process_stops_runs_again()
     {
-        await using Site site = new(servers, StoreKind.Sqlite)
+        await using TwoReplicaSite site = new(servers, StoreKind.Sqlite)
         {
             Configure = static (_, jobs) => jobs.StopTimeout = TimeSpan.Zero,
         };
@@ -97,7 +97,7 @@ public sealed class RunFaultTests(TestServers servers)
     [Fact]
     public async Task A_handler_that_returns_early_because_of_its_timeout_counts_as_failed()
     {
-        await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
         site.Act = ReturnWhenCancelledAsync;
 
         Guid id = await site.EnqueueAsync(new Ping());
@@ -111,7 +111,7 @@ public sealed class RunFaultTests(TestServers servers)
     public async Task The_only_replica_runs_a_command_although_the_response_to_its_claim_was_lost()
     {
         LostResponse loss = new();
-        await using Site site = new(servers, StoreKind.Postgres)
+        await using TwoReplicaSite site = new(servers, StoreKind.Postgres)
         {
             More = services => services.ConfigureDbContext<WorkContext>(options => options.AddInterceptors(loss)),
         };

@@ -7,12 +7,12 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests the events for runs that are stopped or discarded, on every store.</summary>
 public abstract class StopEventContract(TestServers servers, StoreKind store)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Fact]
     public async Task Each_stop_raises_one_event_for_the_tenant_of_its_run_and_a_cancellation_raises_none()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
         Guid single = await ScheduleAsync(site, "single", "east");
         Guid canceled = await ScheduleAsync(site, "canceled", "east");
         await ScheduleAsync(site, "bulk", "west");
@@ -33,7 +33,7 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_running_command_raises_its_event_only_after_its_handler_has_ended()
     {
-        await using Site site = await StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await StartAsync(replicas: 1);
         site.Act = async call =>
         {
             await site.Gate.Task;
@@ -53,7 +53,7 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task A_discarded_run_raises_an_event_unless_its_failure_event_was_final()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The address is wrong."));
         Guid single = await site.EnqueueAsync(new Mail("single"));
         await site.EnqueueAsync(new Mail("bulk"));
@@ -70,7 +70,7 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
     [Fact]
     public async Task The_event_of_a_stop_in_a_transaction_commits_or_rolls_back_with_it()
     {
-        await using Site site = await StartAsync();
+        await using TwoReplicaSite site = await StartAsync();
         (Guid kept, Guid stopped) = (await ScheduleAsync(site, "kept", "east"), await ScheduleAsync(site, "second", "west"));
         site.Act = async call =>
         {
@@ -85,20 +85,20 @@ public abstract class StopEventContract(TestServers servers, StoreKind store)
         Assert.Equal(JobRunState.Waiting, (await site.FindAsync(kept)).State);
     }
 
-    private static async Task<string[]> ReadEffectsAsync(Site site)
+    private static async Task<string[]> ReadEffectsAsync(TwoReplicaSite site)
     {
         await site.RunUntilIdleAsync();
         return [.. (await site.ReadEffectsAsync()).Order(StringComparer.Ordinal)];
     }
 
-    private static Task<Guid> ScheduleAsync(Site site, string text, string tenant) => site.InScopeAsync(async services =>
+    private static Task<Guid> ScheduleAsync(TwoReplicaSite site, string text, string tenant) => site.InScopeAsync(async services =>
     {
         services.GetRequiredService<Tenant>().Name = tenant;
         return (await services.GetRequiredService<IJobScheduler>()
             .SendAtAsync(new Mail(text), site.Clock.GetUtcNow().AddDays(1), null, TestToken)).GetValueOrThrow();
     });
 
-    private Task<Site> StartAsync(int replicas = 2) => new Site(servers, store, defaults: 2)
+    private Task<TwoReplicaSite> StartAsync(int replicas = 2) => new TwoReplicaSite(servers, store, defaults: 2)
     {
         More = static services => services.AddNotificationHandler<RunStopped<Mail>, EndRecorder>()
             .AddNotificationHandler<RunStopped<Export>, EndRecorder>()

@@ -10,7 +10,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests workers that freeze, crash or stop, and queues and commands that are renamed.</summary>
 public sealed class WorkerTests(TestServers servers)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     // If the other replica does not end the session of the frozen worker, only the fence refuses the commit.
     [Theory]
@@ -22,7 +22,7 @@ public sealed class WorkerTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task The_run_of_a_frozen_worker_is_taken_over_and_its_late_commit_is_rejected(StoreKind store, bool endsSession)
     {
-        await using Site site = new(servers, store)
+        await using TwoReplicaSite site = new(servers, store)
         {
             Configure = static (_, jobs) => jobs.AddQueue("default", 1),
             More = services =>
@@ -49,7 +49,7 @@ public sealed class WorkerTests(TestServers servers)
     [OnRealSqlServer(StoreKind.SqlServer)]
     public async Task A_stopped_handler_that_ignores_its_token_commits_nothing(StoreKind store)
     {
-        await using Site site = await new Site(servers, store).StartAsync();
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync();
         site.Act = _ => site.Gate.Task;
         Guid id = await site.EnqueueAsync(new Book("too late"));
         await site.WaitForCallsAsync(1);
@@ -65,7 +65,7 @@ public sealed class WorkerTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task A_follower_keeps_its_run_during_an_election_and_the_run_of_a_killed_follower_is_taken_over()
     {
-        await using Site site = new(servers, StoreKind.Replicated)
+        await using TwoReplicaSite site = new(servers, StoreKind.Replicated)
         {
             Configure = static (number, jobs) => jobs.AddQueue("mails", number == 0 ? 0 : 1),
         };
@@ -87,7 +87,7 @@ public sealed class WorkerTests(TestServers servers)
     [Fact]
     public async Task Stopping_the_process_requeues_a_long_run_without_counting_the_attempt()
     {
-        await using Site site = new(servers, StoreKind.Sqlite)
+        await using TwoReplicaSite site = new(servers, StoreKind.Sqlite)
         {
             Configure = static (_, jobs) => jobs.StopTimeout = TimeSpan.Zero,
         };
@@ -106,7 +106,7 @@ public sealed class WorkerTests(TestServers servers)
     [InlineData(StoreKind.Replicated)]
     public async Task Runs_of_a_renamed_queue_are_processed_and_runs_of_a_renamed_command_are_reported_and_block_nothing(StoreKind store)
     {
-        await using Site site = await new Site(servers, store).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync(replicas: 1);
         JobRun[] unknown = [.. Enumerable.Range(0, 30).Select(_ => Stored("default", "Old.Name"))];
         JobRun moved = Stored("old-queue", "WorkNode.Book");
         await site.Replicas[0].GetRequiredService<IJobStore>()
@@ -123,7 +123,7 @@ public sealed class WorkerTests(TestServers servers)
     [Fact]
     public async Task The_health_check_reports_a_queue_that_no_replica_processes()
     {
-        await using Site site = new(servers, StoreKind.Sqlite)
+        await using TwoReplicaSite site = new(servers, StoreKind.Sqlite)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", 0).AddQueue("mail"),
         };
@@ -146,7 +146,7 @@ public sealed class WorkerTests(TestServers servers)
     [Fact]
     public async Task A_blocked_run_gets_its_key_after_the_run_that_held_the_key_is_deleted_manually()
     {
-        await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
         site.Act = call => call.Text == "ship a 0" ? throw new TimeoutException() : Task.CompletedTask;
         Guid holder = await site.EnqueueAsync(new Ship("a", 0));
         Guid blocked = await site.EnqueueAsync(new Ship("a", 1));
@@ -163,7 +163,7 @@ public sealed class WorkerTests(TestServers servers)
     [Fact]
     public async Task Runs_that_were_interrupted_by_two_crashes_execute_one_at_a_time_per_process()
     {
-        await using Site site = await new Site(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
         JobRun[] suspects =
             [.. Enumerable.Range(0, 3).Select(_ => Stored("mails", "WorkNode.Mail") with { Starts = 2 })];

@@ -8,14 +8,14 @@ namespace Catga.Jobs.Tests.Scheduling;
 /// <summary>A replica plans a job while its clock is ahead.</summary>
 public sealed class ClockSkewTests(TestServers servers)
 {
-    private static CancellationToken TestToken => Site.TestToken;
+    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
     [InlineData("*/10 * * * * *", JobRunState.Succeeded, Traits = ["Suite", "Full"])]
     [InlineData("00:00:10", JobRunState.Waiting, Traits = ["Suite", "Full"])]
     public async Task The_job_continues_and_each_due_time_runs_once(string schedule, JobRunState early)
     {
-        await using Site site = await StartAsync(schedule);
+        await using TwoReplicaSite site = await StartAsync(schedule);
         IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
         JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
         DateTimeOffset ahead = site.Clock.GetUtcNow().AddSeconds(125);
@@ -41,7 +41,7 @@ public sealed class ClockSkewTests(TestServers servers)
     [Fact]
     public async Task A_next_run_that_is_later_than_the_schedule_only_logs_a_warning_if_no_run_was_missed()
     {
-        await using Site site = await StartAsync("00:00:10");
+        await using TwoReplicaSite site = await StartAsync("00:00:10");
         IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
         JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
         Assert.True(await store.SaveAsync(new() { Jobs = [job with { NextRun = job.NextRun!.Value.AddHours(2) }] }, TestToken));
@@ -52,9 +52,9 @@ public sealed class ClockSkewTests(TestServers servers)
         Assert.Empty(site.Calls);
     }
 
-    private async Task<Site> StartAsync(string schedule)
+    private async Task<TwoReplicaSite> StartAsync(string schedule)
     {
-        Site site = await new Site(servers, StoreKind.Sqlite, defaults: 2).StartAsync(replicas: 1);
+        TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Sqlite, defaults: 2).StartAsync(replicas: 1);
         JobSchedule times = new(schedule);
         (await site.Jobs.SaveJobAsync("sweep", new Book("sweep"), times, TestToken)).GetValueOrThrow();
         return site;

@@ -8,13 +8,13 @@ public sealed class SchedulerResilienceTests(TestServers servers)
 {
     private readonly string _file = Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db");
 
-    private static CancellationToken TestToken => Office.TestToken;
+    private static CancellationToken TestToken => OfficeApplication.TestToken;
 
     [Fact]
     [Trait("Suite", "Full")]
     public async Task Commands_with_an_unknown_name_hold_no_others_up()
     {
-        await using Office office = await new Office(Sqlite).StartAsync();
+        await using OfficeApplication office = await new OfficeApplication(Sqlite).StartAsync();
         await office.Store.SaveAsync(
             new() { Runs = [.. Enumerable.Range(0, 150).Select(_ => office.Stored("office.old", "{}"))] }, TestToken);
 
@@ -30,7 +30,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     public async Task A_process_reports_a_job_that_the_process_with_the_scheduler_does_not_declare()
     {
         int node = 0;
-        await using Office office = new(Sqlite)
+        await using OfficeApplication office = new(Sqlite)
         {
             More = services => services.AddSchedule(new Note("tick"), TimeSpan.FromDays(1), $"job{node++}"),
         };
@@ -43,7 +43,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task Sixty_large_commands_with_the_same_due_time_run_on_the_replicated_store()
     {
-        await using Office office = new(null)
+        await using OfficeApplication office = new(null)
         {
             More = static services => services.AddJobs(jobs => jobs.MaxParallelRuns = 100),
         };
@@ -57,13 +57,13 @@ public sealed class SchedulerResilienceTests(TestServers servers)
 
         await office.UntilAsync(
             "all ends", async () => await office.CountAsync(JobRunState.Succeeded) == 60, step: 0.2);
-        Assert.Equal(60, office.Journal.Count);
+        Assert.Equal(60, office.CallLog.Count);
     }
 
     [Fact]
     public async Task The_largest_command_can_fail_with_a_huge_error_and_a_larger_one_is_refused()
     {
-        await using Office office = await new Office(null).StartClusterAsync();
+        await using OfficeApplication office = await new OfficeApplication(null).StartClusterAsync();
         office.Act = static (_, _) => throw new InvalidOperationException(new('ü', 2_000_000));
 
         CatgaResult<Guid> larger = await office.Jobs.SendAtAsync(
@@ -85,8 +85,8 @@ public sealed class SchedulerResilienceTests(TestServers servers)
         await using (PostgresServer server = new(folder.FullName))
         {
             await server.StartAsync();
-            await using Office office =
-                await new Office(options => options.UseNpgsql($"{server.Connection};Database=office")).StartAsync();
+            await using OfficeApplication office =
+                await new OfficeApplication(options => options.UseNpgsql($"{server.Connection};Database=office")).StartAsync();
             await office.SendLaterAsync(new Note("long"));
             await office.WaitForAsync("long");
             await office.SendLaterAsync(new Note("short"), TimeSpan.FromSeconds(1));
@@ -96,7 +96,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
             await server.ContinueAsync();
 
             await office.WaitForAsync("short", step: 1);
-            Assert.Equal(["long", "short"], office.Journal);
+            Assert.Equal(["long", "short"], office.CallLog);
         }
 
         folder.Delete(recursive: true);
@@ -105,7 +105,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task Only_commands_within_the_concurrency_limit_count_as_running_and_a_job_does_not_wait_behind_them()
     {
-        await using Office office = new(Sqlite)
+        await using OfficeApplication office = new(Sqlite)
         {
             More = static services => services.AddSchedule(new Note("tick"), TimeSpan.FromSeconds(1), "tick"),
         };
@@ -120,7 +120,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
 
         await office.WaitForAsync("long", times: 9, step: 0.2);
         int running = await office.CountAsync(JobRunState.Running);
-        await office.WaitForAsync("tick", office.Journal.Count(entry => entry == "tick") + 3, step: 0.2);
+        await office.WaitForAsync("tick", office.CallLog.Count(entry => entry == "tick") + 3, step: 0.2);
 
         Assert.InRange(running, 9, 10);
     }
@@ -128,7 +128,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task A_running_job_can_end_while_its_process_stops()
     {
-        await using Office office = new(Sqlite)
+        await using OfficeApplication office = new(Sqlite)
         {
             More = static services => services.Configure<JobOptions>(Patiently),
         };
@@ -146,7 +146,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task A_running_job_can_end_while_leadership_is_handed_over()
     {
-        await using Office office = new(null)
+        await using OfficeApplication office = new(null)
         {
             More = static services => services.Configure<RaftClusterConfiguration>(
                 node => node.HandOverTimeout = TimeSpan.FromMinutes(5)),
@@ -164,7 +164,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
         await handingOver;
 
         await office.UntilAsync("the end", async () => await office.FindAsync(id) is { State: JobRunState.Succeeded });
-        Assert.Equal(["long"], office.Journal);
+        Assert.Equal(["long"], office.CallLog);
     }
 
     private static void Patiently(JobOptions jobs) => jobs.StopTimeout = TimeSpan.FromMinutes(1);

@@ -33,7 +33,7 @@ internal sealed class TestService(IHost host, string name) : IAsyncDisposable
             .AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning));
         builder.Services.AddCatga();
         more?.Invoke(builder.Services);
-        builder.Services.TryAddSingleton<Journal>();
+        builder.Services.TryAddSingleton<CallLog>();
         builder.Services.TryAddSingleton<Bank>();
         if (builder.Services.All(service => service.ServiceType != typeof(IOutboxStore)))
             builder.Services.AddInMemoryOutbox();

@@ -39,8 +39,8 @@ public sealed class AcknowledgementTimeoutTests(TestBroker shared) : IAsyncLifet
         opening.SetResult();
         await shop.PublishAsync(new Step("a2"), key: "a");
 
-        await Poll.UntilAsync("the next message", () => shop.Get<Journal>().Lines.Contains("a2"));
-        Assert.Equal(["a1", "a2"], shop.Get<Journal>().Lines.Distinct());
+        await Poll.UntilAsync("the next message", () => shop.Get<CallLog>().Lines.Contains("a2"));
+        Assert.Equal(["a1", "a2"], shop.Get<CallLog>().Lines.Distinct());
         Assert.StartsWith("The broker timed out waiting for a handler to finish", reason.Message);
     }
 

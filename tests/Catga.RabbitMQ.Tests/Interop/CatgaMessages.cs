@@ -22,15 +22,15 @@ internal sealed record PlacedOrder(int OrderId, decimal Total, Payment Payment) 
 [MessageName(Names.ItemShipped)]
 internal sealed record MarkShipped(int OrderId, decimal Weight, Payment Payment, string? Parcel) : ICommand;
 
-internal sealed class MarkShippedHandler(Journal journal) : IRequestHandler<MarkShipped, Unit>
+internal sealed class MarkShippedHandler(CallLog callLog) : IRequestHandler<MarkShipped, Unit>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(MarkShipped request, CancellationToken cancellationToken)
     {
         if (OrderNumbers.AlwaysFails(request.OrderId))
             return new(CatgaError.NotFound("order"));
-        if (OrderNumbers.FailsOnce(request.OrderId) && journal.WriteOnce($"busy {request.OrderId}"))
+        if (OrderNumbers.FailsOnce(request.OrderId) && callLog.WriteOnce($"busy {request.OrderId}"))
             return new(CatgaError.Unavailable("The shop is busy."));
-        journal.Write($"shipped {request}");
+        callLog.Write($"shipped {request}");
         return new(Unit.Value);
     }
 }
@@ -42,11 +42,11 @@ internal sealed record OrderFailed(PlacedOrder Message, IReadOnlyList<OrderFaile
     internal sealed record Error(string Message);
 }
 
-internal sealed class OrderFailedHandler(Journal journal) : INotificationHandler<OrderFailed>
+internal sealed class OrderFailedHandler(CallLog callLog) : INotificationHandler<OrderFailed>
 {
     public ValueTask HandleAsync(OrderFailed notification, CancellationToken cancellationToken)
     {
-        journal.Write($"{notification.Message.OrderId}: {notification.Exceptions[0].Message}");
+        callLog.Write($"{notification.Message.OrderId}: {notification.Exceptions[0].Message}");
         return default;
     }
 }
@@ -61,17 +61,17 @@ internal sealed record Apologize(int OrderId) : ICommand;
 [MessageName(Names.ParcelNews)]
 internal sealed record ParcelNews(string Parcel) : INotification;
 
-internal sealed class ParcelHandler(Journal journal) : IRequestHandler<Apologize, Unit>, INotificationHandler<ParcelNews>
+internal sealed class ParcelHandler(CallLog callLog) : IRequestHandler<Apologize, Unit>, INotificationHandler<ParcelNews>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Apologize request, CancellationToken cancellationToken)
     {
-        journal.Write($"sorry {request.OrderId}");
+        callLog.Write($"sorry {request.OrderId}");
         return new(Unit.Value);
     }
 
     public ValueTask HandleAsync(ParcelNews notification, CancellationToken cancellationToken)
     {
-        journal.Write($"news {notification.Parcel}");
+        callLog.Write($"news {notification.Parcel}");
         return default;
     }
 }

@@ -20,7 +20,7 @@ public sealed class MassTransitTests(TestBroker broker)
     public async Task Messages_arrive_whole_in_both_directions_and_each_side_retries_them_and_reports_failures()
     {
         int[] orders = [.. Enumerable.Range(1, Rounds.Of(brief: 200, extended: 1_000, soak: 10_000))];
-        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
+        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 
         await Parallel.ForEachAsync(orders, TestToken, async (order, cancellationToken) =>
@@ -34,8 +34,8 @@ public sealed class MassTransitTests(TestBroker broker)
                 cancellationToken);
         });
 
-        await ExpectAsync(shop.Get<Journal>(), orders.SelectMany(LinesOfTheShop));
-        await ExpectAsync(warehouse.Journal, orders.SelectMany(LinesOfTheWarehouse));
+        await ExpectAsync(shop.Get<CallLog>(), orders.SelectMany(LinesOfTheShop));
+        await ExpectAsync(warehouse.CallLog, orders.SelectMany(LinesOfTheWarehouse));
         await Poll.UntilAsync("the failed messages are put aside", async () =>
             await shop.Get<IFailedDeliveries>().CountAsync(TestToken) == orders.Count(OrderNumbers.AlwaysFails));
     }
@@ -43,19 +43,19 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task A_message_reaches_the_handlers_of_its_base_class_and_of_its_interface()
     {
-        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
+        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 
         await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, TestToken);
 
-        await ExpectAsync(shop.Get<Journal>(), ["sorry 7", "news B-7"]);
+        await ExpectAsync(shop.Get<CallLog>(), ["sorry 7", "news B-7"]);
     }
 
     [Fact]
     public async Task With_a_queue_for_each_type_a_message_reaches_the_handler_of_that_queue_also_after_failures()
     {
         TwoQueues receiver = new();
-        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
+        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
         await using TestService shop = await TestService.StartAsync(
             broker,
             bus => (bus.UsesMassTransit, bus.RetryDelays) = (true, [TimeSpan.FromSeconds(1)]),
@@ -66,7 +66,7 @@ public sealed class MassTransitTests(TestBroker broker)
         await Poll.UntilAsync("the message has failed, and was sent again", async () =>
             await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: TestToken) == 1);
 
-        await ExpectAsync(receiver.Journal, ["problem 0", "news 0", "news 1", "news 2"]);
+        await ExpectAsync(receiver.CallLog, ["problem 0", "news 0", "news 1", "news 2"]);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class MassTransitTests(TestBroker broker)
             typeof(OrderPlaced), typeof(IOrderEvent), typeof(Orders.Cancelled), typeof(Changed<OrderPlaced>),
             typeof(Replaced<OrderPlaced, Orders.Cancelled>), typeof(Fault<OrderPlaced>),
         ];
-        await using Warehouse warehouse = await Warehouse.StartAsync(broker);
+        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
 
         Assert.All(types, type =>
         {
@@ -113,11 +113,11 @@ public sealed class MassTransitTests(TestBroker broker)
             : $"placed {order}, {AmountOf(order)}, {PaymentOf(order)}";
     }
 
-    private static async Task ExpectAsync(Journal journal, IEnumerable<string> lines)
+    private static async Task ExpectAsync(CallLog callLog, IEnumerable<string> lines)
     {
         string[] expected = [.. lines.Order(StringComparer.Ordinal)];
-        await Poll.UntilAsync("all messages", () => journal.Lines.Length >= expected.Length);
-        Assert.Equal(expected, journal.Lines.Order(StringComparer.Ordinal));
+        await Poll.UntilAsync("all messages", () => callLog.Lines.Length >= expected.Length);
+        Assert.Equal(expected, callLog.Lines.Order(StringComparer.Ordinal));
     }
 
     private async Task<TestService> StartShopAsync()
@@ -131,7 +131,7 @@ public sealed class MassTransitTests(TestBroker broker)
     /// <summary>A service that had a consumer for a base class, and one for an interface, which fails twice.</summary>
     private sealed class TwoQueues : IMessageReceiver
     {
-        internal Journal Journal { get; } = new();
+        internal CallLog CallLog { get; } = new();
 
         public IReadOnlyCollection<IncomingMessage> Messages { get; } =
         [
@@ -142,7 +142,7 @@ public sealed class MassTransitTests(TestBroker broker)
         public ValueTask<CatgaResult<Unit>> ReceiveAsync(
             MessageEnvelope envelope, MessageDelivery delivery, CancellationToken cancellationToken = default)
         {
-            Journal.Write($"{envelope.Name} {delivery.FailedAttempts}");
+            CallLog.Write($"{envelope.Name} {delivery.FailedAttempts}");
             bool fails = envelope.Name == "news" && delivery.FailedAttempts < 2;
             return new(fails ? CatgaError.Unavailable("The shop is busy.") : Unit.Value);
         }

@@ -112,16 +112,16 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         await DeclareSmallAsync(Failed);
         await FillAsync(Failed);
         await using TestService shop = await StartAsync();
-        Journal journal = shop.Get<Journal>();
+        CallLog callLog = shop.Get<CallLog>();
         Guid[] sent = await SendAsync(_queue, Messages);
         await Poll.UntilAsync(
-            "more moves than the limit", () => _clock.Pauses > Messages * Looks || journal.Lines.Length > Messages);
-        Assert.Equal(Messages, journal.Lines.Length);
+            "more moves than the limit", () => _clock.Pauses > Messages * Looks || callLog.Lines.Length > Messages);
+        Assert.Equal(Messages, callLog.Lines.Length);
         await shop.WaitForHealthAsync(HealthStatus.Unhealthy, Failed);
 
         shop.Get<Bank>().Repair();
         await SendAsync(_queue, 1);
-        await Poll.UntilAsync("the next message", () => journal.Lines.Length > Messages);
+        await Poll.UntilAsync("the next message", () => callLog.Lines.Length > Messages);
         for (int filler = 0; filler <= Messages; filler++)
             await _channel.BasicGetAsync(Failed, autoAck: true, TestToken);
 
@@ -131,7 +131,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         IReadOnlyList<FailedDelivery> failed = await shop.Get<IFailedDeliveries>().GetFailedAsync(50, TestToken);
         Assert.Equal(sent.Order(), failed.Select(message => message.Id).Order());
         Assert.All(failed, message => Assert.Contains("is closed", message.LastError, StringComparison.Ordinal));
-        Assert.Equal(Messages + 1, journal.Lines.Length);
+        Assert.Equal(Messages + 1, callLog.Lines.Length);
     }
 
     [Fact]
@@ -142,13 +142,13 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         await DeclareSmallAsync($"{_queue}.retry.60s");
         await FillAsync($"{_queue}.retry.60s");
         await using TestService shop = await StartAsync(bus => bus.RetryDelays = [TimeSpan.FromMinutes(1)]);
-        Journal journal = shop.Get<Journal>();
+        CallLog callLog = shop.Get<CallLog>();
 
         Guid[] sent = await SendAsync(_queue, 1);
 
         await Poll.UntilAsync("the message has failed", async () =>
-            journal.Lines.Length > 2 || await _channel.MessageCountAsync(Failed, TestToken) == 1);
-        Assert.Equal(2, journal.Lines.Length);
+            callLog.Lines.Length > 2 || await _channel.MessageCountAsync(Failed, TestToken) == 1);
+        Assert.Equal(2, callLog.Lines.Length);
         Assert.Equal(sent, await ReadAsync(shop));
     }
 

@@ -50,7 +50,7 @@ public sealed class FailedMessagesTests(TestBroker broker)
         CatgaResult<Unit> again = await failed.DiscardAsync(discarded, TestToken);
 
         await Poll.UntilAsync(
-            "the repeated message", () => shop.Get<Journal>().Lines[^1].StartsWith("2 ", StringComparison.Ordinal));
+            "the repeated message", () => shop.Get<CallLog>().Lines[^1].StartsWith("2 ", StringComparison.Ordinal));
         Assert.Equal(CatgaErrorCodes.NotFound, again.Error?.Code);
         Assert.Equal([kept], (await failed.GetFailedAsync(10, TestToken)).Select(message => message.Id));
         Assert.Equal(1, await failed.DiscardAllAsync(TestToken));

@@ -67,7 +67,7 @@ public sealed class MessageOrderTests(TestBroker broker)
     private Task<TestService> StartAsync(Bank bank, Action<RabbitMqOptions> configure, string? name = null) =>
         TestService.StartAsync(broker, configure, services => services.AddSingleton(bank), name);
 
-    private static string[] StepsOf(TestService shop) => shop.Get<Journal>().Lines;
+    private static string[] StepsOf(TestService shop) => shop.Get<CallLog>().Lines;
 
     private static async Task PublishAsync(TestService shop, params string[] steps)
     {
@@ -81,7 +81,7 @@ public sealed class MessageOrderTests(TestBroker broker)
 internal sealed record Step(string Name) : INotification;
 
 /// <summary>Only the step "a1" needs the bank.</summary>
-internal sealed class StepHandler(Bank bank, Journal journal) : INotificationHandler<Step>
+internal sealed class StepHandler(Bank bank, CallLog callLog) : INotificationHandler<Step>
 {
     public async ValueTask HandleAsync(Step notification, CancellationToken cancellationToken)
     {
@@ -92,6 +92,6 @@ internal sealed class StepHandler(Bank bank, Journal journal) : INotificationHan
                 throw new InvalidOperationException("The bank is closed.");
         }
 
-        journal.Write(notification.Name);
+        callLog.Write(notification.Name);
     }
 }

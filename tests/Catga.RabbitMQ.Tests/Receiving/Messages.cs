@@ -28,7 +28,7 @@ internal sealed class Bank
     internal void Repair() => Volatile.Write(ref _failures, 0);
 }
 
-internal sealed class MarkPaidHandler(CommandScope commands, Bank bank, Journal journal)
+internal sealed class MarkPaidHandler(CommandScope commands, Bank bank, CallLog callLog)
     : IRequestHandler<MarkPaid, Unit>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(MarkPaid request, CancellationToken cancellationToken)
@@ -36,11 +36,11 @@ internal sealed class MarkPaidHandler(CommandScope commands, Bank bank, Journal 
         CommandContext context = commands.Current!;
         if (bank.Fails())
         {
-            journal.Write("failed");
+            callLog.Write("failed");
             return new(CatgaError.Unavailable("The bank is closed."));
         }
 
-        journal.Write($"{request.OrderId} {context.CommandId} from {context.Caller} in {context.Origin}");
+        callLog.Write($"{request.OrderId} {context.CommandId} from {context.Caller} in {context.Origin}");
         return new(Unit.Value);
     }
 }
@@ -49,11 +49,11 @@ internal sealed class MarkPaidHandler(CommandScope commands, Bank bank, Journal 
 [MessageName("bank.closed")]
 internal sealed record MonthClosed(string Month) : INotification;
 
-internal sealed class MonthClosedHandler(ReceivedMessage message, Journal journal) : INotificationHandler<MonthClosed>
+internal sealed class MonthClosedHandler(ReceivedMessage message, CallLog callLog) : INotificationHandler<MonthClosed>
 {
     public ValueTask HandleAsync(MonthClosed notification, CancellationToken cancellationToken)
     {
-        journal.Write($"{notification.Month} {message.Id}");
+        callLog.Write($"{notification.Month} {message.Id}");
         return default;
     }
 }
@@ -62,17 +62,17 @@ internal sealed class MonthClosedHandler(ReceivedMessage message, Journal journa
 [FromBus]
 internal sealed record Reminder(int Number) : INotification;
 
-internal sealed class ReminderHandler(Bank bank, Journal journal) : INotificationHandler<Reminder>
+internal sealed class ReminderHandler(Bank bank, CallLog callLog) : INotificationHandler<Reminder>
 {
     public ValueTask HandleAsync(Reminder notification, CancellationToken cancellationToken)
     {
         if (bank.Fails())
         {
-            journal.Write("failed");
+            callLog.Write("failed");
             throw new InvalidOperationException("The bank is closed.");
         }
 
-        journal.Write($"{notification.Number}");
+        callLog.Write($"{notification.Number}");
         return default;
     }
 }

@@ -24,12 +24,12 @@ public sealed class RestartTests(TestBroker broker)
         await bank.WaitForHealthAsync(HealthStatus.Healthy);
 
         await bank.PublishAsync(new Reminder(7));
-        await Poll.UntilAsync("the first attempt", () => bank.Get<Journal>().Lines is ["failed"]);
+        await Poll.UntilAsync("the first attempt", () => bank.Get<CallLog>().Lines is ["failed"]);
         await broker.RestartAsync();
         _ = await bank.Get<IMediator>().SendAsync(new Remind(8), TestContext.Current.CancellationToken);
 
         // If the broker has stopped between the copy for the retry and the acknowledgement, a notification arrives twice.
-        await Poll.UntilAsync("both messages", () => bank.Get<Journal>().Lines.Distinct().Count() == 3);
-        Assert.Equal(["7", "8", "failed"], bank.Get<Journal>().Lines.Distinct().Order());
+        await Poll.UntilAsync("both messages", () => bank.Get<CallLog>().Lines.Distinct().Count() == 3);
+        Assert.Equal(["7", "8", "failed"], bank.Get<CallLog>().Lines.Distinct().Order());
     }
 }

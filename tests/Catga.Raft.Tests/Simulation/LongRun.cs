@@ -120,9 +120,9 @@ internal static class LongRun
             {
                 _histories++;
                 _simulated += history.Schedule.Now;
-                _leaderships += history.Observer.Leaders;
-                _commits += history.Observer.Committed;
-                _repeats += history.Observer.Repeats;
+                _leaderships += history.InvariantChecker.Leaders;
+                _commits += history.InvariantChecker.Committed;
+                _repeats += history.InvariantChecker.Repeats;
                 _sharingViolations += history.SharingViolations;
                 if (violation is not null)
                     Violations.Add(violation);

@@ -46,7 +46,7 @@ internal sealed class NodeMemory(SimulatedCluster world, SimulatedNode node)
         Answer answer = entry.Kind == EntryKind.Command
             ? (Answer)_state.Apply(entry.Index, entry.Command)!
             : Answer.Nothing;
-        world.Observer.Applied(node, entry, answer);
+        world.InvariantChecker.Applied(node, entry, answer);
         world.Clients.Applied(node, entry, answer);
     }
 }

@@ -33,8 +33,8 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
         {
             int nodes = SimulationOptions.NodesFor(seed);
             SimulatedCluster history = SimulatedCluster.Run(seed, nodes, profile, Duration);
-            leaders += history.Observer.Leaders;
-            committed += history.Observer.Committed;
+            leaders += history.InvariantChecker.Leaders;
+            committed += history.InvariantChecker.Committed;
         }
 
         output.WriteLine(

@@ -28,7 +28,7 @@ internal sealed class SimulatedCluster
         IsOtherState = newState is not null;
         _transcript = new Transcript(withTranscript);
         Network = new SimulatedNetwork(Schedule, Random, profile);
-        Observer = new Observer(this);
+        InvariantChecker = new InvariantChecker(this);
         Clients = new Clients(this);
         ClusterConfiguration founders = new([.. Enumerable.Range(0, nodes).Select(Name)]);
         Founding = new Founding(new SnapshotPoint(LogIndex.Zero, Term.Zero, founders), Former: null);
@@ -51,7 +51,7 @@ internal sealed class SimulatedCluster
 
     public SimulatedNetwork Network { get; }
 
-    public Observer Observer { get; }
+    public InvariantChecker InvariantChecker { get; }
 
     public Clients Clients { get; }
 
@@ -203,11 +203,11 @@ internal sealed class SimulatedCluster
         MayDie = true;
         Clients.Start(3);
         new FaultInjector(this).Begin();
-        new Administrator(this).Begin();
+        new SimulatedAdministrator(this).Begin();
         Schedule.RunUntil(duration);
 
         Recover();
-        Observer.CheckRefused(Clients.History);
+        InvariantChecker.CheckRefused(Clients.History);
         Linearizability.Check(Clients.History);
     }
 
@@ -256,13 +256,13 @@ internal sealed class SimulatedCluster
         List<SimulatedNode> behind = [.. Nodes];
         for (int second = 0; second < 20 && behind.Count > 0; second++)
         {
-            LogIndex committed = new(Observer.Committed);
+            LogIndex committed = new(InvariantChecker.Committed);
             Schedule.RunUntil(Schedule.Now + TimeSpan.FromSeconds(1));
             behind.RemoveAll(node => node.Applied >= committed);
         }
 
         if (behind.Count > 0)
-            throw new SimulationException($"Progress: {behind[0].Self} has {behind[0].Applied} of {Observer.Committed} after 20 s of writes");
+            throw new SimulationException($"Progress: {behind[0].Self} has {behind[0].Applied} of {InvariantChecker.Committed} after 20 s of writes");
     }
 
     private static MemberId Name(int number) => new(((char)('a' + number)).ToString(), 1);

@@ -10,8 +10,8 @@ internal sealed class SimulatedNode
     private readonly double _clockRate;
     private readonly Queue<Action> _inbox = new();
     private SimulatedFiles _disk;
-    private StorageWitness _witness;
-    private (SimulatedFiles Disk, StorageWitness Witness)? _copy;
+    private DurabilityChecker _witness;
+    private (SimulatedFiles Disk, DurabilityChecker Witness)? _copy;
     private (MemberId From, Reminder Message)? _reminder;
     private SimulatedProcess _life;
     private RaftNode? _formerCore;
@@ -160,7 +160,7 @@ internal sealed class SimulatedNode
     private void Format()
     {
         _disk = _world.NewDisk();
-        _witness = new StorageWitness(Self, new StoredState(_world.Founding.Start));
+        _witness = new DurabilityChecker(Self, new StoredState(_world.Founding.Start));
     }
 
     private SimulatedProcess NewLife() => new(_world, this, _disk, _witness);

@@ -18,7 +18,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
     private readonly SimulatedCluster _world;
     private readonly SimulatedNode _node;
     private readonly IFileSystem _files;
-    private readonly StorageWitness _witness;
+    private readonly DurabilityChecker _witness;
     private readonly DiskQueue _disk;
     private readonly NodeMemory _memory;
     private IRaftStorage _storage = null!;
@@ -33,7 +33,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
     private bool _isInStorage;
     private int _lastOperations;
 
-    public SimulatedProcess(SimulatedCluster world, SimulatedNode node, IFileSystem disk, StorageWitness witness)
+    public SimulatedProcess(SimulatedCluster world, SimulatedNode node, IFileSystem disk, DurabilityChecker witness)
     {
         _world = world;
         _node = node;
@@ -82,7 +82,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
 
         (RaftRole roleBefore, Term termBefore) = (_role, _term);
         (_role, _term) = (ConsensusRunner!.Role, ConsensusRunner.Term);
-        _world.Observer.Stepped(_node, roleBefore, termBefore, effects);
+        _world.InvariantChecker.Stepped(_node, roleBefore, termBefore, effects);
     }
 
     public void ArmTimer(TimeSpan at)
@@ -202,8 +202,8 @@ internal sealed class SimulatedProcess : IDriverEnvironment
 
     private void Open()
     {
-        Scanner scanner = new(_world, _node);
-        _storage = WitnessedStorage.Open(
+        SimulatedVirusScanner scanner = new(_world, _node);
+        _storage = DurabilityCheckedStorage.Open(
             new ProcessFiles(scanner.Watch(_files), DiesInStorage), StorageSettings, _witness, scanner.Retry);
         if (_storage.Identity is null)
             _storage.SaveIdentity(new StoredIdentity(_node.Self, BornAt: 0, _world.Founding));

@@ -67,7 +67,7 @@ internal sealed record SimulationOptions
         "--nodes" => throw new FormatException("--nodes is 3, 5 or 7"),
         "--seconds" => this with { Duration = TimeSpan.FromSeconds(Number(name, value)) },
         "--bugs" when value == "planted" => this with { HasPlantedBugs = true },
-        "--state" when value == "store" => this with { NewState = () => new StoreOfCounts() },
+        "--state" when value == "store" => this with { NewState = () => new CounterStore() },
         "--jobs" => this with { Jobs = Number(name, value) },
         _ => throw new FormatException($"{name} is not known"),
     };

@@ -18,6 +18,6 @@ public sealed class StallingDiskTests
 
         cluster.Run(TimeSpan.FromSeconds(30));
 
-        Assert.Equal(1, cluster.Observer.Leaders);
+        Assert.Equal(1, cluster.InvariantChecker.Leaders);
     }
 }

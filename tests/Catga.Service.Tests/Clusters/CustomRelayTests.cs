@@ -164,7 +164,7 @@ public sealed class CustomRelayTests(Databases databases)
             Register = services => register(services
                 .AddRequestHandler<Announce, Unit, AnnounceHandler>()
                 .AddPipelineBehavior<Announce, Unit, OutboxBehavior<Announce, Unit>>(BehaviorOrder.Outbox)
-                .AddNotificationHandler<OrderPlaced, JournalHandler>()),
+                .AddNotificationHandler<OrderPlaced, CallLogHandler>()),
         };
         await service.StartAsync();
         await service.Services.Get<IClusterCoordinator>().WaitForLeadershipAsync(Deadline.Token);

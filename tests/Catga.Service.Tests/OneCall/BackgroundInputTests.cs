@@ -45,7 +45,7 @@ public sealed class BackgroundInputTests(Databases databases)
         JsonElement status = await web.WaitForEndAsync(await web.PostAsync("/later", """{"title":"tea","copies":1}"""));
 
         Assert.Equal("succeeded", status.Text("state"));
-        Assert.Equal(["audit", "handler"], web.Journal, StringComparer.Ordinal);
+        Assert.Equal(["audit", "handler"], web.CallLog, StringComparer.Ordinal);
         Assert.Equal(0, web.CountWarnings("CATGA7511"));
     }
 
@@ -160,14 +160,14 @@ public sealed class BackgroundInputTests(Databases databases)
         databases.Create(),
         services =>
         {
-            services.AddRequestHandler<TCommand, string, JournalingHandler<TCommand>>();
+            services.AddRequestHandler<TCommand, string, CallLoggingHandler<TCommand>>();
             register?.Invoke(services);
         },
         app => app.MapBackground("/later", prepare).DisableAntiforgery());
 
     private TestService CreatePrinter(string setting) => BackgroundApp.Create(
         databases.Create(),
-        static services => services.AddRequestHandler<Print, string, JournalingHandler<Print>>()
+        static services => services.AddRequestHandler<Print, string, CallLoggingHandler<Print>>()
             .AddScoped<IValidator<Print>>(static _ => new InlineValidator<Print> { rules => rules.RuleFor(print => print.Title).NotEmpty() })
             .AddPipelineBehavior<Print, string, FluentValidationBehavior<Print, string>>(BehaviorOrder.Validation)
             .AddPipelineBehavior<Print, string, OwnValidation>(BehaviorOrder.Validation)
@@ -200,12 +200,12 @@ public sealed class BackgroundInputTests(Databases databases)
     }
 
     [Background(KeepsResult = true)]
-    internal sealed class JournalingHandler<TCommand>(Journal journal) : IRequestHandler<TCommand, string>
+    internal sealed class CallLoggingHandler<TCommand>(CallLog callLog) : IRequestHandler<TCommand, string>
         where TCommand : ICommand<string>
     {
         public ValueTask<CatgaResult<string>> HandleAsync(TCommand request, CancellationToken cancellationToken)
         {
-            journal.Enqueue("handler");
+            callLog.Enqueue("handler");
             return new("done");
         }
     }
@@ -217,12 +217,12 @@ public sealed class BackgroundInputTests(Databases databases)
             request.Title is "secret" ? new(CatgaError.Invalid("The title is secret.")) : next.InvokeAsync(request, cancellationToken);
     }
 
-    internal sealed class Audit(Journal journal) : IPipelineBehavior<Print, string>
+    internal sealed class Audit(CallLog callLog) : IPipelineBehavior<Print, string>
     {
         public ValueTask<CatgaResult<string>> HandleAsync<TNext>(Print request, TNext next, CancellationToken cancellationToken)
             where TNext : struct, INext<Print, string>
         {
-            journal.Enqueue("audit");
+            callLog.Enqueue("audit");
             return next.InvokeAsync(request, cancellationToken);
         }
     }

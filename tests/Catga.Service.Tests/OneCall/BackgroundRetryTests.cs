@@ -24,7 +24,7 @@ public sealed class BackgroundRetryTests(Databases databases)
 
         await FollowRetriesAsync(web);
 
-        Assert.Equal(["", "", ""], web.Journal, StringComparer.Ordinal);
+        Assert.Equal(["", "", ""], web.CallLog, StringComparer.Ordinal);
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class BackgroundRetryTests(Databases databases)
         (await web.Services.Get<IJobScheduler>().FindRunAsync(accepted.RunId, TestToken)).GetValueOrThrow().Failures >= count);
 
     private static void AddHandler(IServiceCollection services) =>
-        services.AddScoped<IContextHook, HeaderJournal>().AddRequestHandler<Close, string, CloseHandler>();
+        services.AddScoped<IContextHook, HeaderLoggingHook>().AddRequestHandler<Close, string, CloseHandler>();
 
     private static void Map(WebApplication app) => app.MapBackground<Close>("/days");
 
@@ -150,12 +150,12 @@ public sealed class BackgroundRetryTests(Databases databases)
             new(CatgaError.Conflict(new string('x', 30_000)));
     }
 
-    internal sealed class HeaderJournal(Journal journal) : IContextHook
+    internal sealed class HeaderLoggingHook(CallLog callLog) : IContextHook
     {
         public void Write(IDictionary<string, string> headers)
         {
         }
 
-        public void Restore(IReadOnlyDictionary<string, string> headers) => journal.Enqueue(string.Join(' ', headers.Keys));
+        public void Restore(IReadOnlyDictionary<string, string> headers) => callLog.Enqueue(string.Join(' ', headers.Keys));
     }
 }

@@ -38,7 +38,7 @@ public sealed class DefaultBehaviorTests(Databases databases)
         Assert.Equal("application/problem+json", unreadable.Content.Headers.ContentType?.MediaType);
         Assert.Equal(1, await service.CountOrdersAsync());
         await service.WaitForAsync($"placed {first.Body.Trim('"')}", $"reminded {first.Body.Trim('"')}");
-        Assert.Equal(2, service.Journal.Count);
+        Assert.Equal(2, service.CallLog.Count);
         Assert.Contains("The database answers", await service.Http.GetStringAsync("/health/ready", TestToken), StringComparison.Ordinal);
         Assert.Contains($"Jobs: planned in the process that holds their lease; schedules: {typeof(CloseDay)}", service.Log, StringComparison.Ordinal);
 

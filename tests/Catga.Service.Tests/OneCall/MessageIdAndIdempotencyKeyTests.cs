@@ -36,7 +36,7 @@ public sealed class MessageIdAndIdempotencyKeyTests(Databases databases)
             Assert.Equal(HttpStatusCode.BadRequest, reply.Status);
             Assert.Equal(
                 """{"messageId":["messageId differs from the Idempotency-Key header. Send only one of them."]}""", reply.Json.Raw("errors"));
-            Assert.Empty(web.Journal);
+            Assert.Empty(web.CallLog);
         }
     }
 
@@ -67,7 +67,7 @@ public sealed class MessageIdAndIdempotencyKeyTests(Databases databases)
     private TestService Create<TCommand>(params string[] settings)
         where TCommand : ICommand<string> => BackgroundApp.Create(
         databases.Create(),
-        static services => services.AddRequestHandler<TCommand, string, BackgroundInputTests.JournalingHandler<TCommand>>(),
+        static services => services.AddRequestHandler<TCommand, string, BackgroundInputTests.CallLoggingHandler<TCommand>>(),
         static app =>
         {
             app.MapPost<TCommand>("/now");

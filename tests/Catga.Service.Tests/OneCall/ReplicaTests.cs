@@ -30,7 +30,7 @@ public sealed class ReplicaTests(Databases databases)
         Guid second = (await web.SendAsync(new PlaceOrder(Guid.NewGuid(), "coffee"))).Value;
 
         await worker.WaitForAsync($"placed {second}", $"reminded {second}");
-        Assert.Equal((4, 0, ""), (worker.Journal.Count, web.Journal.Count, worker.Warnings + web.Warnings));
+        Assert.Equal((4, 0, ""), (worker.CallLog.Count, web.CallLog.Count, worker.Warnings + web.Warnings));
 
         void Register(IServiceCollection services) => services.AddDbContext<ShopContext>(database).AddShop().UseDatabase<ShopContext>();
     }
@@ -79,7 +79,7 @@ public sealed class ReplicaTests(Databases databases)
 
         await shop.WaitForAsync($"placed {order}");
         await billing.WaitForAsync($"placed {invoice}");
-        Assert.Equal((1, 1), (shop.Journal.Count, billing.Journal.Count));
+        Assert.Equal((1, 1), (shop.CallLog.Count, billing.CallLog.Count));
     }
 
     [Theory]
@@ -135,7 +135,7 @@ public sealed class ReplicaTests(Databases databases)
 
     private static void AddVisits(IServiceCollection services) => services
         .AddRequestHandler<CountVisit, int, CountVisitHandler>().AddRequestHandler<ReadVisits, int, ReadVisitsHandler>()
-        .AddNotificationHandler<OrderPlaced, JournalHandler>().UseReplicatedStore();
+        .AddNotificationHandler<OrderPlaced, CallLogHandler>().UseReplicatedStore();
 
     private static TestService WithStore(string setting, bool isWorker) => new(setting) { Register = AddVisits, IsWorker = isWorker };
 

@@ -13,7 +13,7 @@ internal sealed record Remind(Guid OrderId) : ICommand;
 internal sealed record CloseDay : ICommand;
 
 /// <summary>What the handlers have done outside of the database.</summary>
-internal sealed class Journal : ConcurrentQueue<string>;
+internal sealed class CallLog : ConcurrentQueue<string>;
 
 internal sealed class PlaceOrderHandler(ShopContext shop, IOutbox outbox, IJobScheduler jobs)
     : IRequestHandler<PlaceOrder, Guid>
@@ -28,17 +28,17 @@ internal sealed class PlaceOrderHandler(ShopContext shop, IOutbox outbox, IJobSc
     }
 }
 
-internal sealed class JournalHandler(Journal journal) : INotificationHandler<OrderPlaced>, IRequestHandler<Remind>
+internal sealed class CallLogHandler(CallLog callLog) : INotificationHandler<OrderPlaced>, IRequestHandler<Remind>
 {
     public ValueTask HandleAsync(OrderPlaced notification, CancellationToken cancellationToken)
     {
-        journal.Enqueue($"placed {notification.OrderId}");
+        callLog.Enqueue($"placed {notification.OrderId}");
         return default;
     }
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(Remind request, CancellationToken cancellationToken)
     {
-        journal.Enqueue($"reminded {request.OrderId}");
+        callLog.Enqueue($"reminded {request.OrderId}");
         return new(CatgaResult.Success());
     }
 }

@@ -8,13 +8,13 @@ internal static class ShopHandlers
     internal static IServiceCollection AddShop(this IServiceCollection services) => services
         .AddCatgaModule(new Messages())
         .AddRequestHandler<PlaceOrder, Guid, PlaceOrderHandler>()
-        .AddRequestHandler<Remind, Unit, JournalHandler>()
+        .AddRequestHandler<Remind, Unit, CallLogHandler>()
         .AddRequestHandler<CloseDay, Unit, CloseDayHandler>()
-        .AddNotificationHandler<OrderPlaced, JournalHandler>();
+        .AddNotificationHandler<OrderPlaced, CallLogHandler>();
 
     internal static IServiceCollection AddWork(this IServiceCollection services) => services
         .AddRequestHandler<Work, Unit, WorkHandler>()
-        .AddNotificationHandler<OrderPlaced, JournalHandler>();
+        .AddNotificationHandler<OrderPlaced, CallLogHandler>();
 
     /// <summary>Does what <c>[Transactional]</c> and <c>[UsesOutbox]</c> do.</summary>
     internal static IServiceCollection AddWorkInTransaction(this IServiceCollection services) => services.AddWork()

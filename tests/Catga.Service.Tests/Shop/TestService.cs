@@ -24,7 +24,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
 
     internal HttpClient Http { get; } = new() { BaseAddress = new($"http://localhost:{FreePorts.Choose(1)[0]}") };
 
-    internal Journal Journal { get; } = [];
+    internal CallLog CallLog { get; } = [];
 
     internal IServiceProvider Services => _host!.Services;
 
@@ -61,7 +61,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
     internal Task<int> CountOrdersAsync() => InScopeAsync(services => services.Get<ShopContext>().Orders.CountAsync(TestToken));
 
     internal Task WaitForAsync(params string[] entries) => Poll.UntilAsync(
-        string.Join(", ", entries), () => !entries.Except(Journal, StringComparer.Ordinal).Any());
+        string.Join(", ", entries), () => !entries.Except(CallLog, StringComparer.Ordinal).Any());
 
     internal async Task<T> InScopeAsync<T>(Func<IServiceProvider, Task<T>> work)
     {
@@ -87,7 +87,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
     {
         builder.Logging.ClearProviders().AddProvider(_log)
             .AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.EntityFrameworkCore", LogLevel.None);
-        builder.Services.AddSingleton(Journal);
+        builder.Services.AddSingleton(CallLog);
         Register(builder.Services);
         return build(builder);
     }

@@ -118,7 +118,7 @@ public sealed class MultipleContextTests(Databases databases)
         await using TestService service = await new TestService(NewDefaults)
         {
             Register = services => services.AddDbContext<ShopContext>(options => (isTenant.Value ? tenant : main)(options))
-                .AddWorkInTransaction().AddRequestHandler<Remind, Unit, JournalHandler>()
+                .AddWorkInTransaction().AddRequestHandler<Remind, Unit, CallLogHandler>()
                 .AddCatgaEntityFramework<ShopContext>().AddOutboxRelay().AddJobs(),
         }.StartAsync();
         isTenant.Value = true;
@@ -161,7 +161,7 @@ public sealed class MultipleContextTests(Databases databases)
 
         await service.SendAsync(Work.That(static services => services.Get<ShopContext>().Orders.Add(new() { Item = "tea" })));
 
-        Assert.Equal($"placed {Guid.Empty}", Assert.Single(service.Journal));
+        Assert.Equal($"placed {Guid.Empty}", Assert.Single(service.CallLog));
     }
 
     private static TestService Receiving<TContext>(Action<DbContextOptionsBuilder> database)
@@ -175,7 +175,7 @@ public sealed class MultipleContextTests(Databases databases)
     {
         Register = services => services.AddScoped<Tenant>()
             .AddDbContext<ShopContext>((scope, options) => (scope.Get<Tenant>().IsSet ? tenant : main)(options))
-            .AddWorkInTransaction().AddRequestHandler<Remind, Unit, JournalHandler>()
+            .AddWorkInTransaction().AddRequestHandler<Remind, Unit, CallLogHandler>()
             .AddCatgaEntityFramework<ShopContext>().AddOutboxRelay().AddJobs(),
     };
 

@@ -34,7 +34,7 @@ public sealed class AmbiguousMessageTests
             """);
 
     [Fact]
-    public Task Several_interfaces_with_the_same_response_type_are_fine() =>
+    public Task Several_interfaces_with_the_same_response_type_are_not_reported() =>
         AnalyzerTest<AmbiguousMessageAnalyzer>.ExpectAsync("""
             public sealed record Pay : ICommand, ICommand<Unit>, IRequest<Unit>;
             public partial record Get : IQuery<string?>;

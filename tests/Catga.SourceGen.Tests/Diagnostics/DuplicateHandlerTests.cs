@@ -40,7 +40,7 @@ public sealed class DuplicateHandlerTests
             """);
 
     [Fact]
-    public Task One_class_for_many_requests_and_many_handlers_of_a_notification_are_fine() =>
+    public Task One_class_for_many_requests_and_many_handlers_of_a_notification_are_not_reported() =>
         AnalyzerTest<DuplicateHandlerAnalyzer>.ExpectAsync("""
             public sealed record GetOrder : IQuery<string>;
             public sealed record GetPrice : IQuery<int>;

@@ -66,7 +66,7 @@ public sealed class IgnoredResultTests
             """ + Messages);
 
     [Fact]
-    public Task A_result_that_is_used_or_discarded_on_purpose_is_fine() =>
+    public Task A_result_that_is_used_or_discarded_on_purpose_is_not_reported() =>
         AnalyzerTest<IgnoredResultAnalyzer>.ExpectAsync("""
             public sealed class Orders(IMediator mediator)
             {

@@ -61,7 +61,7 @@ public sealed class InvalidBehaviorTests
             + "so make it and the types that contain it internal or public");
 
     [Fact]
-    public Task Open_closed_nested_and_stream_behaviors_are_fine() =>
+    public Task Open_closed_nested_and_stream_behaviors_are_not_reported() =>
         AnalyzerTest<InvalidBehaviorAnalyzer>.ExpectAsync("""
             [assembly: PipelineBehavior(typeof(Audit<,>))]
 

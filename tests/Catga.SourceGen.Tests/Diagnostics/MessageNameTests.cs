@@ -45,7 +45,7 @@ public sealed class MessageNameTests
             "'PayOrder' has an empty name. Use a unique name, such as \"orders.create.v1\".");
 
     [Fact]
-    public Task Different_names_and_default_names_are_fine() =>
+    public Task Different_names_and_default_names_are_not_reported() =>
         AnalyzerTest<MessageNameAnalyzer>.ExpectAsync("""
             namespace Shop
             {

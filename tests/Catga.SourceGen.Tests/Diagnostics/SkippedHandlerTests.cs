@@ -84,7 +84,7 @@ public sealed class SkippedHandlerTests
             + "If this is intended, mark it [NotRegistered].");
 
     [Fact]
-    public Task Registered_handlers_and_handlers_with_NotRegistered_are_fine() =>
+    public Task Registered_handlers_and_handlers_with_NotRegistered_are_not_reported() =>
         AnalyzerTest<SkippedHandlerAnalyzer>.ExpectAsync("""
             internal sealed class GetOrderHandler(IMediator mediator) : Handler<GetOrder, string>;
             internal sealed record RecordHandler : INotificationHandler<OrderPlaced>

@@ -45,7 +45,7 @@ public sealed class UnboundMemberTests
                 + "Implement IParsable<Filter>, or add an attribute such as [FromServices] to 'Filter'.");
 
     [Fact]
-    public Task Members_with_a_source_are_fine() =>
+    public Task Members_with_a_source_are_not_reported() =>
         RunAsync("""
             public enum Color { Red }
 

@@ -54,7 +54,7 @@ public sealed class WrongMethodTests
             """);
 
     [Fact]
-    public Task Calls_of_the_right_method_are_fine() =>
+    public Task Calls_of_the_right_method_are_not_reported() =>
         AnalyzerTest<WrongMethodAnalyzer>.ExpectAsync("""
             public sealed class Orders(IMediator mediator)
             {

@@ -15,14 +15,14 @@ public sealed class BehaviorFlowTests : IDisposable
         CatgaResult<int> result = await _mediator.SendAsync(new Withdraw(-1));
 
         Assert.Equal(CatgaErrorCodes.Invalid, result.Error?.Code);
-        Assert.Empty(_services.Journal());
+        Assert.Empty(_services.CallLog());
     }
 
     [Fact]
     public async Task A_behavior_can_pass_on_another_request()
     {
         Assert.Equal(50, (await _mediator.SendAsync(new Withdraw(42))).Value);
-        Assert.Equal(["withdraw 50"], _services.Journal());
+        Assert.Equal(["withdraw 50"], _services.CallLog());
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class BehaviorFlowTests : IDisposable
         CatgaResult<string> result = await _mediator.SendAsync(new CallFlakyShop());
 
         Assert.Equal("awake", result.Value);
-        Assert.Equal(["> inner", "call 1", "< inner", "> inner", "call 2", "< inner"], _services.Journal());
+        Assert.Equal(["> inner", "call 1", "< inner", "> inner", "call 2", "< inner"], _services.CallLog());
     }
 
     [Theory]
@@ -46,7 +46,7 @@ public sealed class BehaviorFlowTests : IDisposable
 
         Assert.Same(thrown, caught);
         Assert.StartsWith("   at Catga.Tests.Behaviors.ThrowHandler.", caught.StackTrace, StringComparison.Ordinal);
-        Assert.Equal(["> outer"], _services.Journal());
+        Assert.Equal(["> outer"], _services.CallLog());
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class BehaviorFlowTests : IDisposable
     public async Task A_behavior_that_implements_its_interface_explicitly_is_called_through_it()
     {
         Assert.Equal("answer", (await _mediator.SendAsync(new ThroughExplicitBehavior())).Value);
-        Assert.Equal(["explicit", "handler"], _services.Journal());
+        Assert.Equal(["explicit", "handler"], _services.CallLog());
     }
 
     public void Dispose() => _services.Dispose();

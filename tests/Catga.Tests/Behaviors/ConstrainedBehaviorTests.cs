@@ -61,5 +61,5 @@ public sealed class ConstrainedBehaviorTests : IDisposable
     public void Dispose() => _services.Dispose();
 
     private IEnumerable<string> Entered() =>
-        _services.Journal().Where(line => line.StartsWith('>')).Select(line => line[2..]);
+        _services.CallLog().Where(line => line.StartsWith('>')).Select(line => line[2..]);
 }

@@ -19,60 +19,60 @@ namespace Catga.Tests.Behaviors;
 /// <summary>Marks the requests of these tests, so that the behaviors below do not apply to other requests.</summary>
 internal interface IConstrained;
 
-internal sealed class ForClasses<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("class", journal)
+internal sealed class ForClasses<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("class", callLog)
     where TRequest : class, IConstrained;
 
-internal sealed class ForStructs<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("struct", journal)
+internal sealed class ForStructs<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("struct", callLog)
     where TRequest : struct, IConstrained;
 
-internal sealed class ForUnmanaged<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("unmanaged", journal)
+internal sealed class ForUnmanaged<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("unmanaged", callLog)
     where TRequest : unmanaged, IConstrained;
 
-internal sealed class ForEmptyConstructors<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("new()", journal)
+internal sealed class ForEmptyConstructors<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("new()", callLog)
     where TRequest : class, IConstrained, new();
 
-internal sealed class ForCommands<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("command", journal)
+internal sealed class ForCommands<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("command", callLog)
     where TRequest : ICommand<TResponse>, IConstrained;
 
-internal sealed class ForQueries<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("query", journal)
+internal sealed class ForQueries<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("query", callLog)
     where TRequest : IQuery<TResponse>, IConstrained;
 
-internal sealed class ForListAnswers<TRequest, TItem>(Journal journal)
-    : NotedBehavior<TRequest, List<TItem>>("list", journal)
+internal sealed class ForListAnswers<TRequest, TItem>(CallLog callLog)
+    : NotedBehavior<TRequest, List<TItem>>("list", callLog)
     where TRequest : IConstrained;
 
-internal sealed class ForArrayAnswers<TRequest, TItem>(Journal journal)
-    : NotedBehavior<TRequest, TItem[]>("array", journal)
+internal sealed class ForArrayAnswers<TRequest, TItem>(CallLog callLog)
+    : NotedBehavior<TRequest, TItem[]>("array", callLog)
     where TRequest : IConstrained;
 
-internal sealed class ForClassAnswers<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("class answer", journal)
+internal sealed class ForClassAnswers<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("class answer", callLog)
     where TRequest : IConstrained
     where TResponse : class;
 
-internal sealed class ForNotNullAnswers<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("not null answer", journal)
+internal sealed class ForNotNullAnswers<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("not null answer", callLog)
     where TRequest : IConstrained
     where TResponse : notnull;
 
-internal sealed class ForComparableAnswers<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("comparable answer", journal)
+internal sealed class ForComparableAnswers<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("comparable answer", callLog)
     where TRequest : IConstrained
     where TResponse : struct, IComparable<TResponse>;
 
 /// <summary>Only the response type is generic. The request type is fixed.</summary>
-internal sealed class ForOneRequest<TResponse>(Journal journal)
-    : NotedBehavior<ConstrainedStruct, TResponse>("that struct", journal);
+internal sealed class ForOneRequest<TResponse>(CallLog callLog)
+    : NotedBehavior<ConstrainedStruct, TResponse>("that struct", callLog);
 
 /// <summary>A behavior that is not generic.</summary>
-internal sealed class ForOneRequestAndAnswer(Journal journal)
-    : NotedBehavior<ConstrainedQuery, List<string>>("that query", journal);
+internal sealed class ForOneRequestAndAnswer(CallLog callLog)
+    : NotedBehavior<ConstrainedQuery, List<string>>("that query", callLog);
 
 internal readonly record struct ConstrainedStruct(int Number) : ICommand<int>, IConstrained;
 

@@ -69,7 +69,7 @@ public sealed class DeclaredBehaviorTests
         CatgaResult<string> result = await services.Mediator().SendAsync(request);
 
         Assert.Equal("answer", result.Value);
-        Assert.Equal(["> outer", "> inner", "handler", "< inner", "< outer"], services.Journal());
+        Assert.Equal(["> outer", "> inner", "handler", "< inner", "< outer"], services.CallLog());
     }
 
     private static async Task<string[]> SendAsync<TRequest>(
@@ -79,6 +79,6 @@ public sealed class DeclaredBehaviorTests
         await using ServiceProvider services = Containers.Build(afterCatga);
         CatgaResult<string> result = await services.Mediator().SendAsync<TRequest, string>(request);
         Assert.Equal("answer", result.Value);
-        return services.Journal();
+        return services.CallLog();
     }
 }

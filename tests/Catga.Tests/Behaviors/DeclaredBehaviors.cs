@@ -8,12 +8,12 @@ namespace Catga.Tests.Behaviors;
 /// <summary>Marks the requests that the assembly's behaviors apply to.</summary>
 internal interface IForAssemblyBehaviors;
 
-internal sealed class AssemblyBehavior<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("assembly", journal)
+internal sealed class AssemblyBehavior<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("assembly", callLog)
     where TRequest : IForAssemblyBehaviors;
 
-internal sealed class CarriedByAssemblyBehavior<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("carried by the assembly", journal)
+internal sealed class CarriedByAssemblyBehavior<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("carried by the assembly", callLog)
     where TRequest : IForAssemblyBehaviors;
 
 /// <summary>A user's attribute that is used on the assembly.</summary>
@@ -34,43 +34,43 @@ internal sealed class StrictlyAuditedAttribute : AuditedAttribute;
 
 internal sealed record WithoutBehaviors : IRequest<string>;
 
-internal sealed class WithoutBehaviorsHandler(Journal journal) : NotingHandler<WithoutBehaviors>(journal);
+internal sealed class WithoutBehaviorsHandler(CallLog callLog) : NotingHandler<WithoutBehaviors>(callLog);
 
 internal sealed record WithDirectBehaviors : IRequest<string>;
 
 [PipelineBehavior(typeof(InnerBehavior<,>), Order = 1)]
 [PipelineBehavior(typeof(OuterBehavior<,>), Order = -1)]
-internal sealed class WithDirectBehaviorsHandler(Journal journal) : NotingHandler<WithDirectBehaviors>(journal);
+internal sealed class WithDirectBehaviorsHandler(CallLog callLog) : NotingHandler<WithDirectBehaviors>(callLog);
 
 internal sealed record WithOwnAttribute : IRequest<string>;
 
 [Audited]
-internal sealed class WithOwnAttributeHandler(Journal journal) : NotingHandler<WithOwnAttribute>(journal);
+internal sealed class WithOwnAttributeHandler(CallLog callLog) : NotingHandler<WithOwnAttribute>(callLog);
 
 internal sealed record WithDerivedAttribute : IRequest<string>;
 
 [StrictlyAudited]
-internal sealed class WithDerivedAttributeHandler(Journal journal) : NotingHandler<WithDerivedAttribute>(journal);
+internal sealed class WithDerivedAttributeHandler(CallLog callLog) : NotingHandler<WithDerivedAttribute>(callLog);
 
 internal sealed record WithAssemblyBehaviors : IRequest<string>, IForAssemblyBehaviors;
 
-internal sealed class WithAssemblyBehaviorsHandler(Journal journal) : NotingHandler<WithAssemblyBehaviors>(journal);
+internal sealed class WithAssemblyBehaviorsHandler(CallLog callLog) : NotingHandler<WithAssemblyBehaviors>(callLog);
 
 /// <summary>Has behaviors with the same order from all four sources.</summary>
 internal sealed record WithTies : IRequest<string>, IForAssemblyBehaviors;
 
 [PipelineBehavior(typeof(HandlerTieBehavior<,>))]
 [Tied]
-internal sealed class WithTiesHandler(Journal journal) : NotingHandler<WithTies>(journal);
+internal sealed class WithTiesHandler(CallLog callLog) : NotingHandler<WithTies>(callLog);
 
-internal sealed class HandlerTieBehavior<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("handler's", journal);
+internal sealed class HandlerTieBehavior<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("handler's", callLog);
 
-internal sealed class AttributeTieBehavior<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("attribute's", journal);
+internal sealed class AttributeTieBehavior<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("attribute's", callLog);
 
-internal sealed class RunTimeTieBehavior<TRequest, TResponse>(Journal journal)
-    : NotedBehavior<TRequest, TResponse>("run time's", journal);
+internal sealed class RunTimeTieBehavior<TRequest, TResponse>(CallLog callLog)
+    : NotedBehavior<TRequest, TResponse>("run time's", callLog);
 
 [PipelineBehavior(typeof(AttributeTieBehavior<,>))]
 [AttributeUsage(AttributeTargets.Class)]
@@ -82,7 +82,7 @@ internal sealed record WithRepetition : IRequest<string>, IForAssemblyBehaviors;
 [PipelineBehavior(typeof(OuterBehavior<,>))]
 [PipelineBehavior(typeof(AssemblyBehavior<,>), Order = 20)]
 [RepeatsAssemblyBehavior]
-internal sealed class WithRepetitionHandler(Journal journal) : NotingHandler<WithRepetition>(journal);
+internal sealed class WithRepetitionHandler(CallLog callLog) : NotingHandler<WithRepetition>(callLog);
 
 [PipelineBehavior(typeof(AssemblyBehavior<,>), Order = -20)]
 [PipelineBehavior(typeof(CarriedByAssemblyBehavior<,>), Order = 10)]

@@ -24,11 +24,11 @@ internal sealed class RoundUp : IPipelineBehavior<Withdraw, int>
 
 [PipelineBehavior(typeof(RefuseNegativeAmounts), Order = 1)]
 [PipelineBehavior(typeof(RoundUp), Order = 2)]
-internal sealed class WithdrawHandler(Journal journal) : IRequestHandler<Withdraw, int>
+internal sealed class WithdrawHandler(CallLog callLog) : IRequestHandler<Withdraw, int>
 {
     public ValueTask<CatgaResult<int>> HandleAsync(Withdraw request, CancellationToken cancellationToken)
     {
-        journal.Note($"withdraw {request.Amount}");
+        callLog.Note($"withdraw {request.Amount}");
         return new(request.Amount);
     }
 }
@@ -49,14 +49,14 @@ internal sealed class RetryOnce<TRequest, TResponse> : IPipelineBehavior<TReques
 
 [PipelineBehavior(typeof(RetryOnce<,>))]
 [PipelineBehavior(typeof(InnerBehavior<,>), Order = 1)]
-internal sealed class CallFlakyShopHandler(Journal journal) : IRequestHandler<CallFlakyShop, string>
+internal sealed class CallFlakyShopHandler(CallLog callLog) : IRequestHandler<CallFlakyShop, string>
 {
     private int _calls;
 
     public async ValueTask<CatgaResult<string>> HandleAsync(CallFlakyShop request, CancellationToken cancellationToken)
     {
         await Task.Yield();
-        journal.Note($"call {++_calls}");
+        callLog.Note($"call {++_calls}");
         return _calls == 1 ? CatgaError.Unavailable("The shop sleeps.") : "awake";
     }
 }
@@ -123,7 +123,7 @@ internal sealed class AskForTokenHandler : IRequestHandler<AskForToken, Cancella
 internal sealed record ThroughExplicitBehavior : IRequest<string>;
 
 /// <summary>Implements its interface explicitly and also has a public method with the same signature.</summary>
-internal sealed class ExplicitBehavior(Journal journal) : IPipelineBehavior<ThroughExplicitBehavior, string>
+internal sealed class ExplicitBehavior(CallLog callLog) : IPipelineBehavior<ThroughExplicitBehavior, string>
 {
     public ValueTask<CatgaResult<string>> HandleAsync<TNext>(
         ThroughExplicitBehavior request, TNext next, CancellationToken cancellationToken) =>
@@ -132,10 +132,10 @@ internal sealed class ExplicitBehavior(Journal journal) : IPipelineBehavior<Thro
     ValueTask<CatgaResult<string>> IPipelineBehavior<ThroughExplicitBehavior, string>.HandleAsync<TNext>(
         ThroughExplicitBehavior request, TNext next, CancellationToken cancellationToken)
     {
-        journal.Note("explicit");
+        callLog.Note("explicit");
         return next.InvokeAsync(request, cancellationToken);
     }
 }
 
 [PipelineBehavior(typeof(ExplicitBehavior))]
-internal sealed class ThroughExplicitBehaviorHandler(Journal journal) : NotingHandler<ThroughExplicitBehavior>(journal);
+internal sealed class ThroughExplicitBehaviorHandler(CallLog callLog) : NotingHandler<ThroughExplicitBehavior>(callLog);

@@ -19,21 +19,21 @@ public sealed class OpenBehaviorTests
         _ = await services.Mediator().SendAsync(new WithoutBehaviors());
         _ = await services.Mediator().SendAsync(new GetStatus());
 
-        Assert.Equal(["> outer", "handler", "< outer", "> outer", "< outer"], services.Journal());
+        Assert.Equal(["> outer", "handler", "< outer", "> outer", "< outer"], services.CallLog());
     }
 
     [Fact]
     public async Task An_open_behavior_can_be_added_before_the_handlers_are_registered()
     {
         await using ServiceProvider services = new ServiceCollection()
-            .AddJournal()
+            .AddCallLog()
             .AddPipelineBehavior(typeof(OuterBehavior<,>))
             .AddCatga()
             .BuildChecked();
 
         _ = await services.Mediator().SendAsync(new WithoutBehaviors());
 
-        Assert.Equal(["> outer", "handler", "< outer"], services.Journal());
+        Assert.Equal(["> outer", "handler", "< outer"], services.CallLog());
     }
 
     // Two rules exist only in the compiler: the runtime does not check "unmanaged", and it allows new() for a type with
@@ -72,7 +72,7 @@ public sealed class OpenBehaviorTests
 
         _ = await services.Mediator().SendAsync(new WithDirectBehaviors());
 
-        Assert.Equal(entered, string.Join(' ', services.Journal().Take(3)));
+        Assert.Equal(entered, string.Join(' ', services.CallLog().Take(3)));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class OpenBehaviorTests
 
         _ = await services.Mediator().SendAsync(new WithDirectBehaviors());
 
-        Assert.Equal(["> outer", "> inner", "handler", "< inner", "< outer"], services.Journal());
+        Assert.Equal(["> outer", "> inner", "handler", "< inner", "< outer"], services.CallLog());
     }
 
     [Theory]
@@ -102,7 +102,7 @@ public sealed class OpenBehaviorTests
             _ = await scope.ServiceProvider.Mediator().SendAsync(new WithoutBehaviors());
         }
 
-        Assert.Equal(calls, string.Join(", ", services.Journal().Where(line => line != "handler")));
+        Assert.Equal(calls, string.Join(", ", services.CallLog().Where(line => line != "handler")));
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class OpenBehaviorTests
         Assert.Equal("ab", string.Concat(
             await services.Mediator().StreamAsync(new Letters("ab")).ToArrayAsync(TestContext.Current.CancellationToken)));
 
-        Assert.Equal(["stream opens", "stream closes"], services.Journal());
+        Assert.Equal(["stream opens", "stream closes"], services.CallLog());
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class OpenBehaviorTests
     }
 
     [Theory]
-    [InlineData(typeof(Journal))]
+    [InlineData(typeof(CallLog))]
     [InlineData(typeof(NotedBehavior<,>))]
     public void A_type_that_is_not_a_behavior_class_is_refused(Type type)
     {

@@ -13,22 +13,22 @@ public sealed class RunTimeBehaviorTests
         _ = await services.Mediator().SendAsync(new WithoutBehaviors());
         _ = await services.Mediator().SendAsync(new WithAssemblyBehaviors());
 
-        Assert.Equal(["> inner", "handler", "< inner"], services.Journal().Take(3));
-        Assert.DoesNotContain("> inner", services.Journal().Skip(3));
+        Assert.Equal(["> inner", "handler", "< inner"], services.CallLog().Take(3));
+        Assert.DoesNotContain("> inner", services.CallLog().Skip(3));
     }
 
     [Fact]
     public async Task A_behavior_can_be_added_before_the_handlers_are_registered()
     {
         await using ServiceProvider services = new ServiceCollection()
-            .AddJournal()
+            .AddCallLog()
             .AddPipelineBehavior<WithoutBehaviors, string, InnerBehavior<WithoutBehaviors, string>>()
             .AddCatga()
             .BuildChecked();
 
         _ = await services.Mediator().SendAsync(new WithoutBehaviors());
 
-        Assert.Equal(["> inner", "handler", "< inner"], services.Journal());
+        Assert.Equal(["> inner", "handler", "< inner"], services.CallLog());
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class RunTimeBehaviorTests
 
         _ = await services.Mediator().SendAsync(new WithDirectBehaviors());
 
-        Assert.Equal(entered, string.Join(' ', services.Journal().Take(3)));
+        Assert.Equal(entered, string.Join(' ', services.CallLog().Take(3)));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class RunTimeBehaviorTests
 
         _ = await services.Mediator().SendAsync(new WithDirectBehaviors());
 
-        Assert.Equal(["> outer", "> inner", "handler", "< inner", "< outer"], services.Journal());
+        Assert.Equal(["> outer", "> inner", "handler", "< inner", "< outer"], services.CallLog());
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class RunTimeBehaviorTests
 
         _ = await services.Mediator().SendAsync(new WithoutBehaviors());
 
-        Assert.Equal(["> inner", "handler", "< inner"], services.Journal());
+        Assert.Equal(["> inner", "handler", "< inner"], services.CallLog());
     }
 
     [Fact]
@@ -96,6 +96,6 @@ public sealed class RunTimeBehaviorTests
             _ = await scope.ServiceProvider.Mediator().SendAsync(new WithoutBehaviors());
         }
 
-        Assert.Equal(calls, string.Join(", ", services.Journal().Where(line => line != "handler")));
+        Assert.Equal(calls, string.Join(", ", services.CallLog().Where(line => line != "handler")));
     }
 }

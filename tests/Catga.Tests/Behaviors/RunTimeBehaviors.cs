@@ -4,7 +4,7 @@ namespace Catga.Tests.Behaviors;
 internal sealed record NobodyAnswers : IRequest<string>;
 
 /// <summary>Counts the calls of one instance.</summary>
-internal sealed class CountingBehavior<TRequest>(Journal journal) : IPipelineBehavior<TRequest, string>
+internal sealed class CountingBehavior<TRequest>(CallLog callLog) : IPipelineBehavior<TRequest, string>
 {
     private int _calls;
 
@@ -12,7 +12,7 @@ internal sealed class CountingBehavior<TRequest>(Journal journal) : IPipelineBeh
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, string>
     {
-        journal.Note($"call {++_calls}");
+        callLog.Note($"call {++_calls}");
         return next.InvokeAsync(request, cancellationToken);
     }
 }

@@ -81,7 +81,7 @@ public sealed class ChainReportTests
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         using ListedLog log = new();
         builder.Logging.AddProvider(log).SetMinimumLevel(level).AddFilter("Microsoft", LogLevel.None);
-        builder.Services.AddJournal().AddCatga();
+        builder.Services.AddCallLog().AddCatga();
         afterCatga?.Invoke(builder.Services);
         using IHost host = builder.Build();
         await host.StartAsync(TestContext.Current.CancellationToken);

@@ -34,7 +34,7 @@ public sealed class HandlerShapeTests : IDisposable
 
         Assert.Equal("call 1", first.Value);
         Assert.Equal(2, second.Value);
-        Assert.Equal(["call 3"], _services.Journal());
+        Assert.Equal(["call 3"], _services.CallLog());
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class HandlerShapeTests : IDisposable
     public async Task A_record_can_be_a_handler()
     {
         Assert.Equal(7, (await _mediator.SendAsync(new ToldToRecord(7))).Value);
-        Assert.Equal(["a record handles"], _services.Journal());
+        Assert.Equal(["a record handles"], _services.CallLog());
     }
 
     [Fact]

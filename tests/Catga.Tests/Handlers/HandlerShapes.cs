@@ -19,7 +19,7 @@ internal sealed record SecondOfThree : IRequest<int>;
 
 internal sealed record ThirdOfThree : INotification;
 
-internal sealed class HandlerOfThree(Journal journal) :
+internal sealed class HandlerOfThree(CallLog callLog) :
     IRequestHandler<FirstOfThree, string>,
     IRequestHandler<SecondOfThree, int>,
     INotificationHandler<ThirdOfThree>
@@ -34,7 +34,7 @@ internal sealed class HandlerOfThree(Journal journal) :
 
     public ValueTask HandleAsync(ThirdOfThree notification, CancellationToken cancellationToken)
     {
-        journal.Note($"call {++_calls}");
+        callLog.Note($"call {++_calls}");
         return default;
     }
 }
@@ -87,11 +87,11 @@ internal sealed class HidingHandler : HidableHandler
 
 internal sealed record ToldToRecord(int Number) : IRequest<int>;
 
-internal sealed record RecordHandler(Journal Journal) : IRequestHandler<ToldToRecord, int>
+internal sealed record RecordHandler(CallLog CallLog) : IRequestHandler<ToldToRecord, int>
 {
     public ValueTask<CatgaResult<int>> HandleAsync(ToldToRecord request, CancellationToken cancellationToken)
     {
-        Journal.Note("a record handles");
+        CallLog.Note("a record handles");
         return new(request.Number);
     }
 }

@@ -3,21 +3,21 @@ using ShopLibrary;
 namespace Catga.Tests.Libraries;
 
 /// <summary>The third handler with this name.</summary>
-internal sealed class OrderPlacedHandler(IShopJournal journal) : INotificationHandler<OrderPlaced>
+internal sealed class OrderPlacedHandler(IShopJournal callLog) : INotificationHandler<OrderPlaced>
 {
     public ValueTask HandleAsync(OrderPlaced notification, CancellationToken cancellationToken)
     {
-        journal.Note("the tests look at " + notification.Sku);
+        callLog.Note("the tests look at " + notification.Sku);
         return default;
     }
 }
 
 [HandlerOrder(-1)]
-internal sealed class EarlyOrderPlacedHandler(IShopJournal journal) : INotificationHandler<OrderPlaced>
+internal sealed class EarlyOrderPlacedHandler(IShopJournal callLog) : INotificationHandler<OrderPlaced>
 {
     public ValueTask HandleAsync(OrderPlaced notification, CancellationToken cancellationToken)
     {
-        journal.Note("the tests look ahead at " + notification.Sku);
+        callLog.Note("the tests look ahead at " + notification.Sku);
         return default;
     }
 }

@@ -36,7 +36,7 @@ public sealed class LibraryTests
 
         Assert.Equal(
             ["the tests look ahead at A", "the shop packs A", "billing bills A", "the tests look at A"],
-            services.Journal());
+            services.CallLog());
     }
 
     [Fact]
@@ -52,14 +52,14 @@ public sealed class LibraryTests
     [Fact]
     public async Task AddCatga_of_a_library_registers_the_library_and_its_references()
     {
-        await using ServiceProvider shop = new ServiceCollection().AddJournal().AddShop().BuildChecked();
-        await using ServiceProvider billing = new ServiceCollection().AddJournal().AddBilling().BuildChecked();
+        await using ServiceProvider shop = new ServiceCollection().AddCallLog().AddShop().BuildChecked();
+        await using ServiceProvider billing = new ServiceCollection().AddCallLog().AddBilling().BuildChecked();
 
         await shop.Mediator().PublishAsync(new OrderPlaced("A"));
         await billing.Mediator().PublishAsync(new OrderPlaced("B"));
 
-        Assert.Equal(["the shop packs A"], shop.Journal());
-        Assert.Equal(["the shop packs B", "billing bills B"], billing.Journal());
+        Assert.Equal(["the shop packs A"], shop.CallLog());
+        Assert.Equal(["the shop packs B", "billing bills B"], billing.CallLog());
         await Assert.ThrowsAsync<MissingHandlerException>(
             async () => await shop.Mediator().SendAsync(new BillingLibrary.GetStatus()));
     }
@@ -68,13 +68,13 @@ public sealed class LibraryTests
     public async Task Each_handler_is_registered_once_whatever_the_order_of_registration_is()
     {
         await using ServiceProvider services = new ServiceCollection()
-            .AddJournal().AddBilling().AddShop().AddCatga().AddShop().BuildChecked();
+            .AddCallLog().AddBilling().AddShop().AddCatga().AddShop().BuildChecked();
 
         await services.Mediator().PublishAsync(new OrderPlaced("A"));
 
         Assert.Equal(
             ["the tests look ahead at A", "the shop packs A", "billing bills A", "the tests look at A"],
-            services.Journal());
+            services.CallLog());
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class LibraryTests
     public async Task Calls_in_a_library_use_the_replaced_handler()
     {
         await using ServiceProvider services = new ServiceCollection()
-            .AddJournal()
+            .AddCallLog()
             .AddShop()
             .AddRequestHandler<PlaceOrder, string, FakePlaceOrderHandler>()
             .BuildChecked();

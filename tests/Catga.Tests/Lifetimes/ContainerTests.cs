@@ -16,7 +16,7 @@ public sealed class ContainerTests
     [Fact]
     public async Task Two_containers_built_from_one_service_collection_share_nothing()
     {
-        IServiceCollection services = new ServiceCollection().AddJournal().AddCatga();
+        IServiceCollection services = new ServiceCollection().AddCallLog().AddCatga();
         await using ServiceProvider first = services.BuildChecked();
         await using ServiceProvider second = services.BuildChecked();
 
@@ -55,8 +55,8 @@ public sealed class ContainerTests
 
         Assert.NotSame(ofFirst, ofSecond);
         Assert.Same(ofFirst, (await first.Mediator().SendAsync(new AskSingleton())).Value);
-        Assert.Same(first.GetRequiredService<Journal>(), scopedOfFirst.Journal);
-        Assert.Same(second.GetRequiredService<Journal>(), scopedOfSecond.Journal);
+        Assert.Same(first.GetRequiredService<CallLog>(), scopedOfFirst.CallLog);
+        Assert.Same(second.GetRequiredService<CallLog>(), scopedOfSecond.CallLog);
     }
 
     [NotRegistered]

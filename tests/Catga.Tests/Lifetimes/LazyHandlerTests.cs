@@ -13,7 +13,7 @@ public sealed class LazyHandlerTests
 
         _ = (await services.Mediator().SendAsync(new AskTwice(), TestContext.Current.CancellationToken)).GetValueOrThrow();
 
-        Assert.Equal(expected, string.Join(", ", services.Journal()));
+        Assert.Equal(expected, string.Join(", ", services.CallLog()));
     }
 }
 
@@ -23,25 +23,25 @@ internal sealed record AskTwice : IQuery<int>;
 [PipelineBehavior(typeof(CallingTwice))]
 internal sealed class AskTwiceHandler : IRequestHandler<AskTwice, int>
 {
-    private readonly Journal _journal;
+    private readonly CallLog _callLog;
 
-    public AskTwiceHandler(Journal journal) => (_journal = journal).Note("created");
+    public AskTwiceHandler(CallLog callLog) => (_callLog = callLog).Note("created");
 
     public ValueTask<CatgaResult<int>> HandleAsync(AskTwice request, CancellationToken cancellationToken)
     {
-        _journal.Note("handled");
+        _callLog.Note("handled");
         return new(1);
     }
 }
 
-internal sealed class CallingTwice(Journal journal) : IPipelineBehavior<AskTwice, int>
+internal sealed class CallingTwice(CallLog callLog) : IPipelineBehavior<AskTwice, int>
 {
     public async ValueTask<CatgaResult<int>> HandleAsync<TNext>(AskTwice request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<AskTwice, int>
     {
-        journal.Note("before");
+        callLog.Note("before");
         int first = (await next.InvokeAsync(request, cancellationToken)).GetValueOrThrow();
-        journal.Note("before");
+        callLog.Note("before");
         return first + (await next.InvokeAsync(request, cancellationToken)).GetValueOrThrow();
     }
 }

@@ -13,9 +13,9 @@ internal sealed class AskSingletonHandler : IRequestHandler<AskSingleton, object
 
 internal sealed record AskScoped : IRequest<object>;
 
-internal sealed class AskScopedHandler(Journal journal) : IRequestHandler<AskScoped, object>
+internal sealed class AskScopedHandler(CallLog callLog) : IRequestHandler<AskScoped, object>
 {
-    public Journal Journal { get; } = journal;
+    public CallLog CallLog { get; } = callLog;
 
     public ValueTask<CatgaResult<object>> HandleAsync(AskScoped request, CancellationToken cancellationToken) =>
         new(this);
@@ -34,9 +34,9 @@ internal sealed class AskTransientHandler : IRequestHandler<AskTransient, object
 internal sealed record AskDeclaredSingleton : IRequest<object>;
 
 [Lifetime(ServiceLifetime.Singleton)]
-internal sealed class AskDeclaredSingletonHandler(Journal journal) : IRequestHandler<AskDeclaredSingleton, object>
+internal sealed class AskDeclaredSingletonHandler(CallLog callLog) : IRequestHandler<AskDeclaredSingleton, object>
 {
-    public Journal Journal { get; } = journal;
+    public CallLog CallLog { get; } = callLog;
 
     public ValueTask<CatgaResult<object>> HandleAsync(
         AskDeclaredSingleton request, CancellationToken cancellationToken) =>
@@ -58,9 +58,9 @@ internal sealed record AskMixed : IRequest<MixedParts>;
 
 internal sealed record MixedParts(object Handler, object? Behavior);
 
-internal sealed class ScopedAroundSingleton(Journal journal) : IPipelineBehavior<AskMixed, MixedParts>
+internal sealed class ScopedAroundSingleton(CallLog callLog) : IPipelineBehavior<AskMixed, MixedParts>
 {
-    public Journal Journal { get; } = journal;
+    public CallLog CallLog { get; } = callLog;
 
     public async ValueTask<CatgaResult<MixedParts>> HandleAsync<TNext>(
         AskMixed request, TNext next, CancellationToken cancellationToken)
@@ -79,14 +79,14 @@ internal sealed class AskMixedHandler : IRequestHandler<AskMixed, MixedParts>
 }
 
 /// <summary>A scoped service that counts how often it is disposed.</summary>
-internal sealed class Connection(Journal journal) : IAsyncDisposable
+internal sealed class Connection(CallLog callLog) : IAsyncDisposable
 {
     public bool IsOpen { get; private set; } = true;
 
     public ValueTask DisposeAsync()
     {
         IsOpen = false;
-        journal.Note("disposed");
+        callLog.Note("disposed");
         return default;
     }
 }

@@ -18,7 +18,7 @@ public sealed class ScopeTests : IDisposable
         Connection second = (await root.SendAsync(new UseConnection())).Value;
 
         Assert.NotSame(first, second);
-        Assert.Equal(["disposed", "disposed"], _services.Journal());
+        Assert.Equal(["disposed", "disposed"], _services.CallLog());
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class ScopeTests : IDisposable
         await Assert.ThrowsAsync<InvalidOperationException>(
             async () => await _services.Mediator().SendAsync(new UseConnection(Fail: true)));
 
-        Assert.Equal(["disposed"], _services.Journal());
+        Assert.Equal(["disposed"], _services.CallLog());
     }
 
     [Fact]
@@ -41,10 +41,10 @@ public sealed class ScopeTests : IDisposable
 
             Assert.Same(scope.ServiceProvider.GetRequiredService<Connection>(), first);
             Assert.Same(first, second);
-            Assert.Empty(_services.Journal());
+            Assert.Empty(_services.CallLog());
         }
 
-        Assert.Equal(["disposed"], _services.Journal());
+        Assert.Equal(["disposed"], _services.CallLog());
     }
 
     [Fact]
@@ -53,14 +53,14 @@ public sealed class ScopeTests : IDisposable
         (Connection own, Connection nested) = (await _services.Mediator().SendAsync(new UseConnectionTwice())).Value;
 
         Assert.Same(own, nested);
-        Assert.Equal(["disposed"], _services.Journal());
+        Assert.Equal(["disposed"], _services.CallLog());
     }
 
     [Fact]
     public async Task A_hosted_service_can_inject_the_mediator()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
-        builder.Services.AddJournal().AddScoped<Connection>().AddHostedService<SendingService>().AddCatga();
+        builder.Services.AddCallLog().AddScoped<Connection>().AddHostedService<SendingService>().AddCatga();
         builder.ConfigureContainer(new DefaultServiceProviderFactory(
             new ServiceProviderOptions { ValidateScopes = true, ValidateOnBuild = true }));
         using IHost host = builder.Build();
@@ -68,7 +68,7 @@ public sealed class ScopeTests : IDisposable
         await host.StartAsync(TestContext.Current.CancellationToken);
         await host.StopAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(["disposed", "sent at start"], host.Services.Journal());
+        Assert.Equal(["disposed", "sent at start"], host.Services.CallLog());
     }
 
     [Fact]
@@ -92,12 +92,12 @@ public sealed class ScopeTests : IDisposable
         return new WeakReference((await scope.ServiceProvider.Mediator().SendAsync(new AskScoped())).Value);
     }
 
-    private sealed class SendingService(IMediator mediator, Journal journal) : IHostedService
+    private sealed class SendingService(IMediator mediator, CallLog callLog) : IHostedService
     {
         public async Task StartAsync(CancellationToken cancellationToken)
         {
             _ = await mediator.SendAsync(new UseConnection(), cancellationToken);
-            journal.Note("sent at start");
+            callLog.Note("sent at start");
         }
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;

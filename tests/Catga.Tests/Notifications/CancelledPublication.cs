@@ -4,41 +4,41 @@ namespace Catga.Tests.Notifications;
 internal sealed record Alarm(Func<CancellationToken, Task> First, Func<CancellationToken, Task> Second) : INotification;
 
 [HandlerOrder(1)]
-internal sealed class FirstToAlarm(Journal journal) : INotificationHandler<Alarm>
+internal sealed class FirstToAlarm(CallLog callLog) : INotificationHandler<Alarm>
 {
     public async ValueTask HandleAsync(Alarm notification, CancellationToken cancellationToken)
     {
-        journal.Note("first");
+        callLog.Note("first");
         await notification.First(cancellationToken);
     }
 }
 
 [HandlerOrder(2)]
-internal sealed class SecondToAlarm(Journal journal) : INotificationHandler<Alarm>
+internal sealed class SecondToAlarm(CallLog callLog) : INotificationHandler<Alarm>
 {
     public async ValueTask HandleAsync(Alarm notification, CancellationToken cancellationToken)
     {
-        journal.Note("second");
+        callLog.Note("second");
         await notification.Second(cancellationToken);
     }
 }
 
 [HandlerOrder(3)]
-internal sealed class ThirdToAlarm(Journal journal) : INotificationHandler<Alarm>
+internal sealed class ThirdToAlarm(CallLog callLog) : INotificationHandler<Alarm>
 {
     public ValueTask HandleAsync(Alarm notification, CancellationToken cancellationToken)
     {
-        journal.Note("third");
+        callLog.Note("third");
         return default;
     }
 }
 
 [NotRegistered]
-internal sealed class FourthToAlarm(Journal journal) : INotificationHandler<Alarm>
+internal sealed class FourthToAlarm(CallLog callLog) : INotificationHandler<Alarm>
 {
     public ValueTask HandleAsync(Alarm notification, CancellationToken cancellationToken)
     {
-        journal.Note("fourth");
+        callLog.Note("fourth");
         return default;
     }
 }

@@ -23,7 +23,7 @@ public sealed class CancelledPublicationTests : IDisposable
         OperationCanceledException cancelled =
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => publishing);
         Assert.Equal(_cancelling.Token, cancelled.CancellationToken);
-        Assert.Equal(["first"], services.Journal());
+        Assert.Equal(["first"], services.CallLog());
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class CancelledPublicationTests : IDisposable
             failures.InnerExceptions,
             failure => Assert.IsType<InvalidOperationException>(failure),
             failure => Assert.IsAssignableFrom<OperationCanceledException>(failure));
-        Assert.Equal(["first", "second"], services.Journal());
+        Assert.Equal(["first", "second"], services.CallLog());
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class CancelledPublicationTests : IDisposable
             await services.Mediator().PublishAsync(new Alarm(TimeOutAsync, DoneAsync), _cancelling.Token));
 
         Assert.IsAssignableFrom<OperationCanceledException>(Assert.Single(failures.InnerExceptions));
-        Assert.Equal(loop ? ["first", "second", "third", "fourth"] : ["first", "second", "third"], services.Journal());
+        Assert.Equal(loop ? ["first", "second", "third", "fourth"] : ["first", "second", "third"], services.CallLog());
     }
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class CancelledPublicationTests : IDisposable
 
         await services.Mediator().PublishAsync(new Alarm(DoneAsync, DoneAsync), _cancelling.Token);
 
-        Assert.Equal(loop ? ["first", "second", "third", "fourth"] : ["first", "second", "third"], services.Journal());
+        Assert.Equal(loop ? ["first", "second", "third", "fourth"] : ["first", "second", "third"], services.CallLog());
     }
 
     public void Dispose() => _cancelling.Dispose();

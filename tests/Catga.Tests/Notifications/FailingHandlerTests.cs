@@ -63,6 +63,6 @@ public sealed class FailingHandlerTests
                     ? new[] { each.Name + " starts", each.Name + " goes on" }
                     : [each.Name + " starts"])
                 .Concat(fourth ? ["fourth starts"] : Array.Empty<string>()),
-            services.Journal());
+            services.CallLog());
     }
 }

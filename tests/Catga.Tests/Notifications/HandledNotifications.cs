@@ -25,29 +25,29 @@ internal sealed record ChargedTwice(int Amount) : Charged(Amount);
 
 internal readonly record struct Donated(int Amount) : IForAccounting;
 
-internal sealed class PaidHandler(Journal journal) : INotificationHandler<Paid>
+internal sealed class PaidHandler(CallLog callLog) : INotificationHandler<Paid>
 {
     public ValueTask HandleAsync(Paid notification, CancellationToken cancellationToken)
     {
-        journal.Note($"paid {notification.Amount}");
+        callLog.Note($"paid {notification.Amount}");
         return default;
     }
 }
 
-internal sealed class PaymentHandler(Journal journal) : INotificationHandler<Payment>
+internal sealed class PaymentHandler(CallLog callLog) : INotificationHandler<Payment>
 {
     public ValueTask HandleAsync(Payment notification, CancellationToken cancellationToken)
     {
-        journal.Note($"payment {notification.Amount}");
+        callLog.Note($"payment {notification.Amount}");
         return default;
     }
 }
 
-internal sealed class AccountingHandler(Journal journal) : INotificationHandler<IForAccounting>
+internal sealed class AccountingHandler(CallLog callLog) : INotificationHandler<IForAccounting>
 {
     public ValueTask HandleAsync(IForAccounting notification, CancellationToken cancellationToken)
     {
-        journal.Note($"accounting {notification.Amount}");
+        callLog.Note($"accounting {notification.Amount}");
         return default;
     }
 }
@@ -56,7 +56,7 @@ internal sealed class AccountingHandler(Journal journal) : INotificationHandler<
 /// Handles the notification, its base class and its interface. Only the method with the most specific type must run.
 /// </summary>
 [HandlerOrder(1)]
-internal sealed class EveryPaymentHandler(Journal journal) :
+internal sealed class EveryPaymentHandler(CallLog callLog) :
     INotificationHandler<Payment>, INotificationHandler<Paid>, INotificationHandler<IForAccounting>
 {
     ValueTask INotificationHandler<IForAccounting>.HandleAsync(
@@ -70,27 +70,27 @@ internal sealed class EveryPaymentHandler(Journal journal) :
 
     private ValueTask Note(string line)
     {
-        journal.Note(line);
+        callLog.Note(line);
         return default;
     }
 }
 
-internal sealed class DonatedHandler(Journal journal) : INotificationHandler<Donated>
+internal sealed class DonatedHandler(CallLog callLog) : INotificationHandler<Donated>
 {
     public ValueTask HandleAsync(Donated notification, CancellationToken cancellationToken)
     {
-        journal.Note($"donated {notification.Amount}");
+        callLog.Note($"donated {notification.Amount}");
         return default;
     }
 }
 
 /// <summary>Handles all notifications. It is registered by hand, so that it does not run in other tests.</summary>
 [NotRegistered]
-internal sealed class EverythingHandler(Journal journal) : INotificationHandler<INotification>
+internal sealed class EverythingHandler(CallLog callLog) : INotificationHandler<INotification>
 {
     public ValueTask HandleAsync(INotification notification, CancellationToken cancellationToken)
     {
-        journal.Note("everything");
+        callLog.Note("everything");
         return default;
     }
 }
@@ -99,26 +99,26 @@ internal sealed class EverythingHandler(Journal journal) : INotificationHandler<
 internal sealed record Lined : INotification;
 
 [HandlerOrder(2)]
-internal sealed class ALastInLine(Journal journal) : LinedHandler("last", journal);
+internal sealed class ALastInLine(CallLog callLog) : LinedHandler("last", callLog);
 
-internal sealed class BSecondInLine(Journal journal) : LinedHandler("second", journal);
+internal sealed class BSecondInLine(CallLog callLog) : LinedHandler("second", callLog);
 
-internal sealed class CThirdInLine(Journal journal) : LinedHandler("third", journal);
+internal sealed class CThirdInLine(CallLog callLog) : LinedHandler("third", callLog);
 
 [HandlerOrder(-1)]
-internal sealed class DFirstInLine(Journal journal) : LinedHandler("first", journal);
+internal sealed class DFirstInLine(CallLog callLog) : LinedHandler("first", callLog);
 
-internal abstract class LinedHandler(string name, Journal journal) : INotificationHandler<Lined>
+internal abstract class LinedHandler(string name, CallLog callLog) : INotificationHandler<Lined>
 {
     public ValueTask HandleAsync(Lined notification, CancellationToken cancellationToken)
     {
-        journal.Note(name);
+        callLog.Note(name);
         return default;
     }
 }
 
 [NotRegistered]
-internal sealed class LinedByHand(Journal journal) : LinedHandler("by hand", journal);
+internal sealed class LinedByHand(CallLog callLog) : LinedHandler("by hand", callLog);
 
 /// <summary>Has two handlers that use a scoped service.</summary>
 internal sealed record Connected(List<Connection> Used) : INotification;

@@ -14,7 +14,7 @@ public sealed class PublishTests
         await services.Mediator().PublishAsync((INotification)new NobodyListens(2));
         await services.Mediator().PublishAsync(default(NobodyListensStruct));
 
-        Assert.Empty(services.Journal());
+        Assert.Empty(services.CallLog());
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class PublishTests
                 "payment 5", "every payment",
                 "accounting 5", "paid 5", "payment 5", "every paid",
             ],
-            services.Journal());
+            services.CallLog());
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class PublishTests
         await scope.ServiceProvider.Mediator().PublishAsync(new NobodyListens(3));
         await scope.ServiceProvider.Mediator().PublishAsync((INotification)new NobodyListens(4));
 
-        Assert.Equal(["everything", "everything", "everything", "everything"], services.Journal());
+        Assert.Equal(["everything", "everything", "everything", "everything"], services.CallLog());
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class PublishTests
 
         await services.Mediator().PublishAsync(new NobodyListens(1));
 
-        Assert.Equal(["listened"], services.Journal());
+        Assert.Equal(["listened"], services.CallLog());
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class PublishTests
 
         Assert.Same(first.Used[0], first.Used[1]);
         Assert.NotSame(first.Used[0], second.Used[0]);
-        Assert.Equal(["disposed", "disposed"], services.Journal());
+        Assert.Equal(["disposed", "disposed"], services.CallLog());
     }
 
     [Fact]
@@ -157,7 +157,7 @@ public sealed class PublishTests
         await scope.ServiceProvider.Mediator().PublishAsync(connected);
 
         Assert.All(connected.Used, used => Assert.Same(scope.ServiceProvider.GetRequiredService<Connection>(), used));
-        Assert.Empty(services.Journal());
+        Assert.Empty(services.CallLog());
     }
 
     private static async Task<string[]> PublishAsync<TNotification>(
@@ -166,7 +166,7 @@ public sealed class PublishTests
     {
         await using ServiceProvider services = Containers.Build(afterCatga);
         await services.Mediator().PublishAsync(notification);
-        return services.Journal();
+        return services.CallLog();
     }
 
     [NotRegistered]
@@ -176,11 +176,11 @@ public sealed class PublishTests
     }
 
     [NotRegistered]
-    private sealed class ScopedListener(Journal journal) : INotificationHandler<NobodyListens>
+    private sealed class ScopedListener(CallLog callLog) : INotificationHandler<NobodyListens>
     {
         public ValueTask HandleAsync(NobodyListens notification, CancellationToken cancellationToken)
         {
-            journal.Note("listened");
+            callLog.Note("listened");
             return default;
         }
     }

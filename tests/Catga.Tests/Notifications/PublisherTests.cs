@@ -16,7 +16,7 @@ public sealed class PublisherTests
         await services.Mediator().PublishAsync(new Alarm(
             _ => MeetAsync(firstRuns, secondRuns), _ => MeetAsync(secondRuns, firstRuns)));
 
-        Assert.Equal(["first", "second", "third"], services.Journal());
+        Assert.Equal(["first", "second", "third"], services.CallLog());
     }
 
     [Fact]
@@ -27,11 +27,11 @@ public sealed class PublisherTests
         Task publishing = services.Mediator()
             .PublishAsync(new Alarm(_ => release.Task, _ => Task.CompletedTask)).AsTask();
 
-        Assert.Equal(["first"], services.Journal());
+        Assert.Equal(["first"], services.CallLog());
         release.SetResult();
         await publishing;
 
-        Assert.Equal(["first", "second", "third"], services.Journal());
+        Assert.Equal(["first", "second", "third"], services.CallLog());
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class PublisherTests
             await services.Mediator().PublishAsync(new Storm(Ending.ThrowsLate, Ending.ThrowsAtOnce, Ending.DoneLate)));
 
         Assert.Equal(["first", "second"], failures.InnerExceptions.Select(failure => failure.Message));
-        Assert.Contains("third goes on", services.Journal());
+        Assert.Contains("third goes on", services.CallLog());
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class PublisherTests
         await cancelling.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => publishing);
-        Assert.Equal(["first", "second", "third"], services.Journal());
+        Assert.Equal(["first", "second", "third"], services.CallLog());
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class PublisherTests
             await services.Mediator().PublishAsync(new Storm(Ending.Done, ending, Ending.Done)));
 
         Assert.Equal("second", failure.Message);
-        Assert.DoesNotContain("third starts", services.Journal());
+        Assert.DoesNotContain("third starts", services.CallLog());
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class PublisherTests
 
         Assert.Equal(
             ["last", "third", "second", "first", "every paid", "payment 5", "paid 5", "accounting 5"],
-            services.Journal());
+            services.CallLog());
     }
 
     [Fact]
@@ -98,13 +98,13 @@ public sealed class PublisherTests
     {
         await using ServiceProvider services = new ServiceCollection()
             .AddNotificationPublisher<BackwardsPublisher>()
-            .AddJournal()
+            .AddCallLog()
             .AddCatga()
             .BuildChecked();
 
         await services.Mediator().PublishAsync(new Lined());
 
-        Assert.Equal(["last", "third", "second", "first"], services.Journal());
+        Assert.Equal(["last", "third", "second", "first"], services.CallLog());
     }
 
     private static async Task MeetAsync(TaskCompletionSource mine, TaskCompletionSource other)

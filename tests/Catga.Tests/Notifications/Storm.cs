@@ -13,52 +13,52 @@ public enum Ending
 /// <summary>Tells each of its three handlers how to end.</summary>
 internal sealed record Storm(Ending First, Ending Second, Ending Third) : INotification
 {
-    internal ValueTask EndAsync(Ending ending, string name, Journal journal)
+    internal ValueTask EndAsync(Ending ending, string name, CallLog callLog)
     {
-        journal.Note(name + " starts");
+        callLog.Note(name + " starts");
         return ending switch
         {
             Ending.Done => default,
             Ending.ThrowsAtOnce => throw new InvalidOperationException(name),
             Ending.FailedTask => ValueTask.FromException(new InvalidOperationException(name)),
-            _ => EndLateAsync(ending == Ending.ThrowsLate, name, journal),
+            _ => EndLateAsync(ending == Ending.ThrowsLate, name, callLog),
         };
     }
 
-    private static async ValueTask EndLateAsync(bool fails, string name, Journal journal)
+    private static async ValueTask EndLateAsync(bool fails, string name, CallLog callLog)
     {
         await Task.Yield();
-        journal.Note(name + " goes on");
+        callLog.Note(name + " goes on");
         if (fails)
             throw new InvalidOperationException(name);
     }
 }
 
 [HandlerOrder(1)]
-internal sealed class FirstInStorm(Journal journal) : INotificationHandler<Storm>
+internal sealed class FirstInStorm(CallLog callLog) : INotificationHandler<Storm>
 {
     public ValueTask HandleAsync(Storm notification, CancellationToken cancellationToken) =>
-        notification.EndAsync(notification.First, "first", journal);
+        notification.EndAsync(notification.First, "first", callLog);
 }
 
 [HandlerOrder(2)]
-internal sealed class SecondInStorm(Journal journal) : INotificationHandler<Storm>
+internal sealed class SecondInStorm(CallLog callLog) : INotificationHandler<Storm>
 {
     public ValueTask HandleAsync(Storm notification, CancellationToken cancellationToken) =>
-        notification.EndAsync(notification.Second, "second", journal);
+        notification.EndAsync(notification.Second, "second", callLog);
 }
 
 [HandlerOrder(3)]
-internal sealed class ThirdInStorm(Journal journal) : INotificationHandler<Storm>
+internal sealed class ThirdInStorm(CallLog callLog) : INotificationHandler<Storm>
 {
     public ValueTask HandleAsync(Storm notification, CancellationToken cancellationToken) =>
-        notification.EndAsync(notification.Third, "third", journal);
+        notification.EndAsync(notification.Third, "third", callLog);
 }
 
 /// <summary>When this handler is registered by hand, the loop is used instead of the generated chain.</summary>
 [NotRegistered]
-internal sealed class FourthInStorm(Journal journal) : INotificationHandler<Storm>
+internal sealed class FourthInStorm(CallLog callLog) : INotificationHandler<Storm>
 {
     public ValueTask HandleAsync(Storm notification, CancellationToken cancellationToken) =>
-        notification.EndAsync(Ending.Done, "fourth", journal);
+        notification.EndAsync(Ending.Done, "fourth", callLog);
 }

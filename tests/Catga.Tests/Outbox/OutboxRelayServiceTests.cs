@@ -13,7 +13,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     private readonly FakeTimeProvider _clock = new();
     private readonly IHost _host;
     private readonly IOutboxStore _store;
-    private readonly Till _till = new();
+    private readonly ReceivedValues _till = new();
 
     public OutboxRelayServiceTests()
     {
@@ -165,7 +165,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     private sealed record Paid(int Amount) : INotification;
 
     [NotRegistered]
-    private sealed class PaidHandler(Till till) : INotificationHandler<Paid>
+    private sealed class PaidHandler(ReceivedValues till) : INotificationHandler<Paid>
     {
         public ValueTask HandleAsync(Paid notification, CancellationToken cancellationToken)
         {

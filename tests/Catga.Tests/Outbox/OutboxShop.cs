@@ -15,7 +15,7 @@ internal static class OutboxShop
             .AddMessage<Sold>()
             .AddRequestHandler<Sell, string, SellHandler>()
             .AddPipelineBehavior<Sell, string, OutboxBehavior<Sell, string>>(BehaviorOrder.Outbox)
-            .AddPipelineBehavior<Sell, string, RetryOutside>(BehaviorOrder.Outbox - 1)
+            .AddPipelineBehavior<Sell, string, OuterRetryBehavior>(BehaviorOrder.Outbox - 1)
             .BuildServiceProvider(validateScopes: true);
 
     internal static Task<CatgaResult<string>> Send(IServiceProvider services, Sell request) =>

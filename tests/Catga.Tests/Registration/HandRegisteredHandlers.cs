@@ -15,12 +15,12 @@ internal sealed class LoadHandler<T> : IRequestHandler<Load<T>, T>
 internal sealed record Repeat<T>(T Sample, int Times) : IStreamRequest<T>;
 
 [NotRegistered]
-internal sealed class RepeatHandler<T>(Journal journal) : IStreamRequestHandler<Repeat<T>, T>
+internal sealed class RepeatHandler<T>(CallLog callLog) : IStreamRequestHandler<Repeat<T>, T>
 {
     public async IAsyncEnumerable<T> HandleAsync(
         Repeat<T> request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        journal.Note("repeat");
+        callLog.Note("repeat");
         for (int number = 0; number < request.Times; number++)
         {
             await Task.Yield();
@@ -32,11 +32,11 @@ internal sealed class RepeatHandler<T>(Journal journal) : IStreamRequestHandler<
 internal sealed record Saved<T>(T Saving) : INotification;
 
 [NotRegistered]
-internal sealed class SavedHandler<T>(Journal journal) : INotificationHandler<Saved<T>>
+internal sealed class SavedHandler<T>(CallLog callLog) : INotificationHandler<Saved<T>>
 {
     public ValueTask HandleAsync(Saved<T> notification, CancellationToken cancellationToken)
     {
-        journal.Note($"saved {notification.Saving}");
+        callLog.Note($"saved {notification.Saving}");
         return default;
     }
 }

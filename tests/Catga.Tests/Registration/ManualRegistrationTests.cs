@@ -37,7 +37,7 @@ public sealed class ManualRegistrationTests
         await services.Mediator().PublishAsync(new Saved<int>(7));
         await services.Mediator().PublishAsync(new Saved<string>("nobody listens"));
 
-        Assert.Equal(["saved 7"], services.Journal());
+        Assert.Equal(["saved 7"], services.CallLog());
     }
 
     [Theory]
@@ -97,11 +97,11 @@ public sealed class ManualRegistrationTests
     }
 
     [NotRegistered]
-    private sealed class SelfHandler(Journal journal) : IRequestHandler<Load<object>, object>
+    private sealed class SelfHandler(CallLog callLog) : IRequestHandler<Load<object>, object>
     {
         public ValueTask<CatgaResult<object>> HandleAsync(Load<object> request, CancellationToken cancellationToken)
         {
-            journal.Note("self");
+            callLog.Note("self");
             return new(this);
         }
     }

@@ -23,7 +23,7 @@ public sealed class ReplacedHandlerTests
 
         _ = await services.Mediator().SendAsync(new GetPrice());
 
-        Assert.Equal(["> outer", "< outer"], services.Journal());
+        Assert.Equal(["> outer", "< outer"], services.CallLog());
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class ReplacedHandlerTests
         Assert.Equal("scoped", (await services.Mediator().SendAsync(new GetTime())).Value);
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         Assert.Equal("scoped", (await scope.ServiceProvider.Mediator().SendAsync(new GetTime())).Value);
-        Assert.Equal(["made", "made"], services.Journal());
+        Assert.Equal(["made", "made"], services.CallLog());
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class ReplacedHandlerTests
     {
         await using ServiceProvider services = new ServiceCollection()
             .AddSingleton<IRequestHandler<GetPrice, string>>(new FixedPrice())
-            .AddJournal()
+            .AddCallLog()
             .AddCatga()
             .BuildChecked();
 
@@ -86,7 +86,7 @@ public sealed class ReplacedHandlerTests
             services => services.AddRequestHandler<GetPrice, string, FixedPrice>());
 
         Assert.Equal("fixed", await AskAsync(services));
-        Assert.Equal(["> outer", "< outer"], services.Journal().Take(2));
+        Assert.Equal(["> outer", "< outer"], services.CallLog().Take(2));
     }
 
     [Fact]
@@ -94,12 +94,12 @@ public sealed class ReplacedHandlerTests
     {
         await using ServiceProvider services = new ServiceCollection()
             .AddRequestHandler<GetPrice, string, FixedPrice>()
-            .AddJournal()
+            .AddCallLog()
             .AddCatga()
             .BuildChecked();
 
         Assert.Equal("fixed", await AskAsync(services));
-        Assert.Equal(["> outer", "< outer"], services.Journal().Take(2));
+        Assert.Equal(["> outer", "< outer"], services.CallLog().Take(2));
     }
 
     // Sends the request with a bound call from the root and from a scope, and with a call through the interface.

@@ -36,7 +36,7 @@ internal sealed class FixedTime : IRequestHandler<GetTime, string>
 [NotRegistered]
 internal sealed class ScopedTime : IRequestHandler<GetTime, string>
 {
-    public ScopedTime(Journal journal) => journal.Note("made");
+    public ScopedTime(CallLog callLog) => callLog.Note("made");
 
     public ValueTask<CatgaResult<string>> HandleAsync(GetTime request, CancellationToken cancellationToken) =>
         new("scoped");

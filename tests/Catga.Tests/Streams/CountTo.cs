@@ -9,23 +9,23 @@ internal record CountTo(int Last, int FailAt = 0) : IStreamRequest<int>;
 
 internal sealed record CountToTen() : CountTo(10);
 
-internal sealed class CountToHandler(Journal journal) : IStreamRequestHandler<CountTo, int>
+internal sealed class CountToHandler(CallLog callLog) : IStreamRequestHandler<CountTo, int>
 {
     public async IAsyncEnumerable<int> HandleAsync(
         CountTo request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        journal.Note("starts");
+        callLog.Note("starts");
         for (int number = 1; number <= request.Last; number++)
         {
             await Task.Yield();
             cancellationToken.ThrowIfCancellationRequested();
             if (number == request.FailAt)
                 throw new InvalidDataException($"failed at {number}");
-            journal.Note($"{number}");
+            callLog.Note($"{number}");
             yield return number;
         }
 
-        journal.Note("ends");
+        callLog.Note("ends");
     }
 }
 
@@ -67,16 +67,16 @@ internal sealed class EvenOnly<TRequest> : IStreamPipelineBehavior<TRequest, int
         next.Invoke(request, cancellationToken).Where(number => number % 2 == 0);
 }
 
-internal sealed class NotedStream<TRequest, TItem>(Journal journal) : IStreamPipelineBehavior<TRequest, TItem>
+internal sealed class NotedStream<TRequest, TItem>(CallLog callLog) : IStreamPipelineBehavior<TRequest, TItem>
 {
     public async IAsyncEnumerable<TItem> HandleAsync<TNext>(
         TRequest request, TNext next, [EnumeratorCancellation] CancellationToken cancellationToken)
         where TNext : struct, IStreamNext<TRequest, TItem>
     {
-        journal.Note("stream opens");
+        callLog.Note("stream opens");
         await foreach (TItem item in next.Invoke(request, cancellationToken).WithCancellation(cancellationToken))
             yield return item;
-        journal.Note("stream closes");
+        callLog.Note("stream closes");
     }
 }
 

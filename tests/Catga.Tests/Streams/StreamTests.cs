@@ -40,13 +40,13 @@ public sealed class StreamTests : IDisposable
     public async Task The_handler_runs_only_as_far_as_the_caller_reads(bool fromRoot)
     {
         IAsyncEnumerable<int> stream = From(fromRoot).StreamAsync(new CountTo(3));
-        Assert.Empty(_services.Journal());
+        Assert.Empty(_services.CallLog());
 
         await using IAsyncEnumerator<int> reader = stream.GetAsyncEnumerator(TestContext.Current.CancellationToken);
-        Assert.Empty(_services.Journal());
+        Assert.Empty(_services.CallLog());
         await reader.MoveNextAsync();
 
-        Assert.Equal(["starts", "1"], _services.Journal());
+        Assert.Equal(["starts", "1"], _services.CallLog());
     }
 
     [Theory]
@@ -121,7 +121,7 @@ public sealed class StreamTests : IDisposable
     public async Task Behaviors_can_change_the_items(bool fromRoot)
     {
         Assert.Equal([2, 4], await ReadAsync(From(fromRoot).StreamAsync(new CountEvenTo(5))));
-        Assert.Equal(["stream opens", "stream closes"], _services.Journal());
+        Assert.Equal(["stream opens", "stream closes"], _services.CallLog());
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class StreamTests : IDisposable
 
         Assert.Same(first[0], first[1]);
         Assert.NotSame(first[0], second[0]);
-        Assert.Equal(["disposed", "disposed"], _services.Journal());
+        Assert.Equal(["disposed", "disposed"], _services.CallLog());
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class StreamTests : IDisposable
             break;
         }
 
-        Assert.Equal(["disposed"], _services.Journal());
+        Assert.Equal(["disposed"], _services.CallLog());
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class StreamTests : IDisposable
         List<Connection> read = await ReadAsync(_scope.ServiceProvider.Mediator().StreamAsync(new ReadConnection(2)));
 
         Assert.All(read, used => Assert.Same(_scope.ServiceProvider.GetRequiredService<Connection>(), used));
-        Assert.Empty(_services.Journal());
+        Assert.Empty(_services.CallLog());
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class StreamTests : IDisposable
             services => services.AddSingleton<IStreamRequestHandler<CountEvenTo, int>>(new Hundreds()));
 
         Assert.Equal([100, 200], await ReadAsync(services.Mediator().StreamAsync(new CountEvenTo(2))));
-        Assert.Equal(["stream opens", "stream closes"], services.Journal());
+        Assert.Equal(["stream opens", "stream closes"], services.CallLog());
     }
 
     public void Dispose()
@@ -192,7 +192,7 @@ public sealed class StreamTests : IDisposable
         });
 
         Assert.Equal([1, 2], read);
-        Assert.DoesNotContain("3", _services.Journal());
+        Assert.DoesNotContain("3", _services.CallLog());
     }
 
     private static async Task<List<T>> ReadAsync<T>(IAsyncEnumerable<T> stream) =>

@@ -85,7 +85,7 @@ public sealed class LeaderPauseTests
     private static async Task<ParkedNotes> ParkAsync(OrderCluster cluster, int round)
     {
         OrderNode leader = await cluster.LeaderAsync();
-        string[] texts = [$"{Note.Parked}-{round}-local", $"{Note.Parked}-{round}-carried"];
+        string[] texts = [$"{RecordNoteOnLeader.Parked}-{round}-local", $"{RecordNoteOnLeader.Parked}-{round}-carried"];
         Task<Reply>[] replies = [leader.NoteAsync(texts[0]), cluster.Beside(leader)[0].NoteAsync(texts[1])];
         string[][] executions = [];
         await Poll.UntilAsync("the handlers are parked", () =>

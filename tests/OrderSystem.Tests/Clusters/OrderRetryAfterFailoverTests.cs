@@ -11,7 +11,7 @@ public sealed class OrderRetryAfterFailoverTests
     // FailoverTests checks the same more quickly, so this runs only in eng/faults.
     [Theory(Explicit = true)]
     [InlineData(ExecutionProbe.StoppedCustomer, 2)]
-    [InlineData(AnswerProbe.StoppedCustomer, 1)]
+    [InlineData(BeforeResponseProbe.StoppedCustomer, 1)]
     public async Task An_order_whose_leader_is_killed_while_handling_it_is_confirmed_by_the_next_leader_and_exists_once(
         string customer, int executions)
     {

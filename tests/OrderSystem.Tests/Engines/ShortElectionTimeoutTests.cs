@@ -111,7 +111,7 @@ public sealed class ShortElectionTimeoutTests
         using Caller caller = new(cluster.Beside(leader), Random.Shared, report);
         long killed = Stopwatch.GetTimestamp();
         await leader.KillAsync();
-        TriedOrder order = await _clients.PlaceAsync(caller, "after-a-kill", Random.Shared);
+        AttemptedOrder order = await _clients.PlaceAsync(caller, "after-a-kill", Random.Shared);
         TimeSpan failover = Stopwatch.GetElapsedTime(killed);
         Assert.Equal(Verdict.Done, order.Verdict);
         return failover;

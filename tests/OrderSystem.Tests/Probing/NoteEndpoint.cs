@@ -22,7 +22,7 @@ internal sealed class NoteEndpoint : IStartupFilter
     {
         IMediator mediator = context.RequestServices.GetRequiredService<IMediator>();
         string text = context.Request.Path.Value!.Trim('/');
-        CatgaResult<Unit> result = await mediator.SendAsync<Note, Unit>(new Note(text), context.RequestAborted);
+        CatgaResult<Unit> result = await mediator.SendAsync<RecordNoteOnLeader, Unit>(new RecordNoteOnLeader(text), context.RequestAborted);
         await result.ToHttpResult(_ => TypedResults.Created($"{Path}/{text}", new { text })).ExecuteAsync(context);
     }
 }

@@ -9,6 +9,6 @@ internal static class NoteRegistration
 {
     public static IServiceCollection AddNotes(this IServiceCollection services) => services
         .AddSingleton<IStartupFilter, NoteEndpoint>()
-        .AddRequestHandler<Note, Unit, NoteHandler>()
-        .AddForwardToLeaderBehavior<Note, Unit>();
+        .AddRequestHandler<RecordNoteOnLeader, Unit, RecordNoteOnLeaderHandler>()
+        .AddForwardToLeaderBehavior<RecordNoteOnLeader, Unit>();
 }

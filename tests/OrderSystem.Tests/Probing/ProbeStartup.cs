@@ -66,9 +66,9 @@ internal sealed class ProbeStartup : IHostingStartup
         services.AddSingleton<IStartupFilter, ArrivalEndpoint>();
 
         // With the default order, ExecutionProbe runs inside forwarding and the transaction, so it sees only what this
-        // node executes. AnswerProbe sees what this node commits.
+        // node executes. BeforeResponseProbe sees what this node commits.
         services.AddPipelineBehavior<PlaceOrder, Order, ExecutionProbe>(lifetime: ServiceLifetime.Singleton);
-        services.AddPipelineBehavior<PlaceOrder, Order, AnswerProbe>(
+        services.AddPipelineBehavior<PlaceOrder, Order, BeforeResponseProbe>(
             BehaviorOrder.Transaction - 1, ServiceLifetime.Singleton);
     });
 }

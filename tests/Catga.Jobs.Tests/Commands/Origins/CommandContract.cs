@@ -6,7 +6,7 @@ using Catga.TestKit.Waiting;
 namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>The rules that make a command take effect once. They also hold for the individual calls and older defaults.</summary>
-public abstract class CommandContract(Banks banks, Edition edition)
+public abstract class CommandContract(BankFixture banks, Edition edition)
 {
     private const string Locked = "IOException: The vault is locked.";
 
@@ -173,7 +173,7 @@ public abstract class CommandContract(Banks banks, Edition edition)
     [Trait("Suite", "Full")]
     public async Task The_retry_of_a_bus_reaches_the_handler_after_an_error_on_the_next_leader(SetUp setUp)
     {
-        await using Banks own = new();
+        await using BankFixture own = new();
         await using Cell cell = LeaveOutInbox(await own.OpenAsync(setUp, Origin.BusCommand, Rule.Failover, edition));
         cell.Account.Answer = static call => call == 2 ? CatgaError.Conflict("The account is locked.") : null;
         Task<Outcome> sending = await cell.BeginAsync();
@@ -224,7 +224,7 @@ public abstract class CommandContract(Banks banks, Edition edition)
         LeaveOutInbox(await banks.OpenAsync(setUp, origin, rule, edition));
 
     private async Task<Cell> OpenOwnAsync(SetUp setUp, Origin origin, Rule rule) =>
-        LeaveOutInbox(await Banks.OpenOwnAsync(setUp, origin, rule, edition));
+        LeaveOutInbox(await BankFixture.OpenOwnAsync(setUp, origin, rule, edition));
 
     // An origin that identifies its commands must keep these rules without the help of the inbox.
     private static Cell LeaveOutInbox(Cell cell)
@@ -279,12 +279,12 @@ public abstract class CommandContract(Banks banks, Edition edition)
 }
 
 [Collection<SharedBanks>]
-public sealed class ServiceCommandTests(Banks banks) : CommandContract(banks, Edition.Service);
+public sealed class ServiceCommandTests(BankFixture banks) : CommandContract(banks, Edition.Service);
 
 [Trait("Suite", "Full")]
 [SampledCells(0)]
-public sealed class IndividualCallCommandTests(Banks banks) : CommandContract(banks, Edition.IndividualCalls), IClassFixture<Banks>;
+public sealed class IndividualCallCommandTests(BankFixture banks) : CommandContract(banks, Edition.IndividualCalls), IClassFixture<BankFixture>;
 
 [Trait("Suite", "Full")]
 [SampledCells(1)]
-public sealed class Version1CommandTests(Banks banks) : CommandContract(banks, Edition.Version1), IClassFixture<Banks>;
+public sealed class Version1CommandTests(BankFixture banks) : CommandContract(banks, Edition.Version1), IClassFixture<BankFixture>;

@@ -6,7 +6,7 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>What happens when a command is canceled, or its sender has lost the right to write.</summary>
 [Collection<SharedBanks>]
-public sealed class InterruptionTests(Banks banks)
+public sealed class InterruptionTests(BankFixture banks)
 {
     [Theory]
     [Cells(Rule.Cancellation, Where = nameof(CanBeCanceled))]

@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>Tests how each origin treats a handler's response or error.</summary>
 [Collection<SharedBanks>]
-public sealed class ResultTests(Banks banks)
+public sealed class ResultTests(BankFixture banks)
 {
     [Theory]
     [Cells(Rule.ResultTypes)]

@@ -10,13 +10,13 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 [Collection<SharedBanks>]
 public sealed class TelemetryTests : IDisposable
 {
-    private readonly Banks _banks;
+    private readonly BankFixture _banks;
     private readonly ConcurrentQueue<Activity> _activities = new();
     private readonly ConcurrentQueue<(ActivityTraceId? Trace, string Instrument, string? Outcome)> _measurements = new();
     private readonly MeterListener _meters = new();
     private readonly ActivityListener _sources;
 
-    public TelemetryTests(Banks banks)
+    public TelemetryTests(BankFixture banks)
     {
         _banks = banks;
         _sources = new()

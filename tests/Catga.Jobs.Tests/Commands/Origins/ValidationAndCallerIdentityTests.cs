@@ -4,7 +4,7 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 
 /// <summary>What is checked before a handler runs, and what the handler knows about its caller.</summary>
 [Collection<SharedBanks>]
-public sealed class ValidationAndCallerIdentityTests(Banks banks)
+public sealed class ValidationAndCallerIdentityTests(BankFixture banks)
 {
     [Theory]
     [Cells(Rule.Validation)]

@@ -24,13 +24,13 @@ internal sealed class Script(Replica replica, IEffects effects)
         try
         {
             world.Require(
-                replica.Handlers.Values.Count(name => name == nameof(Limited)) <= Workshop.PerReplica,
+                replica.Handlers.Values.Count(name => name == nameof(Limited)) <= SimulatedApplication.PerReplica,
                 "A replica has more runs of a queue than its limit.");
             world.Require(
                 replica.Release.IsWorker
-                || replica.Handlers.Values.Count(name => !Listeners.Of(replica.Release).Contains(name)) <= Workshop.MaxConcurrency,
+                || replica.Handlers.Values.Count(name => !VersionedEventHandlers.Of(replica.Release).Contains(name)) <= SimulatedApplication.MaxConcurrency,
                 "A replica has more runs than its limit for all queues.");
-            if (work?.KillsProcess == true && handler is nameof(Plain) or "Invoice")
+            if (work?.KillsProcess == true && handler is nameof(PlainCommand) or "Invoice")
                 replica.End($"is killed by {work}");
 
             // Half of the handlers ignore their token, so only a fence stops them from committing.

@@ -60,7 +60,7 @@ internal sealed class MemoryDatabase(World world)
 
         foreach (JobRun run in changes.Runs)
         {
-            if (run is { State: JobRunState.Running, IsStopping: false, Queue: Workshop.Queue })
+            if (run is { State: JobRunState.Running, IsStopping: false, Queue: SimulatedApplication.Queue })
                 world.LimitedClaims.Enqueue(world.Time.Now);
             world.Note($"    {replica} stores {run.Message.AsSpan(run.Message.LastIndexOf('.') + 1)} {run.Content} in "
                 + $"{run.Queue ?? "the scheduler"}: {run.State}, {run.Stage}, {run.Starts} starts, {run.Failures} failures. {run.Error}");

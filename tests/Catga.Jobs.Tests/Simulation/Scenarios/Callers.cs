@@ -6,7 +6,7 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 namespace Catga.Jobs.Tests.Simulation.Scenarios;
 
 /// <summary>Adds, repeats, stops and retries work on random processes, and records the results.</summary>
-internal sealed class Callers(World world, Fleet fleet)
+internal sealed class Callers(World world, ProcessFleet fleet)
 {
     private readonly ConcurrentQueue<Task> _calls = new();
 
@@ -24,7 +24,7 @@ internal sealed class Callers(World world, Fleet fleet)
         {
             case -2:
                 Ask(old!, Verb.CancelTimer, "cancel the timer of", async (_, jobs) =>
-                    (await jobs.CancelTimerAsync(old!.Key, Workshop.Timer)).Error);
+                    (await jobs.CancelTimerAsync(old!.Key, SimulatedApplication.Timer)).Error);
                 break;
             case -3:
                 AddNew(Kind.Timer);
@@ -45,7 +45,7 @@ internal sealed class Callers(World world, Fleet fleet)
             case 6:
                 Assignment any = world.Assignments[1 + world.Next(world.Assignments.Count)];
                 Ask(any, Verb.Retry, "retry", async (_, jobs) => (await jobs.RetryRunAsync(any.Id)).Error);
-                Ask(work: null, Verb.Add, "run the job", async (_, jobs) => (await jobs.RunNowAsync(Workshop.Job)).Error);
+                Ask(work: null, Verb.Add, "run the job", async (_, jobs) => (await jobs.RunNowAsync(SimulatedApplication.Job)).Error);
                 break;
             default:
                 AddNew(world.Choose([.. Enum.GetValues<Kind>(), Kind.Plain, Kind.Keyed, Kind.Event]));
@@ -60,7 +60,7 @@ internal sealed class Callers(World world, Fleet fleet)
         {
             Ask(work: null, Verb.Stop, "pause the job", async (_, jobs) =>
             {
-                CatgaResult<Unit> result = await jobs.PauseAsync(Workshop.Job);
+                CatgaResult<Unit> result = await jobs.PauseAsync(SimulatedApplication.Job);
                 isPaused = result.IsSuccess;
                 return result.Error;
             });
@@ -80,7 +80,7 @@ internal sealed class Callers(World world, Fleet fleet)
             {
                 Key = world.Choose("x", "y"),
                 Duration = world.UpTo(kind == Kind.Event ? 0.7 : world.Choose(0.2, 4)),
-                Failures = world.Chance(0.15) ? world.Choose(1, kind is Kind.Limited or Kind.Keyed ? Workshop.Attempts : 1) : 0,
+                Failures = world.Chance(0.15) ? world.Choose(1, kind is Kind.Limited or Kind.Keyed ? SimulatedApplication.Attempts : 1) : 0,
                 KillsProcess = kills,
                 HoldsQueue = kind == Kind.Limited && world.Chance(0.2),
                 DueHandlers = [.. fleet.StartedHandlers.Keys.Order(StringComparer.Ordinal)],

@@ -8,7 +8,7 @@ namespace Catga.Jobs.Tests.Simulation.Scenarios;
 
 /// <summary>Checks the invariants of every history, using only the call results, the committed effects and the runs.</summary>
 /// <remarks>Effects are never undone and have logical timestamps, so one check at the end covers the whole history.</remarks>
-internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter> tally)
+internal sealed class Model(World world, ProcessFleet fleet, Tally<WorkCoverageCounter> tally)
 {
     internal required bool HasOnlyPoison { get; init; }
 
@@ -71,11 +71,11 @@ internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter>
         TimeSpan[] claims = fleet.HasNewDefaults ? [.. world.LimitedClaims] : [];
         world.Require(
             claims.Index().All(first => claims.Index().Skip(first.Index + 2)
-                .All(last => last.Item - first.Item >= Workshop.Interval * (last.Index - first.Index - 1))),
+                .All(last => last.Item - first.Item >= SimulatedApplication.Interval * (last.Index - first.Index - 1))),
             "A queue exceeds its rate limit.");
 
         CheckLimit(effects.Where(effect => effect.Handler == nameof(Tick)), 1, "Two runs of the job overlap.");
-        CheckLimit(effects.Where(effect => effect.Handler == nameof(Limited)), Workshop.Total, "A queue exceeds its total limit.");
+        CheckLimit(effects.Where(effect => effect.Handler == nameof(Limited)), SimulatedApplication.Total, "A queue exceeds its total limit.");
         foreach (IGrouping<(string, string), Effect> line in effects
             .Where(each => each.Handler == nameof(Keyed) || world.Assignments.GetValueOrDefault(each.Number)?.Kind == Kind.Event)
             .GroupBy(effect => (effect.Handler, world.Assignments[effect.Number].Key)))
@@ -146,7 +146,7 @@ internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter>
         world.Require(
             adds.All(add => add.IsAccepted is null || isOther == (add.Verb == Verb.AddOtherCommand)),
             $"Two different commands were accepted with the id of {work}.");
-        int attempts = work.Kind == Kind.Mail ? 1 : Workshop.Attempts;
+        int attempts = work.Kind == Kind.Mail ? 1 : SimulatedApplication.Attempts;
         world.Require(
             hasSucceeded || (run.State == JobRunState.Failed && (run.Failures >= attempts || run.Starts - run.Failures >= 3)),
             $"{work} is {run.State} before its last attempt: {run.Error}");
@@ -223,7 +223,7 @@ internal sealed class Model(World world, Fleet fleet, Tally<WorkCoverageCounter>
     }
 
     private bool HasHandler(string name) =>
-        Payments.Handlers.Contains(name) || Payments.StopHandlers.Contains(name) || fleet.Serving.Any(replica => Listeners.Of(replica.Release).Contains(name));
+        Payments.Handlers.Contains(name) || Payments.StopHandlers.Contains(name) || fleet.Serving.Any(replica => VersionedEventHandlers.Of(replica.Release).Contains(name));
 
     internal static async Task<string> ReadHealthAsync(Replica replica)
     {

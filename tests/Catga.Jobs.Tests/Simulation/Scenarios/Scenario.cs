@@ -9,7 +9,7 @@ internal sealed class Scenario(World world, Deployment deployment, Tally<WorkCov
     private static readonly TimeSpan Storm = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestCalm = TimeSpan.FromMinutes(30);
 
-    private readonly Fleet _fleet = new(world, deployment);
+    private readonly ProcessFleet _fleet = new(world, deployment);
     private string _awaited = "the start";
 
     /// <summary>Whether the only fault is a command that kills its process.</summary>
@@ -58,13 +58,13 @@ internal sealed class Scenario(World world, Deployment deployment, Tally<WorkCov
         await model.CheckAsync(await deployment.ReadEffectsAsync(), chains.Timers);
         _awaited = "the job to run again";
         Replica last = _fleet.Serving[0];
-        _ = (await last.Services.GetRequiredService<IJobScheduler>().ResumeAsync(Workshop.Job)).GetValueOrThrow();
+        _ = (await last.Services.GetRequiredService<IJobScheduler>().ResumeAsync(SimulatedApplication.Job)).GetValueOrThrow();
         while (!_fleet.Serving.Any(replica => replica.Handlers.Values.Contains(nameof(Tick))))
             await world.PassAsync(TimeSpan.FromMilliseconds(500));
 
         _awaited = "the sound work beside some trouble";
         if (deployment.HasExactTime && world.Seed % 20 == 2)
-            await new Trouble(world, _fleet).CheckAsync();
+            await new PersistentFailureCheck(world, _fleet).CheckAsync();
 
         async Task RepeatAsync(Action act, double seconds)
         {

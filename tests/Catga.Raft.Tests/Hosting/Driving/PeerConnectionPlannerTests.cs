@@ -14,7 +14,7 @@ public sealed class PeerConnectionPlannerTests
     [Fact]
     public void A_member_whose_removal_is_not_committed_stays_connected()
     {
-        using Hub hub = new();
+        using InMemoryHub hub = new();
         HubTransport transport = hub.NewTransport(AtA);
         PeerConnectionPlanner peers = new(transport, HelloOf(A));
 
@@ -26,7 +26,7 @@ public sealed class PeerConnectionPlannerTests
     [Fact]
     public void A_member_whose_removal_is_committed_is_disconnected()
     {
-        using Hub hub = new();
+        using InMemoryHub hub = new();
         HubTransport transport = hub.NewTransport(AtA);
         PeerConnectionPlanner peers = new(transport, HelloOf(A));
         peers.Update(latest: Of(A), committed: Of(A, B), wanted: [], TimeSpan.Zero);

@@ -4,7 +4,7 @@ using Catga.Raft.Hosting.Transport;
 namespace Catga.Raft.Tests.Hosting.Fakes;
 
 /// <summary>One node's end of the hub.</summary>
-internal sealed class HubTransport(Hub hub, Uri endpoint) : IRaftTransport
+internal sealed class HubTransport(InMemoryHub hub, Uri endpoint) : IRaftTransport
 {
     public Uri Endpoint => endpoint;
 

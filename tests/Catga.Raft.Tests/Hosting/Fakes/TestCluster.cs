@@ -16,7 +16,7 @@ internal sealed class TestCluster : IAsyncDisposable
         Nodes = [.. members.Select(name => new TestNode(this, name))];
     }
 
-    public Hub Hub { get; } = new();
+    public InMemoryHub InMemoryHub { get; } = new();
 
     public PausableClock Clock { get; } = new(BootClock.Best);
 
@@ -77,7 +77,7 @@ internal sealed class TestCluster : IAsyncDisposable
         "\n",
         [
             .. Nodes.Where(node => node.IsRunning).Select(node => $"{node.Status} lines: {string.Join(' ', node.State.Lines)}"),
-            .. Hub.Refusals.Distinct(),
+            .. InMemoryHub.Refusals.Distinct(),
             .. Log.Lines.Distinct().TakeLast(60),
         ]);
 
@@ -91,7 +91,7 @@ internal sealed class TestCluster : IAsyncDisposable
             await node.DisposeAsync();
         }
 
-        Hub.Dispose();
+        InMemoryHub.Dispose();
         Clock.Dispose();
     }
 }

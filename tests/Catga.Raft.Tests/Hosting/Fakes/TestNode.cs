@@ -46,7 +46,7 @@ internal sealed class TestNode(TestCluster cluster, string name) : IAsyncDisposa
             Microsoft.Extensions.Options.Options.Create(Options),
             State,
             () => new MemoryStorage(Disk),
-            cluster.Hub.NewTransport(Endpoint),
+            cluster.InMemoryHub.NewTransport(Endpoint),
             cluster.Clock,
             cluster.LoggerFor(name),
             Lifetime);

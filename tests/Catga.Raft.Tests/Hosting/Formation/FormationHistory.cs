@@ -16,7 +16,7 @@ internal sealed class FormationHistory
     public FormationHistory(int seed)
     {
         _random = new Random(seed);
-        _nodes = [.. Hellos.Names.Select(name => new Node(name))];
+        _nodes = [.. HelloMessages.Names.Select(name => new Node(name))];
         foreach (Node node in _nodes)
             Start(node, isWiped: true);
     }
@@ -159,7 +159,7 @@ internal sealed class FormationHistory
 
         public Dictionary<MemberId, Queue<object>> Streams { get; } = [];
 
-        public PeerHello Hello => Hellos.Of(name, Incarnation) with { Founding = Founding };
+        public PeerHello Hello => HelloMessages.Of(name, Incarnation) with { Founding = Founding };
 
         public Queue<object> StreamFrom(MemberId peer)
         {

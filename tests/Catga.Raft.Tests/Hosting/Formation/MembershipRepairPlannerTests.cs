@@ -5,9 +5,9 @@ namespace Catga.Raft.Tests.Hosting.Formation;
 
 public sealed class MembershipRepairPlannerTests
 {
-    private static readonly PeerHello A = Hellos.Of("a", 1);
-    private static readonly PeerHello B = Hellos.Of("b", 1);
-    private static readonly PeerHello C = Hellos.Of("c", 1);
+    private static readonly PeerHello A = HelloMessages.Of("a", 1);
+    private static readonly PeerHello B = HelloMessages.Of("b", 1);
+    private static readonly PeerHello C = HelloMessages.Of("c", 1);
 
     private static readonly ClusterConfiguration All =
         FoundingRecordFactory.First([A, B, C]).Start.Configuration;
@@ -19,12 +19,12 @@ public sealed class MembershipRepairPlannerTests
     public void A_new_incarnation_of_a_member_replaces_the_former_one() =>
         Assert.Equal(
             new MembershipChange.Replace(B.Self, new MemberId("b", 2), "http://b:5001"),
-            MembershipRepairPlanner.NextChange(All, A, [Hellos.Of("b", 2), C], []));
+            MembershipRepairPlanner.NextChange(All, A, [HelloMessages.Of("b", 2), C], []));
 
     [Fact]
     public void A_requested_node_is_added_once_it_is_connected()
     {
-        PeerHello d = Hellos.Of("d", 1);
+        PeerHello d = HelloMessages.Of("d", 1);
 
         Assert.Null(MembershipRepairPlanner.NextChange(All, A, [B, C], [d.Endpoint]));
         Assert.Equal(

@@ -62,7 +62,7 @@ internal sealed class RecoveryFolder : IDisposable
     {
         using NodeStorage storage = Open();
         storage.Load();
-        Ledger state = new();
+        CommandListState state = new();
         foreach (int index in Enumerable.Range(1, upTo))
             state.Apply(new LogIndex(index), Entry(index).Command);
         SnapshotPoint point = new(new LogIndex(upTo), new Term(4), Members);
@@ -75,11 +75,11 @@ internal sealed class RecoveryFolder : IDisposable
     }
 
     /// <summary>Loads the state as a node does at startup.</summary>
-    public (StoredIdentity Identity, DurableState Durable, Ledger State) Load()
+    public (StoredIdentity Identity, DurableState Durable, CommandListState State) Load()
     {
         using NodeStorage storage = Open();
         LoadedState loaded = LoadedState.From(storage, storage.Identity!, FeatureLevels.Newest);
-        Ledger state = new();
+        CommandListState state = new();
         SnapshotContent.TryRestore(loaded.Content!, state);
         loaded.Content!.Dispose();
         return (storage.Identity!, loaded.Durable, state);
@@ -88,7 +88,7 @@ internal sealed class RecoveryFolder : IDisposable
     /// <summary>Writes a backup of a state with these lines. Long lines produce several blocks.</summary>
     public void BackUp(params string[] lines)
     {
-        Ledger state = new();
+        CommandListState state = new();
         foreach (string line in lines)
             state.Lines.Add(line);
         RaftHostStatus status = new()

@@ -18,7 +18,7 @@ public sealed class RestoreTests : IDisposable
 
         RecoveredNode restored = Restore();
 
-        (StoredIdentity identity, DurableState durable, Ledger state) = _folder.Load();
+        (StoredIdentity identity, DurableState durable, CommandListState state) = _folder.Load();
         Assert.Equal(["one", "two"], state.Lines);
         Assert.Equal(_folder.NodePath, restored.Folder);
         Assert.Equal(RecoveryFolder.Founding.Id, restored.Former);
@@ -76,10 +76,10 @@ public sealed class RestoreTests : IDisposable
     {
         _folder.BackUp("one");
         RaftRecovery.Restore(
-            _folder.BackupPath, _folder.Plan with { Members = [new("http://d:1"), new("http://NODE:5001")] }, new Ledger());
+            _folder.BackupPath, _folder.Plan with { Members = [new("http://d:1"), new("http://NODE:5001")] }, new CommandListState());
         ClusterConfiguration two = _folder.Load().Durable.Snapshot.Configuration;
         TemporaryFolder.Delete(_folder.StatePath);
-        RaftRecovery.Restore(_folder.BackupPath, _folder.Plan with { Members = [] }, new Ledger());
+        RaftRecovery.Restore(_folder.BackupPath, _folder.Plan with { Members = [] }, new CommandListState());
 
         Assert.Equal(new NodeId("d:1"), Assert.Single(two.Learners).Node);
         Assert.Empty(_folder.Load().Durable.Snapshot.Configuration.Learners);
@@ -218,5 +218,5 @@ public sealed class RestoreTests : IDisposable
         Assert.Single(Directory.GetDirectories(_folder.StatePath));
     }
 
-    private RecoveredNode Restore() => RaftRecovery.Restore(_folder.BackupPath, _folder.Plan, new Ledger());
+    private RecoveredNode Restore() => RaftRecovery.Restore(_folder.BackupPath, _folder.Plan, new CommandListState());
 }

@@ -21,7 +21,7 @@ public sealed class SurvivorRecoveryTests : IDisposable
 
         RecoveredNode recovered = Recover();
 
-        (StoredIdentity identity, DurableState durable, Ledger state) = _folder.Load();
+        (StoredIdentity identity, DurableState durable, CommandListState state) = _folder.Load();
         Assert.Equal(["line 1", "line 2", "line 3", "line 4", "line 5"], state.Lines);
         Assert.Equal((new LogIndex(5), RecoveryFolder.Founding.Id), (recovered.StateIndex, recovered.Former));
         Assert.Equal(recovered.Cluster, identity.Founding!.Id);
@@ -59,8 +59,8 @@ public sealed class SurvivorRecoveryTests : IDisposable
     {
         _folder.Write(2);
 
-        RecoveredNode once = RaftRecovery.RecoverSurvivor(new RecoveryPlan { StatePath = _folder.StatePath }, new Ledger());
-        RecoveredNode again = RaftRecovery.RecoverSurvivor(new RecoveryPlan { StatePath = _folder.StatePath }, new Ledger());
+        RecoveredNode once = RaftRecovery.RecoverSurvivor(new RecoveryPlan { StatePath = _folder.StatePath }, new CommandListState());
+        RecoveredNode again = RaftRecovery.RecoverSurvivor(new RecoveryPlan { StatePath = _folder.StatePath }, new CommandListState());
 
         Assert.Equal(once.Cluster, again.Former);
         Assert.True(again.FirstIndex > once.FirstIndex && again.FirstTerm > once.FirstTerm);
@@ -101,7 +101,7 @@ public sealed class SurvivorRecoveryTests : IDisposable
         Assert.Contains(
             "no node state",
             Assert.Throws<NodeStorageException>(
-                () => RaftRecovery.RecoverSurvivor(new RecoveryPlan { StatePath = _folder.StatePath }, new Ledger())).Message,
+                () => RaftRecovery.RecoverSurvivor(new RecoveryPlan { StatePath = _folder.StatePath }, new CommandListState())).Message,
             StringComparison.Ordinal);
         Assert.Empty(_folder.Inventory());
     }
@@ -121,5 +121,5 @@ public sealed class SurvivorRecoveryTests : IDisposable
         Assert.Equal(["line 1", "line 2"], _folder.Load().State.Lines);
     }
 
-    private RecoveredNode Recover() => RaftRecovery.RecoverSurvivor(_folder.Plan, new Ledger());
+    private RecoveredNode Recover() => RaftRecovery.RecoverSurvivor(_folder.Plan, new CommandListState());
 }

@@ -17,7 +17,7 @@ public sealed class DurableVoteTests
         await leader.KillAsync();
         TestNode[] nodes = [.. cluster.Nodes.Where(node => node != leader)];
         ConcurrentQueue<(RaftMessage Message, bool IsFlushed)> sent = [];
-        cluster.Hub.Loses = (to, message) =>
+        cluster.InMemoryHub.Loses = (to, message) =>
         {
             // Two nodes run, so a message to one of them comes from the other one.
             if (message is VoteRequest or VoteReply { Granted: true }

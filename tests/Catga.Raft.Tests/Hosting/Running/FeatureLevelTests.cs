@@ -46,7 +46,7 @@ public sealed class FeatureLevelTests
         await lost.StartAsync(options => options.SupportedFeatureLevel = 1);
 
         await Poll.UntilAsync(
-            () => cluster.Hub.Refusals.Any(reason => reason.Contains("needs a newer version", StringComparison.Ordinal)),
+            () => cluster.InMemoryHub.Refusals.Any(reason => reason.Contains("needs a newer version", StringComparison.Ordinal)),
             cluster.Describe);
         Assert.NotEqual(ClusterPhase.Member, lost.Status.Phase);
     }

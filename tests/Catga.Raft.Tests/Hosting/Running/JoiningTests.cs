@@ -40,8 +40,8 @@ public sealed class JoiningTests
             await other.StartAsync(options => JoinAt(options, cluster["a"]));
             await VotesAsync(cluster, other);
             Assert.DoesNotContain(leader.Status.Members, member => member.Endpoint == removed.Endpoint);
-            cluster.Hub.Cut(removed.Endpoint);
-            cluster.Hub.Mend(removed.Endpoint);
+            cluster.InMemoryHub.Cut(removed.Endpoint);
+            cluster.InMemoryHub.Mend(removed.Endpoint);
         }
 
         await removed.KillAsync();

@@ -28,7 +28,7 @@ public sealed class LeadershipTests
         TestNode leader = await cluster.LeaderAsync();
         RaftLeadership leadership = await Poll.UntilAsync(() => leader.Host.Leadership);
 
-        cluster.Hub.Silence(leader.Endpoint);
+        cluster.InMemoryHub.Silence(leader.Endpoint);
 
         await Poll.UntilAsync(() => leader.Host.Leadership is null, cluster.Describe);
         await Poll.UntilAsync(() => leadership.Lost.IsCancellationRequested, cluster.Describe);
@@ -45,7 +45,7 @@ public sealed class LeadershipTests
             node.Host.OnLeadershipChanged(leadership => events.Enqueue($"{node.Name} {(leadership is null ? "ends" : "begins")}"));
         RaftLeadership leadership = await Poll.UntilAsync(() => former.Host.Leadership);
 
-        cluster.Hub.Silence(former.Endpoint);
+        cluster.InMemoryHub.Silence(former.Endpoint);
         await Poll.UntilAsync(
             () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
 

@@ -28,7 +28,7 @@ public sealed class ProposalOutcomeTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
-        cluster.Hub.Silence(leader.Endpoint);
+        cluster.InMemoryHub.Silence(leader.Endpoint);
 
         ProposalOutcome outcome = await leader.ProposeAsync("one");
 
@@ -44,14 +44,14 @@ public sealed class ProposalOutcomeTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode former = await cluster.LeaderAsync();
         await cluster.WriteAsync("one");
-        cluster.Hub.Silence(former.Endpoint);
+        cluster.InMemoryHub.Silence(former.Endpoint);
         await Poll.UntilAsync(() => former.Host.Leadership is null, cluster.Describe);
 
         ProposalOutcome lost = await former.ProposeAsync("lost");
         await Poll.UntilAsync(
             () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
         await cluster.WriteAsync("two");
-        cluster.Hub.EndSilence(former.Endpoint);
+        cluster.InMemoryHub.EndSilence(former.Endpoint);
 
         await cluster.HaveAsync("one", "two");
         Assert.IsNotType<ProposalOutcome.Applied>(lost);
@@ -63,14 +63,14 @@ public sealed class ProposalOutcomeTests
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode former = await cluster.LeaderAsync();
         await cluster.WriteAsync("one");
-        cluster.Hub.Silence(former.Endpoint);
+        cluster.InMemoryHub.Silence(former.Endpoint);
         ProposalOutcome outcome = await former.ProposeAsync("lost");
         Task<ProposalOutcome>? decision = Assert.IsType<ProposalOutcome.Unknown>(outcome).Decision;
         await Poll.UntilAsync(
             () => cluster.Nodes.Any(node => node != former && node.Host.Leadership is not null), cluster.Describe);
         Assert.False(decision!.IsCompleted);
 
-        cluster.Hub.EndSilence(former.Endpoint);
+        cluster.InMemoryHub.EndSilence(former.Endpoint);
 
         Assert.IsType<ProposalOutcome.Refused>(await decision.WaitAsync(Deadline.Token));
     }
@@ -110,7 +110,7 @@ public sealed class ProposalOutcomeTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode leader = await cluster.LeaderAsync();
-        cluster.Hub.Silence(leader.Endpoint);
+        cluster.InMemoryHub.Silence(leader.Endpoint);
         LogIndex last = leader.Status.Raft!.LastIndex;
         Task<ProposalOutcome> waiting = leader.ProposeAsync("one").AsTask();
         await Poll.UntilAsync(() => leader.Status.Raft!.LastIndex > last, cluster.Describe);

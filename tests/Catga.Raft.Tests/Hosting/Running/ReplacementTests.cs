@@ -131,7 +131,7 @@ public sealed class ReplacementTests
         await other.StartAsync(options => options.NodeId = "a");
 
         await Poll.UntilAsync(
-            () => cluster.Hub.Refusals.Any(reason => reason.Contains("http://a:5001", StringComparison.Ordinal)
+            () => cluster.InMemoryHub.Refusals.Any(reason => reason.Contains("http://a:5001", StringComparison.Ordinal)
                 && reason.Contains("http://x:5001", StringComparison.Ordinal)),
             cluster.Describe);
     }

@@ -45,7 +45,7 @@ public sealed class StaleDiskTests
         await node.StartAsync();
 
         await Poll.UntilAsync(
-            () => cluster.Hub.Refusals.Any(
+            () => cluster.InMemoryHub.Refusals.Any(
                 reason => reason.Contains($"delete the folder {node.Name} ", StringComparison.Ordinal)),
             cluster.Describe);
     }

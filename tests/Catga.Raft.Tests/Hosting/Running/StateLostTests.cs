@@ -59,7 +59,7 @@ public sealed class StateLostTests
         // heartbeats, and all messages after the first of them are lost.
         cluster.Clock.Pause();
         await WipeAsync(lost);
-        cluster.Hub.Loses = (to, message) =>
+        cluster.InMemoryHub.Loses = (to, message) =>
             message is AppendEntries && to.Node == newcomer && Interlocked.Increment(ref appends) > 1;
         await lost[0].StartAsync();
         await Poll.UntilAsync(
@@ -70,7 +70,7 @@ public sealed class StateLostTests
         await Poll.UntilAsync(
             () => third.Status is { Phase: ClusterPhase.StateLost, Raft.Role: not RaftRole.Leader }, cluster.Describe);
         Assert.Equal(ClusterPhase.Joining, lost[0].Status.Phase);
-        cluster.Hub.Loses = (_, _) => false;
+        cluster.InMemoryHub.Loses = (_, _) => false;
 
         Refusal? refusal = await third.Host.ReformAsync(Deadline.Token);
 
@@ -117,7 +117,7 @@ public sealed class StateLostTests
 
         string now = cluster["a"].Status.Cluster!.Value.Value;
         await Poll.UntilAsync(
-            () => cluster.Hub.Refusals.Any(reason => reason.Contains(former, StringComparison.Ordinal)
+            () => cluster.InMemoryHub.Refusals.Any(reason => reason.Contains(former, StringComparison.Ordinal)
                 && reason.Contains(now, StringComparison.Ordinal)),
             cluster.Describe);
     }

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Catga.Raft.Tests.Hosting.Storage;
 
 /// <summary>The behavior that the storage has both on disk and in memory.</summary>
-[Collection(nameof(MeasuredMemory))]
+[Collection(nameof(HeapMeasurementCollection))]
 public sealed class NodeStorageTests : IDisposable
 {
     private readonly StateFolder _folder = new();

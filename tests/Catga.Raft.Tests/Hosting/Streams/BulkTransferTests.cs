@@ -5,7 +5,7 @@ using Catga.TestKit.Waiting;
 namespace Catga.Raft.Tests.Hosting.Streams;
 
 /// <summary>Bulk data doesn't delay pings, and a slow peer doesn't cause unbounded memory use.</summary>
-[Collection(nameof(MeasuredMemory))]
+[Collection(nameof(HeapMeasurementCollection))]
 public sealed class BulkTransferTests
 {
     private const int ChunkBytes = 64 * 1024;

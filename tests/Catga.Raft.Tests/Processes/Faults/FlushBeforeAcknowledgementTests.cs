@@ -24,7 +24,7 @@ public sealed class FlushBeforeAcknowledgementTests
     {
         Platform.RequireLinux("The test reads system calls with strace.");
         Assert.SkipUnless(Command.Exists("strace"), "strace: eng/install servers.");
-        AcknowledgementProof acknowledgements = new(quorum: 2);
+        FlushOrderChecker acknowledgements = new(quorum: 2);
 
         acknowledgements.Follow(await TraceAnElectionAsync());
 
@@ -50,7 +50,7 @@ public sealed class FlushBeforeAcknowledgementTests
             isEarly ? answer : flush,
             isEarly ? flush : answer,
         ];
-        AcknowledgementProof proof = new(quorum: 1);
+        FlushOrderChecker proof = new(quorum: 1);
 
         proof.Follow(new TraceReader(new Dictionary<int, int> { [7] = 7, [8] = 7 }).Read(trace));
 

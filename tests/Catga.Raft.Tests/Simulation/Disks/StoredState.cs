@@ -110,7 +110,7 @@ internal sealed class StoredState(SnapshotPoint start)
 
         for (int i = 0; i < expected; i++)
         {
-            if (!Ledger.AreSame(loaded.Entries[i], _entries[skipped + i]))
+            if (!CommittedLog.AreSame(loaded.Entries[i], _entries[skipped + i]))
                 return false;
         }
 

@@ -15,11 +15,11 @@ public sealed class StoreLinearizabilityTests(ITestOutputHelper output)
     [
         new(new PlantedBug("reads what the node has, and calls it linearizable") { ReadsLocally = true }, FaultProfile.Storm, 20)
         {
-            NewState = () => new StoreOfCounts(),
+            NewState = () => new CounterStore(),
         },
         new(new PlantedBug("commits without looking at what was read"), FaultProfile.Storm, 20)
         {
-            NewState = () => new StoreOfCounts(looksAtNothing: true),
+            NewState = () => new CounterStore(looksAtNothing: true),
         },
     ];
 
@@ -39,9 +39,9 @@ public sealed class StoreLinearizabilityTests(ITestOutputHelper output)
         foreach (int seed in Seeds)
         {
             SimulatedCluster history = SimulatedCluster.Run(
-                seed, SimulationOptions.NodesFor(seed), profile, Duration, () => new StoreOfCounts());
-            committed += history.Observer.Committed;
-            repeats += history.Observer.Repeats;
+                seed, SimulationOptions.NodesFor(seed), profile, Duration, () => new CounterStore());
+            committed += history.InvariantChecker.Committed;
+            repeats += history.InvariantChecker.Repeats;
         }
 
         Assert.True(committed > 0);

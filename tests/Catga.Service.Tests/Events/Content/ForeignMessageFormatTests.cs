@@ -65,7 +65,7 @@ public sealed class ForeignMessageFormatTests(Databases databases)
         _ = await shop.ReceiveAsync(Shipped.Name, content);
         _ = await shop.ReceiveAsync(Shipped.Name, content);
 
-        Assert.Equal(2, shop.Journal.Count);
+        Assert.Equal(2, shop.CallLog.Count);
         Assert.Single(shop.Log.Split('\n'), line => line.Contains(expected, StringComparison.Ordinal));
     }
 

@@ -16,7 +16,7 @@ public sealed class StrictDeserializationTests(Databases databases)
             () => shop.ReceiveAsync(Shipped.Name, """{"customerName":null,"state":1}"""));
 
         Assert.Contains("$.customerName is null. $.orderId is missing.", refusal.Message);
-        Assert.Empty(shop.Journal);
+        Assert.Empty(shop.CallLog);
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class StrictDeserializationTests(Databases databases)
 
         _ = await shop.ReceiveAsync(Shipped.Name, """{"sent_at":"2026-03-01T13:30:00+01:00[Europe/Paris]"}""");
 
-        Assert.Equal(["First", "2026-03-01T12:30:00.0000000Z"], shop.Journal);
+        Assert.Equal(["First", "2026-03-01T12:30:00.0000000Z"], shop.CallLog);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class StrictDeserializationTests(Databases databases)
         Settings = settings,
         Script = call =>
         {
-            call.Get<App>().Journal.Enqueue($"{((Shipped)call.Message).SentAt:O}");
+            call.Get<App>().CallLog.Enqueue($"{((Shipped)call.Message).SentAt:O}");
             return Task.CompletedTask;
         },
     }.StartAsync(services =>

@@ -25,7 +25,7 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
     {
         var trace = ActivityTraceId.CreateRandom();
         Guid? conversation = null;
-        await using Carrier carrier = await Carrier.StartAsync(broker.Address, queue => queue.Handler<LabelOrdered>(context =>
+        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(broker.Address, queue => queue.Handler<LabelOrdered>(context =>
         {
             conversation = context.ConversationId;
             _stops.Enqueue($"carrier {context.Headers.Get<string>("x-tenant-id")}");
@@ -89,7 +89,7 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
         {
             Name = name,
             Address = address,
-            Journal = _stops,
+            CallLog = _stops,
             Settings =
             [
                 $"Cluster:LocalNodeEndpoint={address}", "Cluster:Forwarding:Timeout=00:01:30",
@@ -120,14 +120,14 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
     {
         public ValueTask<CatgaResult<Unit>> HandleAsync(TakeOrder request, CancellationToken cancellationToken)
         {
-            app.Journal.Enqueue($"leader {Describe(commands.Headers["x-tenant-id"], commands.Headers)}");
+            app.CallLog.Enqueue($"leader {Describe(commands.Headers["x-tenant-id"], commands.Headers)}");
             outbox.Enqueue(new OrderTaken(request.OrderId));
             return new(Unit.Value);
         }
 
         public ValueTask HandleAsync(LabelPrinted notification, CancellationToken cancellationToken)
         {
-            app.Journal.Enqueue($"back {Describe(commands.Headers["x-tenant-id"], commands.Headers)}");
+            app.CallLog.Enqueue($"back {Describe(commands.Headers["x-tenant-id"], commands.Headers)}");
             return default;
         }
     }

@@ -27,7 +27,7 @@ public sealed class DeploymentCrashTests(TestBroker broker, Databases databases)
     [InlineData(true)]
     public async Task Each_event_takes_effect_once_per_deployed_handler_during_updates_and_rollbacks(bool hasBroker)
     {
-        await using Sales sales = new(databases, hasBroker ? [$"ConnectionStrings:RabbitMq={broker.Address}"] : []);
+        await using RolloutProcesses sales = new(databases, hasBroker ? [$"ConnectionStrings:RabbitMq={broker.Address}"] : []);
         Replica web = sales.Add();
         Replica worker = sales.Add("IsWorker=true");
         await web.StartAsync(OldWeb);
@@ -74,7 +74,7 @@ public sealed class DeploymentCrashTests(TestBroker broker, Databases databases)
     }
 
     // Kill the process only after events are flowing again, so that the kill interrupts deliveries.
-    private static async Task UnderLoadAsync(Sales sales, Func<Task> restart)
+    private static async Task UnderLoadAsync(RolloutProcesses sales, Func<Task> restart)
     {
         int first = sales.Count;
         await SellAsync(sales, 75);
@@ -82,14 +82,14 @@ public sealed class DeploymentCrashTests(TestBroker broker, Databases databases)
         await Task.WhenAll(SellAsync(sales, 75), restart());
     }
 
-    private static async Task SellAsync(Sales sales, int count)
+    private static async Task SellAsync(RolloutProcesses sales, int count)
     {
         for (int sold = 0; sold < count; sold += EventsPerCommand)
             await Task.WhenAll(sales.SellAsync(EventsPerCommand), Poll.LastAsync(TimeSpan.FromMilliseconds(100)));
     }
 
     /// <summary>Waits until each event that a missing handler has not handled is listed as a waiting run.</summary>
-    private static Task<JobRun[]> UntilListedAsync(Sales sales, string handler, string step, int first) =>
+    private static Task<JobRun[]> UntilListedAsync(RolloutProcesses sales, string handler, string step, int first) =>
         Poll.UntilAsync($"the events for {handler} are listed", async () =>
         {
             await Poll.LastAsync(TimeSpan.FromSeconds(1));

@@ -19,11 +19,11 @@ public sealed class IndividualCallHandlerTests(Databases databases)
         });
 
         await shop.EnqueueAsync(new Placed(7));
-        await shop.WaitForJournalAsync(4);
+        await shop.WaitForCallLogAsync(4);
         await shop.WaitForEmptyOutboxAsync();
 
         Assert.Equal(["First", "Second"], await shop.ReadNotesAsync());
-        Assert.Equal(["First", "Second", "First", "First"], shop.Journal);
+        Assert.Equal(["First", "Second", "First", "First"], shop.CallLog);
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class IndividualCallHandlerTests(Databases databases)
         });
 
         await shop.EnqueueAsync(new Placed(7));
-        await shop.WaitForJournalAsync(4);
+        await shop.WaitForCallLogAsync(4);
         await shop.WaitForEmptyOutboxAsync();
 
         Assert.Equal(["First"], await shop.ReadNotesAsync());
@@ -59,9 +59,9 @@ public sealed class IndividualCallHandlerTests(Databases databases)
             orderOfSecond: 10);
 
         await shop.EnqueueAsync(new Placed(7));
-        await shop.WaitForJournalAsync(4);
+        await shop.WaitForCallLogAsync(4);
 
-        Assert.Equal(["First", "Second", "First", "Second"], shop.Journal);
+        Assert.Equal(["First", "Second", "First", "Second"], shop.CallLog);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class IndividualCallHandlerTests(Databases databases)
 
         _ = (await shop.ReceiveAsync("shop.payment", """{"$type":"card","orderId":7}""")).GetValueOrThrow();
 
-        Assert.Equal(["First", "Second"], shop.Journal);
+        Assert.Equal(["First", "Second"], shop.CallLog);
     }
 
     private Task<App> StartTwoAsync(Func<Call, Task> script, int orderOfSecond = 0) =>
@@ -136,8 +136,8 @@ public sealed class IndividualCallHandlerTests(Databases databases)
     {
         public ValueTask<CatgaResult<Unit>> HandleAsync(Pay request, CancellationToken cancellationToken)
         {
-            app.Journal.Enqueue("pay");
-            return new(app.Journal.Count == 1 ? CatgaError.NotFound("invoice") : Unit.Value);
+            app.CallLog.Enqueue("pay");
+            return new(app.CallLog.Count == 1 ? CatgaError.NotFound("invoice") : Unit.Value);
         }
     }
 }

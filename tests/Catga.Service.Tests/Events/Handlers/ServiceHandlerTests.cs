@@ -22,7 +22,7 @@ public sealed class ServiceHandlerTests(Databases databases)
             await broken.EnqueueAsync(new Placed(7));
             dead = await Poll.UntilAsync("a dead letter", async () =>
                 (await broken.Get<IOutboxDeadLetters>().GetDeadAsync(1, App.TestToken)).SingleOrDefault());
-            Assert.Equal(["First", "Mail", "Second"], broken.Journal.Order(StringComparer.Ordinal));
+            Assert.Equal(["First", "Mail", "Second"], broken.CallLog.Order(StringComparer.Ordinal));
         }
 
         await using App repaired = await StartAsync(isBroken: false);
@@ -30,7 +30,7 @@ public sealed class ServiceHandlerTests(Databases databases)
         await repaired.WaitForEmptyOutboxAsync();
 
         Assert.Equal("Second: CatgaException: catga.permanent: Nobody sells this.", dead.LastError);
-        Assert.Equal(["Second"], repaired.Journal);
+        Assert.Equal(["Second"], repaired.CallLog);
         Assert.Equal(["First", "Second"], await repaired.ReadNotesAsync());
 
         Task<App> StartAsync(bool isBroken) => new App
@@ -58,7 +58,7 @@ public sealed class ServiceHandlerTests(Databases databases)
 
         await shop.EnqueueAsync(new Placed(7));
 
-        await shop.UntilAsync("the second handler", () => Task.FromResult(shop.Journal.Contains("Second")));
+        await shop.UntilAsync("the second handler", () => Task.FromResult(shop.CallLog.Contains("Second")));
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class ServiceHandlerTests(Databases databases)
         _ = (await shop.ReceiveAsync(Placed.Name, """{"orderId":7}""", id)).GetValueOrThrow();
         _ = (await shop.ReceiveAsync(Placed.Name, """{"orderId":7}""", id)).GetValueOrThrow();
 
-        Assert.Equal(["First", "Second"], shop.Journal);
+        Assert.Equal(["First", "Second"], shop.CallLog);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class ServiceHandlerTests(Databases databases)
         await shop.Get<IMessageBus>().PublishAsync(message, App.TestToken);
         await shop.Get<IMessageBus>().PublishAsync(message, App.TestToken);
 
-        Assert.Equal(["First", "Second", "First", "Second"], shop.Journal);
+        Assert.Equal(["First", "Second", "First", "Second"], shop.CallLog);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class ServiceHandlerTests(Databases databases)
         }.StartAsync(services => services.AddNotificationHandler<Counted, First<Counted>>().UseShop(databases.Create()));
 
         await shop.EnqueueAsync(new Counted());
-        await shop.WaitForJournalAsync(2);
+        await shop.WaitForCallLogAsync(2);
         await shop.WaitForEmptyOutboxAsync();
 
         Assert.Equal(

@@ -14,19 +14,19 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task A_message_with_an_entity_name_uses_that_exchange()
     {
-        await using Carrier carrier = await Carrier.StartAsync(broker.Address, _ => { });
+        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(broker.Address, _ => { });
         await using App shop = await new App().StartAsync(services =>
             AddBroker(services).AddNotificationHandler<ParcelWeighed, First<ParcelWeighed>>());
 
         await carrier.Bus.Publish(new ParcelWeighed(7), App.TestToken);
 
-        await shop.WaitForJournalAsync(1);
+        await shop.WaitForCallLogAsync(1);
     }
 
     [Fact]
     public async Task Consumers_of_all_faults_and_of_interface_faults_receive_the_original_exception()
     {
-        await using Carrier carrier = await Carrier.StartAsync(broker.Address, queue =>
+        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(broker.Address, queue =>
         {
             queue.Handler<Fault>(context => NoteAsync($"any {context.Message.Exceptions[0].ExceptionType}"));
             queue.Handler<Fault<IParcelEvent>>(context =>
@@ -44,7 +44,7 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task A_direct_exchange_delivers_by_its_keys_in_both_directions()
     {
-        await using Carrier carrier = await Carrier.StartAsync(
+        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(
             broker.Address,
             queue =>
             {
@@ -80,7 +80,7 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task The_built_in_fault_types_receive_MassTransit_faults()
     {
-        await using Carrier carrier = await Carrier.StartAsync(
+        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(
             broker.Address, queue => queue.Handler<ParcelFound>(_ => throw new TimeoutException("Nobody answers.")));
         await using App shop = await new App
         {

@@ -36,7 +36,7 @@ public sealed class BrokerLimitTests(OwnBroker broker) : IClassFixture<OwnBroker
                 .AddMessage<Billed>().AddNotificationHandler<Placed, First<Placed>>(),
                 waitsForBroker: false);
 
-            await shop.WaitForJournalAsync(Messages);
+            await shop.WaitForCallLogAsync(Messages);
         }
         finally
         {

@@ -21,7 +21,7 @@ public sealed class ExternalSenderTests(TestBroker broker)
             {
                 call.FailIf(call is { Handler: "First", Count: 1 });
                 if (call.Handler == "First")
-                    call.Get<App>().Journal.Enqueue(call.Get<ReceivedMessage>().Envelope!.Headers.GetValueOrDefault("x-tenant-id", "none"));
+                    call.Get<App>().CallLog.Enqueue(call.Get<ReceivedMessage>().Envelope!.Headers.GetValueOrDefault("x-tenant-id", "none"));
 
                 return Task.CompletedTask;
             },
@@ -30,9 +30,9 @@ public sealed class ExternalSenderTests(TestBroker broker)
 
         await broker.Address.SendAsync(
             shop.Name, Placed.Name, Order, message => message.Headers = new Dictionary<string, object?> { ["x-tenant-id"] = "acme" });
-        await shop.WaitForJournalAsync(4);
+        await shop.WaitForCallLogAsync(4);
 
-        Assert.Equal(["First", "Second", "First", "acme"], shop.Journal);
+        Assert.Equal(["First", "Second", "First", "acme"], shop.CallLog);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class ExternalSenderTests(TestBroker broker)
 
         await using App updated = await StartAsync(isNew: true);
 
-        await updated.WaitForJournalAsync(1);
+        await updated.WaitForCallLogAsync(1);
 
         Task<App> StartAsync(bool isNew) => new App { Name = name }.StartAsync(services =>
         {
@@ -90,7 +90,7 @@ public sealed class ExternalSenderTests(TestBroker broker)
 
         await broker.Address.SendAsync(exchange: "", shop.Name, Order);
 
-        await shop.WaitForJournalAsync(1);
+        await shop.WaitForCallLogAsync(1);
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class ExternalSenderTests(TestBroker broker)
 
         await broker.Address.SendAsync(exchange: "", $"{shop.Name}-later", Order);
 
-        await shop.WaitForJournalAsync(1);
+        await shop.WaitForCallLogAsync(1);
     }
 
     private IServiceCollection AddFirst(IServiceCollection services, Action<RabbitMqOptions>? configure = null) =>

@@ -25,10 +25,10 @@ public sealed class QueueOperationsTests(TestBroker broker)
 
         await using App after = await StartAsync<InOwnQueue>(new() { Name = name });
         _ = await after.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: App.TestToken);
-        await after.WaitForJournalAsync(2);
+        await after.WaitForCallLogAsync(2);
 
         // Both handlers share the script, so they have failed as one delivery.
-        Assert.Equal(["First", nameof(InOwnQueue)], after.Journal);
+        Assert.Equal(["First", nameof(InOwnQueue)], after.CallLog);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
             shop.Name, Placed.Name, Order, message => message.Headers = new Dictionary<string, object?> { ["pad"] = new string('x', 130_900) });
         await WaitForFailuresAsync(shop, 3);
 
-        Assert.Equal(3, shop.Journal.Count(entry => entry == nameof(InServiceQueue)));
+        Assert.Equal(3, shop.CallLog.Count(entry => entry == nameof(InServiceQueue)));
         Assert.Equal(3, (await failures.GetFailedAsync(10, App.TestToken)).Count);
         Assert.Equal(3, await failures.SendAgainAsync(cancellationToken: App.TestToken));
     }
@@ -64,7 +64,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
 
         await shop.UntilAsync("a queue for the message", async () =>
             await Record.ExceptionAsync(() => broker.Address.SendAsync(shop.Name, Placed.Name, Order)) is null);
-        await shop.WaitForJournalAsync(1);
+        await shop.WaitForCallLogAsync(1);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
         }.StartAsync(services => services.AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>());
         await shop.PublishAsync(new Placed(1), key: "one");
         await shop.PublishAsync(new Placed(2), key: "one");
-        await shop.WaitForJournalAsync(1);
+        await shop.WaitForCallLogAsync(1);
 
         Task stopping = shop.Services.GetServices<IHostedService>()
             .Single(service => service.GetType().Assembly == typeof(RabbitMqOptions).Assembly).StopAsync(App.TestToken);
@@ -85,7 +85,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
         await stopping;
         await shop.UntilAsync("the second message returns", async () => await broker.Address.CountAsync(shop.Name) > 0);
 
-        Assert.Equal((1, 1u), (shop.Journal.Count, await broker.Address.CountAsync(shop.Name)));
+        Assert.Equal((1, 1u), (shop.CallLog.Count, await broker.Address.CountAsync(shop.Name)));
     }
 
     [Fact]

@@ -31,14 +31,14 @@ public sealed class QueueOptionsTests(TestBroker broker)
 
         await shop.PublishAsync(new Placed(7));
         await shop.UntilAsync("two failures", async () => await failures.CountAsync(App.TestToken) == 2);
-        Assert.Equal(["First", "Letter", "Mail", "Mail"], shop.Journal.Order(StringComparer.Ordinal));
+        Assert.Equal(["First", "Letter", "Mail", "Mail"], shop.CallLog.Order(StringComparer.Ordinal));
         IReadOnlyList<FailedDelivery> failed = await failures.GetFailedAsync(10, App.TestToken);
         Volatile.Write(ref isBroken, false);
         _ = (await failures.DiscardAsync(failed.Single(each => each.Queue == "mails").FailureId, App.TestToken)).GetValueOrThrow();
         _ = (await failures.SendAgainAsync(failed[0].Id, App.TestToken)).GetValueOrThrow();
-        await shop.WaitForJournalAsync(5);
+        await shop.WaitForCallLogAsync(5);
 
-        Assert.Equal("Letter", shop.Journal.Last());
+        Assert.Equal("Letter", shop.CallLog.Last());
         Assert.Equal(0, await failures.CountAsync(App.TestToken));
     }
 
@@ -69,9 +69,9 @@ public sealed class QueueOptionsTests(TestBroker broker)
 
         await Task.WhenAll(Enumerable.Range(0, 30).Select(order => shop.PublishAsync(new Placed(order), $"{order % 5}")));
         await shop.UntilAsync("the quick messages", () =>
-            Task.FromResult(shop.Journal.Count(entry => entry == "First") == 30 && shop.Journal.Count >= 33));
+            Task.FromResult(shop.CallLog.Count(entry => entry == "First") == 30 && shop.CallLog.Count >= 33));
 
-        Assert.Equal(3, shop.Journal.Count(entry => entry == "Slow"));
+        Assert.Equal(3, shop.CallLog.Count(entry => entry == "Slow"));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class QueueOptionsTests(TestBroker broker)
         await shop.PublishAsync(new Placed(7));
         await shop.UntilAsync("the failure", async () => await shop.Get<IFailedDeliveries>().CountAsync(App.TestToken) == 1);
 
-        Assert.Equal(["First"], shop.Journal);
+        Assert.Equal(["First"], shop.CallLog);
     }
 
     [Theory]
@@ -146,7 +146,7 @@ public sealed class QueueOptionsTests(TestBroker broker)
         await shop.PublishAsync(new Placed(7));
         await broker.Address.SendAsync(exchange, "order.7.imported", """{"orderId":7}""");
 
-        await shop.WaitForJournalAsync(2);
+        await shop.WaitForCallLogAsync(2);
         await Assert.ThrowsAsync<InvalidOperationException>(() => shop.PublishAsync(new Placed(8)));
     }
 
@@ -162,7 +162,7 @@ public sealed class QueueOptionsTests(TestBroker broker)
 
         await shop.PublishAsync(new Placed(7));
 
-        await shop.WaitForJournalAsync(1);
+        await shop.WaitForCallLogAsync(1);
     }
 
     [Fact]

@@ -28,7 +28,7 @@ internal sealed class App : IAsyncDisposable
 
     internal Action<WebApplication>? Map { get; init; }
 
-    internal ConcurrentQueue<string> Journal { get; init; } = [];
+    internal ConcurrentQueue<string> CallLog { get; init; } = [];
 
     internal IServiceProvider Services => _host!.Services;
 
@@ -80,15 +80,15 @@ internal sealed class App : IAsyncDisposable
     internal Task<string[]> ReadNotesAsync() => InScopeAsync(services => services.GetRequiredService<ShopContext>()
         .Set<Note>().Select(note => note.Text).OrderBy(text => text).ToArrayAsync(TestToken));
 
-    internal Task WaitForJournalAsync(int entries) =>
-        UntilAsync($"{entries} entries in the journal", () => Task.FromResult(Journal.Count >= entries));
+    internal Task WaitForCallLogAsync(int entries) =>
+        UntilAsync($"{entries} entries in the journal", () => Task.FromResult(CallLog.Count >= entries));
 
     internal Task WaitForEmptyOutboxAsync() => UntilAsync("an empty outbox", async () =>
         (await Get<IOutboxOperations>().GetStatusAsync(TestToken)) is { Pending: 0 });
 
     /// <summary>Waits for a condition. On a timeout, the exception contains the journal and the log.</summary>
     internal Task UntilAsync(string what, Func<Task<bool>> condition) =>
-        Poll.UntilAsync(what, condition, describe: () => string.Join('\n', [.. Journal.Take(20), .. _log.Lines.TakeLast(10)]));
+        Poll.UntilAsync(what, condition, describe: () => string.Join('\n', [.. CallLog.Take(20), .. _log.Lines.TakeLast(10)]));
 
     public async ValueTask DisposeAsync()
     {

@@ -22,7 +22,7 @@ internal sealed record Billed(int OrderId) : INotification
 internal sealed record Call(string Handler, object Message, IServiceProvider Scope, CancellationToken Cancelled)
 {
     /// <summary>The number of calls to this handler, including this one.</summary>
-    internal int Count => Get<App>().Journal.Count(entry => entry == Handler);
+    internal int Count => Get<App>().CallLog.Count(entry => entry == Handler);
 
     internal T Get<T>()
         where T : notnull => Scope.GetRequiredService<T>();
@@ -47,7 +47,7 @@ internal abstract class Scripted<TEvent>(IServiceProvider scope) : INotification
     {
         string name = GetType().Name.Split('`')[0];
         App app = scope.GetRequiredService<App>();
-        app.Journal.Enqueue(name);
+        app.CallLog.Enqueue(name);
         await app.Script(new(name, notification, scope, cancellationToken));
     }
 }

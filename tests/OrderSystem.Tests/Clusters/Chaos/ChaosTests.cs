@@ -84,7 +84,7 @@ public sealed class ChaosTests
 
     private static string Describe(OrderingClients ordering)
     {
-        ILookup<Verdict, TriedOrder> byVerdict = ordering.Orders.ToLookup(order => order.Verdict);
+        ILookup<Verdict, AttemptedOrder> byVerdict = ordering.Orders.ToLookup(order => order.Verdict);
         return $"{ordering.Orders.Count} orders posted: {byVerdict[Verdict.Done].Count()} acknowledged, "
             + $"{byVerdict[Verdict.NotExecuted].Count()} refused, {byVerdict[Verdict.Unknown].Count()} unknown";
     }

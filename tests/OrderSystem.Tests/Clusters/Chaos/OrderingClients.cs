@@ -11,13 +11,13 @@ internal sealed class OrderingClients
     private const int OneOfSoManyIsPaid = 3;
     private const int MostTries = 100;
 
-    private readonly ConcurrentBag<TriedOrder> _orders = [];
+    private readonly ConcurrentBag<AttemptedOrder> _orders = [];
 
-    public IReadOnlyCollection<TriedOrder> Orders => _orders;
+    public IReadOnlyCollection<AttemptedOrder> Orders => _orders;
 
     public async Task OrderAsync(Caller caller, string customer, Random random)
     {
-        TriedOrder order = await PlaceAsync(caller, customer, random, random.Next(OneOfSoManyAsksOnce) == 0 ? 1 : MostTries);
+        AttemptedOrder order = await PlaceAsync(caller, customer, random, random.Next(OneOfSoManyAsksOnce) == 0 ? 1 : MostTries);
         if (order.Id is null || random.Next(OneOfSoManyIsPaid) != 0)
             return;
 
@@ -26,12 +26,12 @@ internal sealed class OrderingClients
         order.Payment = payment.Verdict;
     }
 
-    public async Task<TriedOrder> PlaceAsync(Caller caller, string customer, Random random, int mostTries = MostTries)
+    public async Task<AttemptedOrder> PlaceAsync(Caller caller, string customer, Random random, int mostTries = MostTries)
     {
         // Whole cents, so that the revenue comes out the same in any order.
         string key = new Guid(
             random.Next(), 0, 0, BitConverter.GetBytes(random.NextInt64())).ToString();
-        TriedOrder order = new(customer, key, random.Next(1, 10_000) / 100m);
+        AttemptedOrder order = new(customer, key, random.Next(1, 10_000) / 100m);
         _orders.Add(order);
         string body = string.Create(
             CultureInfo.InvariantCulture,

@@ -14,14 +14,14 @@ internal static class ShopAudit
     /// </summary>
     /// <returns>All orders of the shop.</returns>
     public static async Task<IReadOnlyList<OrderReply>> CheckOrdersAsync(
-        OrderNode node, IReadOnlyCollection<TriedOrder> tried)
+        OrderNode node, IReadOnlyCollection<AttemptedOrder> tried)
     {
         List<OrderReply> all = [];
-        foreach (IGrouping<string, TriedOrder> ofCustomer in tried.GroupBy(order => order.Customer))
+        foreach (IGrouping<string, AttemptedOrder> ofCustomer in tried.GroupBy(order => order.Customer))
             all.AddRange(await ReadAsync<OrderReply[]>(node, $"/orders?customer={ofCustomer.Key}"));
 
         ILookup<string, OrderReply> byKey = all.ToLookup(order => order.Items.Single().Sku);
-        foreach (TriedOrder order in tried)
+        foreach (AttemptedOrder order in tried)
             Check(order, [.. byKey[order.Key]]);
         Assert.Empty(byKey.Select(group => group.Key).Except(tried.Select(order => order.Key)));
         return all;
@@ -50,7 +50,7 @@ internal static class ShopAudit
         Assert.Equal(countsPublished ? orders.Count + statistics.ByStatus["paid"] : (long?)null, outbox.Published);
     }
 
-    private static void Check(TriedOrder tried, OrderReply[] found)
+    private static void Check(AttemptedOrder tried, OrderReply[] found)
     {
         switch (tried.Verdict)
         {

@@ -92,7 +92,7 @@ public sealed class ClusterResizeTests
         OrderCluster cluster, Func<OrderNode[], Task> addAsync, Func<OrderNode[], Task> removeAsync)
     {
         OrderNode[] first = [.. cluster.Nodes];
-        return Shoppers.OrderDuringAsync(cluster, first, async () =>
+        return ContinuousOrderClients.OrderDuringAsync(cluster, first, async () =>
         {
             for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 5); round++)
             {

@@ -24,7 +24,7 @@ public sealed class FailedMemberTests
         OrderNode[] survivors = cluster.Beside(await cluster.LeaderAsync())[..2];
         OrderNode[] victims = [.. cluster.Nodes.Except(survivors)];
 
-        await Shoppers.OrderDuringAsync(cluster, survivors, async () =>
+        await ContinuousOrderClients.OrderDuringAsync(cluster, survivors, async () =>
         {
             // A node loses its vote before the next one dies. The last one keeps it, because three voters must remain.
             Task slow = BeSlowAsync(survivors[0]);

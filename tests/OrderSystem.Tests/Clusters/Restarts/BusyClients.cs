@@ -17,13 +17,13 @@ internal sealed class BusyClients(IReadOnlyList<OrderNode> nodes)
     private const int FirstOrders = 500;
     private const int Reported = 10;
 
-    private readonly ConcurrentQueue<TriedOrder> _orders = [];
+    private readonly ConcurrentQueue<AttemptedOrder> _orders = [];
     private readonly ConcurrentQueue<string> _refusals = [];
     private readonly Lock _lock = new();
     private readonly PriorityQueue<string, TimeSpan> _slowest = new();
     private int _broken;
 
-    public IReadOnlyCollection<TriedOrder> Orders => _orders;
+    public IReadOnlyCollection<AttemptedOrder> Orders => _orders;
 
     /// <summary>The responses other than 201.</summary>
     public IReadOnlyCollection<string> Refusals => _refusals;
@@ -50,7 +50,7 @@ internal sealed class BusyClients(IReadOnlyList<OrderNode> nodes)
         {
             for (int number = 0; !whileRunning.IsCompleted || _orders.Count < atLeast; number++)
             {
-                TriedOrder order = new($"c{client}-{number / OrdersPerCustomer}", $"{client}-{number}", 1 + (number % 100));
+                AttemptedOrder order = new($"c{client}-{number / OrdersPerCustomer}", $"{client}-{number}", 1 + (number % 100));
                 _orders.Enqueue(order);
                 await PlaceAsync(order);
             }
@@ -66,7 +66,7 @@ internal sealed class BusyClients(IReadOnlyList<OrderNode> nodes)
             TestContext.Current.TestOutputHelper!.WriteLine(refusal);
     }
 
-    private async Task PlaceAsync(TriedOrder order)
+    private async Task PlaceAsync(AttemptedOrder order)
     {
         string body = string.Create(
             CultureInfo.InvariantCulture,

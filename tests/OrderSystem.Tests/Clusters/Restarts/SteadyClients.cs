@@ -14,11 +14,11 @@ internal sealed class SteadyClients(IReadOnlyList<BalancedNode> nodes)
     private const int OneOfSoManyIsPaid = 3;
     private static readonly Dictionary<string, string> UntilStop = new() { [ArrivalEndpoint.UntilStop] = "true" };
 
-    private readonly ConcurrentBag<TriedOrder> _orders = [];
+    private readonly ConcurrentBag<AttemptedOrder> _orders = [];
     private readonly ConcurrentQueue<string> _refusals = [];
     private int _requests;
 
-    public IReadOnlyCollection<TriedOrder> Orders => _orders;
+    public IReadOnlyCollection<AttemptedOrder> Orders => _orders;
 
     /// <summary>The failed requests, each with the reason that the client received.</summary>
     public IReadOnlyCollection<string> Refusals => _refusals;
@@ -28,7 +28,7 @@ internal sealed class SteadyClients(IReadOnlyList<BalancedNode> nodes)
     /// <summary>Places an order at one node, reads it at another one, and pays some at a third one.</summary>
     public async Task OrderAsync(string customer, int number)
     {
-        TriedOrder order = new(customer, $"{customer}-{number}", 1 + (number % 100));
+        AttemptedOrder order = new(customer, $"{customer}-{number}", 1 + (number % 100));
         await PlaceAsync(Choose(), order);
         if (order.Id is null)
             return;
@@ -45,7 +45,7 @@ internal sealed class SteadyClients(IReadOnlyList<BalancedNode> nodes)
     public Task[] SendLast(OrderNode node, string customer, int count) =>
     [
         .. Enumerable.Range(0, count).Select(number =>
-            PlaceAsync(node, new TriedOrder(customer, $"{customer}-{number}", 1), UntilStop)),
+            PlaceAsync(node, new AttemptedOrder(customer, $"{customer}-{number}", 1), UntilStop)),
         .. Enumerable.Range(0, count).Select(_ =>
             AskAsync(node, asked => asked.ReplyAsync($"/orders?customer={customer}", UntilStop))),
     ];
@@ -60,7 +60,7 @@ internal sealed class SteadyClients(IReadOnlyList<BalancedNode> nodes)
     }
 
     private async Task PlaceAsync(
-        OrderNode chosen, TriedOrder order, IReadOnlyDictionary<string, string>? headers = null)
+        OrderNode chosen, AttemptedOrder order, IReadOnlyDictionary<string, string>? headers = null)
     {
         _orders.Add(order);
         string body = string.Create(

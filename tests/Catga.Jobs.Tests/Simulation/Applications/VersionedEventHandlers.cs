@@ -1,0 +1,49 @@
+using Catga.Jobs.Tests.Simulation.Worlds;
+
+namespace Catga.Jobs.Tests.Simulation.Applications;
+
+/// <summary>The handlers of the event in each release.</summary>
+internal static class VersionedEventHandlers
+{
+    /// <summary>The update adds Index, renames Invoice, and removes Legacy. Only the worker has Archive and Report.</summary>
+    internal static string[] Of(Release release) =>
+        ["Invoice", release.IsUpdated ? "Index" : "Legacy", .. release.IsWorker ? ["Archive", "Report"] : (string[])[]];
+
+    internal static IServiceCollection AddListeners(this IServiceCollection services, Release release)
+    {
+        if (release.IsWorker)
+            services.AddNotificationHandler<Noted, Archive>().AddNotificationHandler<Noted, Report>();
+        return release.IsUpdated
+            ? services.AddNotificationHandler<Noted, Index>().AddNotificationHandler<Noted, Bill>()
+            : services.AddNotificationHandler<Noted, Legacy>().AddNotificationHandler<Noted, Invoice>();
+    }
+
+    [HandlerName("Invoice")]
+    private sealed class Invoice(Script script) : Listener(script, "Invoice");
+
+    [HandlerName("Bill", FormerNames = ["Invoice"])]
+    [Background(FirstPauseSeconds = 1)]
+    private sealed class Bill(Script script) : Listener(script, "Invoice");
+
+    [HandlerName("Legacy")]
+    private sealed class Legacy(Script script) : Listener(script, "Legacy");
+
+    [HandlerName("Index")]
+    private sealed class Index(Script script) : Listener(script, "Index");
+
+    [HandlerName("Archive")]
+    private sealed class Archive(Script script) : Listener(script, "Archive");
+
+    [HandlerName("Report")]
+    [Background(Queue = "reports", FirstPauseSeconds = 1)]
+    private sealed class Report(Script script) : Listener(script, "Report");
+
+    private abstract class Listener(Script script, string name) : INotificationHandler<Noted>
+    {
+        public async ValueTask HandleAsync(Noted notification, CancellationToken cancellationToken) =>
+            _ = await script.RunAsync(name, notification.Number, cancellationToken);
+    }
+}
+
+[MessageName("noted")]
+internal sealed record Noted(int Number) : INotification;
