@@ -33,7 +33,9 @@ internal sealed class LoadedCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether the follower that does not measure has claimed the key of <see cref="ForOwner"/>.</summary>
+    /// <summary>
+    /// Whether the follower that does not measure has claimed the key of <see cref="NoOpOwnerCommand"/>.
+    /// </summary>
     public bool HasOwner { get; private set; }
 
     /// <summary>The requests that the measuring node has sent to the leader during all loads for the owner.</summary>

@@ -21,10 +21,10 @@ internal static class JobTable
             Measurement[] rounds = [.. library];
             writer.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"| {Peers.NameOf(library.Key)} | {Median(rounds, each => each.First):N0} ms "
+                $"| {LibraryLabels.NameOf(library.Key)} | {Median(rounds, each => each.First):N0} ms "
                 + $"| {Describe(Median(rounds, each => each.Last ?? double.PositiveInfinity), settings)} "
                 + $"| {Median(rounds, each => each.IdleProcess):0.0} ms/s "
-                + $"| {Median(rounds, each => each.IdleServer):0.0} ms/s | {Peers.LackOf(library.Key)} |"));
+                + $"| {Median(rounds, each => each.IdleServer):0.0} ms/s | {LibraryLabels.LackOf(library.Key)} |"));
         }
 
         writer.WriteLine();

@@ -19,7 +19,7 @@ internal sealed class LibraryRun(string name, string connection, LoadSettings se
     /// <summary>Writes a line of JSON. After that, the process can be ended at any time.</summary>
     public async Task RunAsync()
     {
-        Runs runs = new();
+        RunRecorder runs = new();
         await using NpgsqlConnection database = new($"{connection};Pooling=false;Command Timeout=300");
         await database.OpenAsync();
         await using IJobLibrary library = name switch
@@ -57,7 +57,7 @@ internal sealed class LibraryRun(string name, string connection, LoadSettings se
         output.WriteLineAsync(JsonSerializer.Serialize(measurement));
 
     private async Task<(TimeSpan First, TimeSpan Last, int Count)> RunJobsAsync(
-        IJobLibrary library, NpgsqlConnection database, Runs runs, int count)
+        IJobLibrary library, NpgsqlConnection database, RunRecorder runs, int count)
     {
         // Rounded to a whole second, which is the resolution of schedules.
         DateTimeOffset due = DateTimeOffset.FromUnixTimeSeconds((Now + TimeToStore).ToUnixTimeSeconds());

@@ -12,12 +12,14 @@ internal sealed class LoadSettings(string[] arguments)
 
     public string[] Cases => Split("cases", "calls,storm,hold,kill");
 
-    public string[] SelectedSides => Split("sides", $"{Sides.Postgres},{Sides.Raft},{Sides.Orleans}");
+    public string[] SelectedSides =>
+        Split("sides", $"{ComparedClusters.Postgres},{ComparedClusters.Raft},{ComparedClusters.Orleans}");
 
     /// <summary>The selected sides. By default, each of Catga's is followed by its earlier build.</summary>
     public string[] StormSides => _given.ContainsKey("sides") || _comparison.OtherBuild is null
         ? SelectedSides
-        : [.. SelectedSides.SelectMany(side => side == Sides.Orleans ? [side] : new[] { side, Sides.ReleaseOf(side) })];
+        : [.. SelectedSides.SelectMany(
+            side => side == ComparedClusters.Orleans ? [side] : new[] { side, ComparedClusters.ReleaseOf(side) })];
 
     public int Turns => Number("turns", 3);
 
@@ -41,7 +43,7 @@ internal sealed class LoadSettings(string[] arguments)
 
     public string? Logs => _given.GetValueOrDefault("logs");
 
-    public string ProgramOf(string side) => side != Sides.Orleans
+    public string ProgramOf(string side) => side != ComparedClusters.Orleans
         ? _comparison.ProgramOf(side)
         : _given.GetValueOrDefault("silo") ?? throw new InvalidOperationException("Orleans needs the option --silo.");
 

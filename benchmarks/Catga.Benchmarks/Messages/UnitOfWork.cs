@@ -3,5 +3,5 @@ namespace Catga.Benchmarks.Messages;
 /// <summary>A scoped service that represents a connection or a DbContext.</summary>
 public sealed class UnitOfWork
 {
-    public Answer Answer { get; } = Answer.Ready;
+    public Response Response { get; } = Response.Ready;
 }

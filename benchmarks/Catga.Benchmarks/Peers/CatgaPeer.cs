@@ -14,9 +14,12 @@ internal static class CatgaPeer
         ServiceProvider services = new ServiceCollection()
             .AddScoped<UnitOfWork>()
             .AddCatgaModule(new ChosenMessages(manyMessages))
-            .AddPipelineBehavior<Changed, Answer, FirstPass<Changed, Answer>>()
-            .AddPipelineBehavior<Changed, Answer, SecondPass<Changed, Answer>>()
-            .AddPipelineBehavior<Changed, Answer, ThirdPass<Changed, Answer>>()
+            .AddPipelineBehavior<
+                RunTimeBehaviorRequest, Response, FirstPassThroughBehavior<RunTimeBehaviorRequest, Response>>()
+            .AddPipelineBehavior<
+                RunTimeBehaviorRequest, Response, SecondPassThroughBehavior<RunTimeBehaviorRequest, Response>>()
+            .AddPipelineBehavior<
+                RunTimeBehaviorRequest, Response, ThirdPassThroughBehavior<RunTimeBehaviorRequest, Response>>()
             .BuildServiceProvider();
         IMediator mediator = services.GetRequiredService<IMediator>();
         Traffic.Run(

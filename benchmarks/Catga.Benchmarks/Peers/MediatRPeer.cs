@@ -22,7 +22,7 @@ internal static class MediatRPeer
     {
         ServiceCollection services = new();
         AddHandlers(services);
-        foreach (Catga.IRequest<Answer> message in ManyMessages.All.Take(manyMessages))
+        foreach (Catga.IRequest<Response> message in ManyMessages.All.Take(manyMessages))
             AddHandler(services, message.GetType());
 
         services.AddMediatR(configuration =>
@@ -45,36 +45,47 @@ internal static class MediatRPeer
         Start(manyMessages).GetRequiredService<MediatR.IMediator>();
 
     /// <summary>The generated messages, wrapped as MediatR requests.</summary>
-    internal static MediatR.IRequest<Answer>[] Envelopes(int manyMessages) =>
+    internal static MediatR.IRequest<Response>[] Envelopes(int manyMessages) =>
     [
         .. ManyMessages.All.Take(manyMessages).Select(message =>
-            (MediatR.IRequest<Answer>)Activator.CreateInstance(typeof(Asked<>).MakeGenericType(message.GetType()))!),
+            (MediatR.IRequest<Response>)Activator.CreateInstance(
+                typeof(MediatRRequest<>).MakeGenericType(message.GetType()))!),
     ];
 
     private static void AddHandlers(IServiceCollection services)
     {
-        foreach (Type message in (Type[])[typeof(Ping), typeof(Echo), typeof(Later), typeof(Passed), typeof(Awaited)])
+        foreach (Type message in (Type[])
+        [
+            typeof(Ping), typeof(InlinedRequest), typeof(AsyncRequest), typeof(PassThroughRequest),
+            typeof(AsyncBehaviorRequest),
+        ])
             AddHandler(services, message);
-        foreach (Type message in (Type[])[typeof(Yield), typeof(YieldPassed), typeof(YieldAwaited)])
+        foreach (Type message in
+            (Type[])[typeof(YieldingRequest), typeof(YieldingPassThroughRequest), typeof(YieldingAsyncBehaviorRequest)])
             AddHandler(services, message, typeof(YieldingHandler<>));
-        foreach (Type message in (Type[])[typeof(Passed), typeof(YieldPassed)])
+        foreach (Type message in (Type[])[typeof(PassThroughRequest), typeof(YieldingPassThroughRequest)])
             AddBehaviors(services, message, typeof(PassBehavior<>), 3);
-        foreach (Type message in (Type[])[typeof(Awaited), typeof(YieldAwaited)])
+        foreach (Type message in (Type[])[typeof(AsyncBehaviorRequest), typeof(YieldingAsyncBehaviorRequest)])
             AddBehaviors(services, message, typeof(AwaitBehavior<>), 3);
 
         services.AddScoped<UnitOfWork>();
-        services.AddScoped<MediatR.IRequestHandler<Asked<Scoped>, Answer>, ScopedAskedHandler>();
-        services.AddSingleton<MediatR.IStreamRequestHandler<AskedNumbers, int>, AskedNumbersHandler>();
-        services.AddSingleton<MediatR.INotificationHandler<Told<OneHears>>, Listener<OneHears>>();
+        services.AddScoped<
+            MediatR.IRequestHandler<MediatRRequest<ScopedRequest>, Response>, ScopedMediatRRequestHandler>();
+        services.AddSingleton<MediatR.IStreamRequestHandler<MediatRStreamRequest, int>, MediatRStreamRequestHandler>();
+        services.AddSingleton<
+            MediatR.INotificationHandler<MediatRNotification<OneHandlerNotification>>,
+            EmptyNotificationHandler<OneHandlerNotification>>();
         for (int count = 0; count < 4; count++)
-            services.AddSingleton<MediatR.INotificationHandler<Told<FourHear>>, Listener<FourHear>>();
+            services.AddSingleton<
+                MediatR.INotificationHandler<MediatRNotification<FourHandlerNotification>>,
+                EmptyNotificationHandler<FourHandlerNotification>>();
     }
 
     private static void AddHandler(IServiceCollection services, Type message, Type? handler = null) =>
         services.AddSingleton(
             typeof(MediatR.IRequestHandler<,>)
-                .MakeGenericType(typeof(Asked<>).MakeGenericType(message), typeof(Answer)),
-            (handler ?? typeof(AskedHandler<>)).MakeGenericType(message));
+                .MakeGenericType(typeof(MediatRRequest<>).MakeGenericType(message), typeof(Response)),
+            (handler ?? typeof(MediatRRequestHandler<>)).MakeGenericType(message));
 
     private static void AddBehaviors(IServiceCollection services, Type message, Type behavior, int count)
     {
@@ -82,7 +93,7 @@ internal static class MediatRPeer
         {
             services.AddSingleton(
                 typeof(MediatR.IPipelineBehavior<,>).MakeGenericType(
-                    typeof(Asked<>).MakeGenericType(message), typeof(Answer)),
+                    typeof(MediatRRequest<>).MakeGenericType(message), typeof(Response)),
                 behavior.MakeGenericType(message));
         }
     }
@@ -90,62 +101,70 @@ internal static class MediatRPeer
     /// <summary>A mediator for each scope, which resolves that scope's handlers.</summary>
     private sealed class ScopedMediator(IServiceProvider services) : MediatR.Mediator(services);
 
-    private sealed class AskedHandler<TMessage> : MediatR.IRequestHandler<Asked<TMessage>, Answer>
+    private sealed class MediatRRequestHandler<TMessage> : MediatR.IRequestHandler<MediatRRequest<TMessage>, Response>
     {
-        private readonly Task<Answer> _ready = Task.FromResult(Answer.Ready);
+        private readonly Task<Response> _ready = Task.FromResult(Response.Ready);
 
         [MethodImpl(MethodImplOptions.NoInlining)]
-        public Task<Answer> Handle(Asked<TMessage> request, CancellationToken cancellationToken) => _ready;
+        public Task<Response> Handle(MediatRRequest<TMessage> request, CancellationToken cancellationToken) => _ready;
     }
 
-    private sealed class YieldingHandler<TMessage> : MediatR.IRequestHandler<Asked<TMessage>, Answer>
+    private sealed class YieldingHandler<TMessage> : MediatR.IRequestHandler<MediatRRequest<TMessage>, Response>
     {
-        public async Task<Answer> Handle(Asked<TMessage> request, CancellationToken cancellationToken)
+        public async Task<Response> Handle(MediatRRequest<TMessage> request, CancellationToken cancellationToken)
         {
             await Task.Yield();
-            return Answer.Ready;
+            return Response.Ready;
         }
     }
 
-    private sealed class ScopedAskedHandler(UnitOfWork work) : MediatR.IRequestHandler<Asked<Scoped>, Answer>
+    private sealed class ScopedMediatRRequestHandler(UnitOfWork work)
+        : MediatR.IRequestHandler<MediatRRequest<ScopedRequest>, Response>
     {
-        private readonly Task<Answer> _ready = Task.FromResult(work.Answer);
+        private readonly Task<Response> _ready = Task.FromResult(work.Response);
 
         [MethodImpl(MethodImplOptions.NoInlining)]
-        public Task<Answer> Handle(Asked<Scoped> request, CancellationToken cancellationToken) => _ready;
+        public Task<Response> Handle(MediatRRequest<ScopedRequest> request, CancellationToken cancellationToken) =>
+            _ready;
     }
 
-    private sealed class PassBehavior<TMessage> : MediatR.IPipelineBehavior<Asked<TMessage>, Answer>
+    private sealed class PassBehavior<TMessage> : MediatR.IPipelineBehavior<MediatRRequest<TMessage>, Response>
     {
-        public Task<Answer> Handle(
-            Asked<TMessage> request, RequestHandlerDelegate<Answer> next, CancellationToken cancellationToken) =>
+        public Task<Response> Handle(
+            MediatRRequest<TMessage> request,
+            RequestHandlerDelegate<Response> next,
+            CancellationToken cancellationToken) =>
             next(cancellationToken);
     }
 
-    private sealed class AwaitBehavior<TMessage> : MediatR.IPipelineBehavior<Asked<TMessage>, Answer>
+    private sealed class AwaitBehavior<TMessage> : MediatR.IPipelineBehavior<MediatRRequest<TMessage>, Response>
     {
-        public async Task<Answer> Handle(
-            Asked<TMessage> request, RequestHandlerDelegate<Answer> next, CancellationToken cancellationToken) =>
+        public async Task<Response> Handle(
+            MediatRRequest<TMessage> request,
+            RequestHandlerDelegate<Response> next,
+            CancellationToken cancellationToken) =>
             await next(cancellationToken);
     }
 
-    private sealed class Listener<TMessage> : MediatR.INotificationHandler<Told<TMessage>>
+    private sealed class EmptyNotificationHandler<TMessage>
+        : MediatR.INotificationHandler<MediatRNotification<TMessage>>
     {
         [MethodImpl(MethodImplOptions.NoInlining)]
-        public Task Handle(Told<TMessage> notification, CancellationToken cancellationToken) => Task.CompletedTask;
+        public Task Handle(MediatRNotification<TMessage> notification, CancellationToken cancellationToken) =>
+            Task.CompletedTask;
     }
 
-    private sealed class AskedNumbersHandler : MediatR.IStreamRequestHandler<AskedNumbers, int>
+    private sealed class MediatRStreamRequestHandler : MediatR.IStreamRequestHandler<MediatRStreamRequest, int>
     {
-        private readonly NumbersHandler _handler = new();
+        private readonly NumberStreamRequestHandler _handler = new();
 
-        public IAsyncEnumerable<int> Handle(AskedNumbers request, CancellationToken cancellationToken) =>
-            _handler.HandleAsync(new Numbers(request.Count), cancellationToken);
+        public IAsyncEnumerable<int> Handle(MediatRStreamRequest request, CancellationToken cancellationToken) =>
+            _handler.HandleAsync(new NumberStreamRequest(request.Count), cancellationToken);
     }
 
-    internal sealed record Asked<TMessage> : MediatR.IRequest<Answer>;
+    internal sealed record MediatRRequest<TMessage> : MediatR.IRequest<Response>;
 
-    internal sealed record Told<TMessage> : MediatR.INotification;
+    internal sealed record MediatRNotification<TMessage> : MediatR.INotification;
 
-    internal sealed record AskedNumbers(int Count) : MediatR.IStreamRequest<int>;
+    internal sealed record MediatRStreamRequest(int Count) : MediatR.IStreamRequest<int>;
 }

@@ -18,10 +18,10 @@ internal static class MediatorPeer
         });
         for (int count = 0; count < 3; count++)
         {
-            AddBehavior<PassedMessage, PassBehavior<PassedMessage>>(services);
-            AddBehavior<AwaitedMessage, AwaitBehavior<AwaitedMessage>>(services);
-            AddBehavior<YieldPassedMessage, PassBehavior<YieldPassedMessage>>(services);
-            AddBehavior<YieldAwaitedMessage, AwaitBehavior<YieldAwaitedMessage>>(services);
+            AddBehavior<PassThroughMessage, PassBehavior<PassThroughMessage>>(services);
+            AddBehavior<AsyncBehaviorMessage, AwaitBehavior<AsyncBehaviorMessage>>(services);
+            AddBehavior<YieldingPassThroughMessage, PassBehavior<YieldingPassThroughMessage>>(services);
+            AddBehavior<YieldingAsyncBehaviorMessage, AwaitBehavior<YieldingAsyncBehaviorMessage>>(services);
         }
 
         Mediator.IMediator mediator = services.BuildServiceProvider().GetRequiredService<Mediator.IMediator>();
@@ -32,71 +32,75 @@ internal static class MediatorPeer
 
     private static void AddBehavior<TMessage, TBehavior>(IServiceCollection services)
         where TMessage : Mediator.IMessage
-        where TBehavior : class, Mediator.IPipelineBehavior<TMessage, Answer> =>
-        services.AddSingleton<Mediator.IPipelineBehavior<TMessage, Answer>, TBehavior>();
+        where TBehavior : class, Mediator.IPipelineBehavior<TMessage, Response> =>
+        services.AddSingleton<Mediator.IPipelineBehavior<TMessage, Response>, TBehavior>();
 }
 
-public sealed record PingMessage : Mediator.IRequest<Answer>;
+public sealed record PingMessage : Mediator.IRequest<Response>;
 
-public sealed record PassedMessage : Mediator.IRequest<Answer>;
+public sealed record PassThroughMessage : Mediator.IRequest<Response>;
 
-public sealed record AwaitedMessage : Mediator.IRequest<Answer>;
+public sealed record AsyncBehaviorMessage : Mediator.IRequest<Response>;
 
 public sealed class ReadyHandler :
-    Mediator.IRequestHandler<PingMessage, Answer>,
-    Mediator.IRequestHandler<PassedMessage, Answer>,
-    Mediator.IRequestHandler<AwaitedMessage, Answer>
+    Mediator.IRequestHandler<PingMessage, Response>,
+    Mediator.IRequestHandler<PassThroughMessage, Response>,
+    Mediator.IRequestHandler<AsyncBehaviorMessage, Response>
 {
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public ValueTask<Answer> Handle(PingMessage request, CancellationToken cancellationToken) => new(Answer.Ready);
+    public ValueTask<Response> Handle(PingMessage request, CancellationToken cancellationToken) => new(Response.Ready);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public ValueTask<Answer> Handle(PassedMessage request, CancellationToken cancellationToken) => new(Answer.Ready);
+    public ValueTask<Response> Handle(PassThroughMessage request, CancellationToken cancellationToken) =>
+        new(Response.Ready);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public ValueTask<Answer> Handle(AwaitedMessage request, CancellationToken cancellationToken) => new(Answer.Ready);
+    public ValueTask<Response> Handle(AsyncBehaviorMessage request, CancellationToken cancellationToken) =>
+        new(Response.Ready);
 }
 
-public sealed record YieldMessage : Mediator.IRequest<Answer>;
+public sealed record YieldingMessage : Mediator.IRequest<Response>;
 
-public sealed record YieldPassedMessage : Mediator.IRequest<Answer>;
+public sealed record YieldingPassThroughMessage : Mediator.IRequest<Response>;
 
-public sealed record YieldAwaitedMessage : Mediator.IRequest<Answer>;
+public sealed record YieldingAsyncBehaviorMessage : Mediator.IRequest<Response>;
 
 public sealed class YieldingMessageHandler :
-    Mediator.IRequestHandler<YieldMessage, Answer>,
-    Mediator.IRequestHandler<YieldPassedMessage, Answer>,
-    Mediator.IRequestHandler<YieldAwaitedMessage, Answer>
+    Mediator.IRequestHandler<YieldingMessage, Response>,
+    Mediator.IRequestHandler<YieldingPassThroughMessage, Response>,
+    Mediator.IRequestHandler<YieldingAsyncBehaviorMessage, Response>
 {
-    public ValueTask<Answer> Handle(YieldMessage request, CancellationToken cancellationToken) => AnswerAsync();
+    public ValueTask<Response> Handle(YieldingMessage request, CancellationToken cancellationToken) => RespondAsync();
 
-    public ValueTask<Answer> Handle(YieldPassedMessage request, CancellationToken cancellationToken) => AnswerAsync();
+    public ValueTask<Response> Handle(YieldingPassThroughMessage request, CancellationToken cancellationToken) =>
+        RespondAsync();
 
-    public ValueTask<Answer> Handle(YieldAwaitedMessage request, CancellationToken cancellationToken) => AnswerAsync();
+    public ValueTask<Response> Handle(YieldingAsyncBehaviorMessage request, CancellationToken cancellationToken) =>
+        RespondAsync();
 
-    private static async ValueTask<Answer> AnswerAsync()
+    private static async ValueTask<Response> RespondAsync()
     {
         await Task.Yield();
-        return Answer.Ready;
+        return Response.Ready;
     }
 }
 
-public sealed class PassBehavior<TMessage> : Mediator.IPipelineBehavior<TMessage, Answer>
+public sealed class PassBehavior<TMessage> : Mediator.IPipelineBehavior<TMessage, Response>
     where TMessage : Mediator.IMessage
 {
-    public ValueTask<Answer> Handle(
+    public ValueTask<Response> Handle(
         TMessage message,
-        Mediator.MessageHandlerDelegate<TMessage, Answer> next,
+        Mediator.MessageHandlerDelegate<TMessage, Response> next,
         CancellationToken cancellationToken) =>
         next(message, cancellationToken);
 }
 
-public sealed class AwaitBehavior<TMessage> : Mediator.IPipelineBehavior<TMessage, Answer>
+public sealed class AwaitBehavior<TMessage> : Mediator.IPipelineBehavior<TMessage, Response>
     where TMessage : Mediator.IMessage
 {
-    public async ValueTask<Answer> Handle(
+    public async ValueTask<Response> Handle(
         TMessage message,
-        Mediator.MessageHandlerDelegate<TMessage, Answer> next,
+        Mediator.MessageHandlerDelegate<TMessage, Response> next,
         CancellationToken cancellationToken) =>
         await next(message, cancellationToken);
 }

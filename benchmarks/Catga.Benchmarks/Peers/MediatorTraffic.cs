@@ -5,38 +5,38 @@ namespace Catga.Benchmarks.Peers;
 /// <summary>The messages that the Mediator package sends before anything is measured.</summary>
 internal static class MediatorTraffic
 {
-    internal static readonly Mediator.IRequest<Answer>[] Messages =
+    internal static readonly Mediator.IRequest<Response>[] Messages =
     [
         new Traffic0(), new Traffic1(), new Traffic2(), new Traffic3(), new Traffic4(),
         new Traffic5(), new Traffic6(), new Traffic7(), new Traffic8(), new Traffic9(),
     ];
 }
 
-public sealed record Traffic0 : Mediator.IRequest<Answer>;
+public sealed record Traffic0 : Mediator.IRequest<Response>;
 
-public sealed record Traffic1 : Mediator.IRequest<Answer>;
+public sealed record Traffic1 : Mediator.IRequest<Response>;
 
-public sealed record Traffic2 : Mediator.IRequest<Answer>;
+public sealed record Traffic2 : Mediator.IRequest<Response>;
 
-public sealed record Traffic3 : Mediator.IRequest<Answer>;
+public sealed record Traffic3 : Mediator.IRequest<Response>;
 
-public sealed record Traffic4 : Mediator.IRequest<Answer>;
+public sealed record Traffic4 : Mediator.IRequest<Response>;
 
-public sealed record Traffic5 : Mediator.IRequest<Answer>;
+public sealed record Traffic5 : Mediator.IRequest<Response>;
 
-public sealed record Traffic6 : Mediator.IRequest<Answer>;
+public sealed record Traffic6 : Mediator.IRequest<Response>;
 
-public sealed record Traffic7 : Mediator.IRequest<Answer>;
+public sealed record Traffic7 : Mediator.IRequest<Response>;
 
-public sealed record Traffic8 : Mediator.IRequest<Answer>;
+public sealed record Traffic8 : Mediator.IRequest<Response>;
 
-public sealed record Traffic9 : Mediator.IRequest<Answer>;
+public sealed record Traffic9 : Mediator.IRequest<Response>;
 
 /// <summary>Handles the messages of one type.</summary>
-public abstract class TrafficHandler<TMessage> : Mediator.IRequestHandler<TMessage, Answer>
-    where TMessage : Mediator.IRequest<Answer>
+public abstract class TrafficHandler<TMessage> : Mediator.IRequestHandler<TMessage, Response>
+    where TMessage : Mediator.IRequest<Response>
 {
-    public ValueTask<Answer> Handle(TMessage request, CancellationToken cancellationToken) => new(Answer.Ready);
+    public ValueTask<Response> Handle(TMessage request, CancellationToken cancellationToken) => new(Response.Ready);
 }
 
 public sealed class Traffic0Handler : TrafficHandler<Traffic0>;

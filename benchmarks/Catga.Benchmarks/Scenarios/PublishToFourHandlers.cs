@@ -8,12 +8,12 @@ namespace Catga.Benchmarks.Scenarios;
 /// <summary>A notification with four handlers that complete at once and are not inlined.</summary>
 public class PublishToFourHandlers
 {
-    private readonly FourHear _notification = new();
-    private readonly Told<FourHear> _told = new();
-    private readonly INotificationHandler<FourHear> _first = new FirstListener();
-    private readonly INotificationHandler<FourHear> _second = new SecondListener();
-    private readonly INotificationHandler<FourHear> _third = new ThirdListener();
-    private readonly INotificationHandler<FourHear> _fourth = new FourthListener();
+    private readonly FourHandlerNotification _notification = new();
+    private readonly MediatRNotification<FourHandlerNotification> _mediatRNotification = new();
+    private readonly INotificationHandler<FourHandlerNotification> _first = new FirstNotificationHandler();
+    private readonly INotificationHandler<FourHandlerNotification> _second = new SecondNotificationHandler();
+    private readonly INotificationHandler<FourHandlerNotification> _third = new ThirdNotificationHandler();
+    private readonly INotificationHandler<FourHandlerNotification> _fourth = new FourthNotificationHandler();
     private readonly IMediator _catga = CatgaPeer.Mediator();
     private readonly MediatR.IMediator _mediatR = MediatRPeer.Mediator();
 
@@ -31,5 +31,5 @@ public class PublishToFourHandlers
     public bool CatgaInterface() => _catga.PublishAsync<INotification>(_notification).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR")]
-    public bool WithMediatR() => _mediatR.Publish(_told).IsCompletedSuccessfully;
+    public bool WithMediatR() => _mediatR.Publish(_mediatRNotification).IsCompletedSuccessfully;
 }

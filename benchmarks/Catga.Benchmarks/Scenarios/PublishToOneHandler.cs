@@ -8,9 +8,9 @@ namespace Catga.Benchmarks.Scenarios;
 /// <summary>A notification with one handler that completes at once and is not inlined.</summary>
 public class PublishToOneHandler
 {
-    private readonly OneHears _notification = new();
-    private readonly Told<OneHears> _told = new();
-    private readonly INotificationHandler<OneHears> _handler = new OnlyListener();
+    private readonly OneHandlerNotification _notification = new();
+    private readonly MediatRNotification<OneHandlerNotification> _mediatRNotification = new();
+    private readonly INotificationHandler<OneHandlerNotification> _handler = new OnlyNotificationHandler();
     private readonly IMediator _catga = CatgaPeer.Mediator();
     private readonly MediatR.IMediator _mediatR = MediatRPeer.Mediator();
 
@@ -24,5 +24,5 @@ public class PublishToOneHandler
     public bool CatgaInterface() => _catga.PublishAsync<INotification>(_notification).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR")]
-    public bool WithMediatR() => _mediatR.Publish(_told).IsCompletedSuccessfully;
+    public bool WithMediatR() => _mediatR.Publish(_mediatRNotification).IsCompletedSuccessfully;
 }

@@ -10,13 +10,13 @@ namespace Catga.Benchmarks.Scenarios;
 /// <summary>Creates a scope, sends one request to a scoped handler, and disposes the scope.</summary>
 public class SendInNewScope
 {
-    private readonly Scoped _scoped = new();
-    private readonly Asked<Scoped> _asked = new();
+    private readonly ScopedRequest _scoped = new();
+    private readonly MediatRRequest<ScopedRequest> _mediatRRequest = new();
     private readonly IServiceProvider _services = CatgaPeer.Start();
     private readonly IMediator _root;
     private readonly IServiceProvider _mediatRServices = MediatRPeer.Start();
     private readonly IServiceProvider _mediatorServices = ScopedPeer.Start();
-    private readonly ScopedAsked _message = new();
+    private readonly ScopedMessage _message = new();
 
     public SendInNewScope() => _root = _services.GetRequiredService<IMediator>();
 
@@ -24,7 +24,7 @@ public class SendInNewScope
     public bool Direct()
     {
         using IServiceScope scope = _services.CreateScope();
-        return scope.ServiceProvider.GetRequiredService<ScopedHandler>()
+        return scope.ServiceProvider.GetRequiredService<ScopedRequestHandler>()
             .HandleAsync(_scoped, default).IsCompletedSuccessfully;
     }
 
@@ -49,6 +49,7 @@ public class SendInNewScope
     public bool WithMediatR()
     {
         using IServiceScope scope = _mediatRServices.CreateScope();
-        return scope.ServiceProvider.GetRequiredService<MediatR.ISender>().Send(_asked).IsCompletedSuccessfully;
+        return scope.ServiceProvider.GetRequiredService<MediatR.ISender>()
+            .Send(_mediatRRequest).IsCompletedSuccessfully;
     }
 }

@@ -10,14 +10,14 @@ namespace Catga.Benchmarks.Scenarios;
 /// <summary>A scoped handler, in a scope that exists already, as in the middle of a web request.</summary>
 public class SendInScope
 {
-    private readonly Scoped _scoped = new();
-    private readonly Asked<Scoped> _asked = new();
+    private readonly ScopedRequest _scoped = new();
+    private readonly MediatRRequest<ScopedRequest> _mediatRRequest = new();
     private readonly IServiceProvider _scope;
     private readonly IMediator _catga;
     private readonly MediatR.ISender _mediatR;
     private readonly IServiceProvider _mediatorScope = ScopedPeer.Start().CreateScope().ServiceProvider;
     private readonly Mediator.ISender _mediator;
-    private readonly ScopedAsked _message = new();
+    private readonly ScopedMessage _message = new();
 
     public SendInScope()
     {
@@ -28,11 +28,11 @@ public class SendInScope
     }
 
     [Benchmark(Baseline = true, Description = "resolving the handler")]
-    public ScopedHandler Resolve() => _scope.GetRequiredService<ScopedHandler>();
+    public ScopedRequestHandler Resolve() => _scope.GetRequiredService<ScopedRequestHandler>();
 
     [Benchmark(Description = "resolving the handler and calling it")]
     public bool ResolveAndCall() =>
-        _scope.GetRequiredService<ScopedHandler>().HandleAsync(_scoped, default).IsCompletedSuccessfully;
+        _scope.GetRequiredService<ScopedRequestHandler>().HandleAsync(_scoped, default).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, bound call")]
     public bool CatgaBound() => _catga.SendAsync(_scoped).IsCompletedSuccessfully;
@@ -49,5 +49,5 @@ public class SendInScope
         _mediatorScope.GetRequiredService<Mediator.ISender>().Send(_message).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR")]
-    public bool WithMediatR() => _mediatR.Send(_asked).IsCompletedSuccessfully;
+    public bool WithMediatR() => _mediatR.Send(_mediatRRequest).IsCompletedSuccessfully;
 }

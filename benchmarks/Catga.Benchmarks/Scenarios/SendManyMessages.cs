@@ -14,10 +14,10 @@ public class SendManyMessages
     private const int Thousand = 1000;
     private IMediator _catga = null!;
     private MediatR.IMediator _mediatR = null!;
-    private IRequest<Answer>[] _requests = [];
-    private MediatR.IRequest<Answer>[] _asked = [];
+    private IRequest<Response>[] _requests = [];
+    private MediatR.IRequest<Response>[] _mediatRRequests = [];
     private readonly Many000 _one = new();
-    private readonly IRequest<Answer> _oneRequest = new Many000();
+    private readonly IRequest<Response> _oneRequest = new Many000();
 
     [GlobalSetup(Target = nameof(CatgaTenOfTen))]
     public void StartCatgaWithTen() => StartCatga(Ten, Ten);
@@ -72,13 +72,13 @@ public class SendManyMessages
     {
         RequireMessages(known);
         _mediatR = MediatRPeer.Mediator(known);
-        _asked = MediatRPeer.Envelopes(sent);
+        _mediatRRequests = MediatRPeer.Envelopes(sent);
     }
 
     private bool SendAll()
     {
         bool completed = true;
-        foreach (IRequest<Answer> request in _requests)
+        foreach (IRequest<Response> request in _requests)
             completed &= _catga.SendAsync(request).IsCompletedSuccessfully;
         return completed;
     }
@@ -86,8 +86,8 @@ public class SendManyMessages
     private bool AskAll()
     {
         bool completed = true;
-        foreach (MediatR.IRequest<Answer> asked in _asked)
-            completed &= _mediatR.Send(asked).IsCompletedSuccessfully;
+        foreach (MediatR.IRequest<Response> mediatRRequest in _mediatRRequests)
+            completed &= _mediatR.Send(mediatRRequest).IsCompletedSuccessfully;
         return completed;
     }
 

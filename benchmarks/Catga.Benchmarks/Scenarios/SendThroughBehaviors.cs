@@ -11,20 +11,20 @@ namespace Catga.Benchmarks.Scenarios;
 public class SendThroughBehaviors
 {
     private readonly Ping _ping = new();
-    private readonly Passed _passed = new();
-    private readonly Awaited _awaited = new();
-    private readonly Observed _observed = new();
-    private readonly Changed _changed = new();
-    private readonly IRequestHandler<Ping, Answer> _handler = new PingHandler();
+    private readonly PassThroughRequest _passThrough = new();
+    private readonly AsyncBehaviorRequest _asyncBehavior = new();
+    private readonly TracedRequest _traced = new();
+    private readonly RunTimeBehaviorRequest _runTimeBehavior = new();
+    private readonly IRequestHandler<Ping, Response> _handler = new PingHandler();
     private readonly IMediator _catga = CatgaPeer.Mediator();
     private readonly MediatR.IMediator _mediatR = MediatRPeer.Mediator();
     private readonly Mediator.IMediator _mediator = MediatorPeer.Start();
     private readonly PingMessage _message = new();
-    private readonly PassedMessage _passedMessage = new();
-    private readonly AwaitedMessage _awaitedMessage = new();
-    private readonly Asked<Ping> _asked = new();
-    private readonly Asked<Passed> _askedPassed = new();
-    private readonly Asked<Awaited> _askedAwaited = new();
+    private readonly PassThroughMessage _passThroughMessage = new();
+    private readonly AsyncBehaviorMessage _asyncBehaviorMessage = new();
+    private readonly MediatRRequest<Ping> _mediatRRequest = new();
+    private readonly MediatRRequest<PassThroughRequest> _mediatRPassThrough = new();
+    private readonly MediatRRequest<AsyncBehaviorRequest> _mediatRAsyncBehavior = new();
 
     // Each benchmark has a process of its own, and this listener ends with it.
     [GlobalSetup(Target = nameof(CatgaTraced))]
@@ -41,35 +41,35 @@ public class SendThroughBehaviors
     public bool CatgaNone() => _catga.SendAsync(_ping).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, three that hand on")]
-    public bool CatgaPass() => _catga.SendAsync(_passed).IsCompletedSuccessfully;
+    public bool CatgaPass() => _catga.SendAsync(_passThrough).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, three async ones")]
-    public bool CatgaAwait() => _catga.SendAsync(_awaited).IsCompletedSuccessfully;
+    public bool CatgaAwait() => _catga.SendAsync(_asyncBehavior).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, three that hand on, added at run time")]
-    public bool CatgaAdded() => _catga.SendAsync(_changed).IsCompletedSuccessfully;
+    public bool CatgaAdded() => _catga.SendAsync(_runTimeBehavior).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, tracing, nobody listens")]
-    public bool CatgaUntraced() => _catga.SendAsync(_observed).IsCompletedSuccessfully;
+    public bool CatgaUntraced() => _catga.SendAsync(_traced).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, tracing, every request recorded")]
-    public bool CatgaTraced() => _catga.SendAsync(_observed).IsCompletedSuccessfully;
+    public bool CatgaTraced() => _catga.SendAsync(_traced).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Mediator, no behavior")]
     public bool MediatorNone() => _mediator.Send(_message).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Mediator, three that hand on")]
-    public bool MediatorPass() => _mediator.Send(_passedMessage).IsCompletedSuccessfully;
+    public bool MediatorPass() => _mediator.Send(_passThroughMessage).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Mediator, three async ones")]
-    public bool MediatorAwait() => _mediator.Send(_awaitedMessage).IsCompletedSuccessfully;
+    public bool MediatorAwait() => _mediator.Send(_asyncBehaviorMessage).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR, no behavior")]
-    public bool MediatRNone() => _mediatR.Send(_asked).IsCompletedSuccessfully;
+    public bool MediatRNone() => _mediatR.Send(_mediatRRequest).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR, three that hand on")]
-    public bool MediatRPass() => _mediatR.Send(_askedPassed).IsCompletedSuccessfully;
+    public bool MediatRPass() => _mediatR.Send(_mediatRPassThrough).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR, three async ones")]
-    public bool MediatRAwait() => _mediatR.Send(_askedAwaited).IsCompletedSuccessfully;
+    public bool MediatRAwait() => _mediatR.Send(_mediatRAsyncBehavior).IsCompletedSuccessfully;
 }

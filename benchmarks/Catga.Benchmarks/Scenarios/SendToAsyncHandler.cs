@@ -8,29 +8,29 @@ namespace Catga.Benchmarks.Scenarios;
 /// <summary>An async handler that completes at once.</summary>
 public class SendToAsyncHandler
 {
-    private readonly Later _later = new();
-    private readonly IRequest<Answer> _request = new Later();
-    private readonly LaterHandler _handler = new();
-    private readonly IRequestHandler<Later, Answer> _interface = new LaterHandler();
+    private readonly AsyncRequest _asyncRequest = new();
+    private readonly IRequest<Response> _request = new AsyncRequest();
+    private readonly AsyncRequestHandler _handler = new();
+    private readonly IRequestHandler<AsyncRequest, Response> _interface = new AsyncRequestHandler();
     private readonly IMediator _catga = CatgaPeer.Mediator();
     private readonly MediatR.IMediator _mediatR = MediatRPeer.Mediator();
-    private readonly Asked<Later> _asked = new();
+    private readonly MediatRRequest<AsyncRequest> _mediatRRequest = new();
 
     [Benchmark(Baseline = true, Description = "direct call, handler's interface")]
-    public bool DirectInterface() => _interface.HandleAsync(_later, default).IsCompletedSuccessfully;
+    public bool DirectInterface() => _interface.HandleAsync(_asyncRequest, default).IsCompletedSuccessfully;
 
     [Benchmark(Description = "direct call, handler's class")]
-    public bool DirectClass() => _handler.HandleAsync(_later, default).IsCompletedSuccessfully;
+    public bool DirectClass() => _handler.HandleAsync(_asyncRequest, default).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, bound call")]
-    public bool CatgaBound() => _catga.SendAsync(_later).IsCompletedSuccessfully;
+    public bool CatgaBound() => _catga.SendAsync(_asyncRequest).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, bound call with both types named")]
-    public bool CatgaTyped() => _catga.SendAsync<Later, Answer>(_later).IsCompletedSuccessfully;
+    public bool CatgaTyped() => _catga.SendAsync<AsyncRequest, Response>(_asyncRequest).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, request known by its interface")]
     public bool CatgaInterface() => _catga.SendAsync(_request).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR")]
-    public bool WithMediatR() => _mediatR.Send(_asked).IsCompletedSuccessfully;
+    public bool WithMediatR() => _mediatR.Send(_mediatRRequest).IsCompletedSuccessfully;
 }

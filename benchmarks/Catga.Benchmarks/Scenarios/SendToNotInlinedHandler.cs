@@ -9,14 +9,14 @@ namespace Catga.Benchmarks.Scenarios;
 public class SendToNotInlinedHandler
 {
     private readonly Ping _ping = new();
-    private readonly IRequest<Answer> _request = new Ping();
+    private readonly IRequest<Response> _request = new Ping();
     private readonly PingHandler _handler = new();
-    private readonly IRequestHandler<Ping, Answer> _interface = new PingHandler();
+    private readonly IRequestHandler<Ping, Response> _interface = new PingHandler();
     private readonly IMediator _catga = CatgaPeer.Mediator();
     private readonly MediatR.IMediator _mediatR = MediatRPeer.Mediator();
     private readonly Mediator.IMediator _mediator = MediatorPeer.Start();
     private readonly PingMessage _message = new();
-    private readonly Asked<Ping> _asked = new();
+    private readonly MediatRRequest<Ping> _mediatRRequest = new();
 
     [Benchmark(Baseline = true, Description = "direct call, handler's interface")]
     public bool DirectInterface() => _interface.HandleAsync(_ping, default).IsCompletedSuccessfully;
@@ -28,7 +28,7 @@ public class SendToNotInlinedHandler
     public bool CatgaBound() => _catga.SendAsync(_ping).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, bound call with both types named")]
-    public bool CatgaTyped() => _catga.SendAsync<Ping, Answer>(_ping).IsCompletedSuccessfully;
+    public bool CatgaTyped() => _catga.SendAsync<Ping, Response>(_ping).IsCompletedSuccessfully;
 
     [Benchmark(Description = "Catga, request known by its interface")]
     public bool CatgaInterface() => _catga.SendAsync(_request).IsCompletedSuccessfully;
@@ -37,5 +37,5 @@ public class SendToNotInlinedHandler
     public bool WithMediator() => _mediator.Send(_message).IsCompletedSuccessfully;
 
     [Benchmark(Description = "MediatR")]
-    public bool WithMediatR() => _mediatR.Send(_asked).IsCompletedSuccessfully;
+    public bool WithMediatR() => _mediatR.Send(_mediatRRequest).IsCompletedSuccessfully;
 }

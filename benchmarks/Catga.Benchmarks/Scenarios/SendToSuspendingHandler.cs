@@ -9,19 +9,19 @@ namespace Catga.Benchmarks.Scenarios;
 public class SendToSuspendingHandler
 {
     private const int Sends = 64;
-    private readonly Yield _yield = new();
-    private readonly YieldPassed _passed = new();
-    private readonly YieldAwaited _awaited = new();
-    private readonly IRequestHandler<Yield, Answer> _handler = new YieldHandler();
+    private readonly YieldingRequest _yield = new();
+    private readonly YieldingPassThroughRequest _passThrough = new();
+    private readonly YieldingAsyncBehaviorRequest _asyncBehavior = new();
+    private readonly IRequestHandler<YieldingRequest, Response> _handler = new YieldingRequestHandler();
     private readonly IMediator _catga = CatgaPeer.Mediator();
     private readonly MediatR.IMediator _mediatR = MediatRPeer.Mediator();
     private readonly Mediator.IMediator _mediator = MediatorPeer.Start();
-    private readonly YieldMessage _message = new();
-    private readonly YieldPassedMessage _passedMessage = new();
-    private readonly YieldAwaitedMessage _awaitedMessage = new();
-    private readonly Asked<Yield> _asked = new();
-    private readonly Asked<YieldPassed> _askedPassed = new();
-    private readonly Asked<YieldAwaited> _askedAwaited = new();
+    private readonly YieldingMessage _message = new();
+    private readonly YieldingPassThroughMessage _passThroughMessage = new();
+    private readonly YieldingAsyncBehaviorMessage _asyncBehaviorMessage = new();
+    private readonly MediatRRequest<YieldingRequest> _mediatRRequest = new();
+    private readonly MediatRRequest<YieldingPassThroughRequest> _mediatRPassThrough = new();
+    private readonly MediatRRequest<YieldingAsyncBehaviorRequest> _mediatRAsyncBehavior = new();
 
     [Benchmark(Baseline = true, OperationsPerInvoke = Sends, Description = "direct call, handler's interface")]
     public async Task Direct()
@@ -41,14 +41,14 @@ public class SendToSuspendingHandler
     public async Task CatgaPass()
     {
         for (int send = 0; send < Sends; send++)
-            _ = await _catga.SendAsync(_passed);
+            _ = await _catga.SendAsync(_passThrough);
     }
 
     [Benchmark(OperationsPerInvoke = Sends, Description = "Catga, three async ones")]
     public async Task CatgaAwait()
     {
         for (int send = 0; send < Sends; send++)
-            _ = await _catga.SendAsync(_awaited);
+            _ = await _catga.SendAsync(_asyncBehavior);
     }
 
     [Benchmark(OperationsPerInvoke = Sends, Description = "Mediator, no behavior")]
@@ -62,34 +62,34 @@ public class SendToSuspendingHandler
     public async Task MediatorPass()
     {
         for (int send = 0; send < Sends; send++)
-            await _mediator.Send(_passedMessage);
+            await _mediator.Send(_passThroughMessage);
     }
 
     [Benchmark(OperationsPerInvoke = Sends, Description = "Mediator, three async ones")]
     public async Task MediatorAwait()
     {
         for (int send = 0; send < Sends; send++)
-            await _mediator.Send(_awaitedMessage);
+            await _mediator.Send(_asyncBehaviorMessage);
     }
 
     [Benchmark(OperationsPerInvoke = Sends, Description = "MediatR, no behavior")]
     public async Task MediatRNone()
     {
         for (int send = 0; send < Sends; send++)
-            await _mediatR.Send(_asked);
+            await _mediatR.Send(_mediatRRequest);
     }
 
     [Benchmark(OperationsPerInvoke = Sends, Description = "MediatR, three that hand on")]
     public async Task MediatRPass()
     {
         for (int send = 0; send < Sends; send++)
-            await _mediatR.Send(_askedPassed);
+            await _mediatR.Send(_mediatRPassThrough);
     }
 
     [Benchmark(OperationsPerInvoke = Sends, Description = "MediatR, three async ones")]
     public async Task MediatRAwait()
     {
         for (int send = 0; send < Sends; send++)
-            await _mediatR.Send(_askedAwaited);
+            await _mediatR.Send(_mediatRAsyncBehavior);
     }
 }

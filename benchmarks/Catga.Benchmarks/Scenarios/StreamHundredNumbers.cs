@@ -8,10 +8,10 @@ namespace Catga.Benchmarks.Scenarios;
 /// <summary>A stream of a hundred numbers, read to its end.</summary>
 public class StreamHundredNumbers
 {
-    private readonly Numbers _numbers = new(100);
-    private readonly IStreamRequest<int> _request = new Numbers(100);
-    private readonly AskedNumbers _asked = new(100);
-    private readonly IStreamRequestHandler<Numbers, int> _handler = new NumbersHandler();
+    private readonly NumberStreamRequest _numbers = new(100);
+    private readonly IStreamRequest<int> _request = new NumberStreamRequest(100);
+    private readonly MediatRStreamRequest _mediatRRequest = new(100);
+    private readonly IStreamRequestHandler<NumberStreamRequest, int> _handler = new NumberStreamRequestHandler();
     private readonly IMediator _catga = CatgaPeer.Mediator();
     private readonly MediatR.IMediator _mediatR = MediatRPeer.Mediator();
 
@@ -25,7 +25,7 @@ public class StreamHundredNumbers
     public ValueTask<int> CatgaInterface() => Sum(_catga.StreamAsync(_request));
 
     [Benchmark(Description = "MediatR")]
-    public ValueTask<int> WithMediatR() => Sum(_mediatR.CreateStream(_asked));
+    public ValueTask<int> WithMediatR() => Sum(_mediatR.CreateStream(_mediatRRequest));
 
     private static async ValueTask<int> Sum(IAsyncEnumerable<int> numbers)
     {

@@ -20,7 +20,8 @@ internal sealed class LoadTargets(ISender sender, IHttpContextAccessor requests)
 
     private readonly HttpClient _http = new();
     private int _written;
-    private readonly byte[] _body = JsonSerializer.SerializeToUtf8Bytes(Nothing.Example, NodeJson.Default.Nothing);
+    private readonly byte[] _body =
+        JsonSerializer.SerializeToUtf8Bytes(NoOpCommand.Example, NodeJson.Default.NoOpCommand);
 
     public static IReadOnlyList<string> All { get; } = [Bare, Typed, Forward, User, Owner, PostedWrite, Write];
 
@@ -58,8 +59,9 @@ internal sealed class LoadTargets(ISender sender, IHttpContextAccessor requests)
     private async ValueTask<bool> PostTypedAsync(Uri endpoint, CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await _http.PostAsJsonAsync(
-            endpoint, Nothing.Example, NodeJson.Default.Nothing, cancellationToken);
-        return await response.Content.ReadFromJsonAsync(NodeJson.Default.Done, cancellationToken) is { IsDone: true };
+            endpoint, NoOpCommand.Example, NodeJson.Default.NoOpCommand, cancellationToken);
+        return await response.Content.ReadFromJsonAsync(NodeJson.Default.CommandResponse, cancellationToken)
+            is { IsDone: true };
     }
 
     private async ValueTask<bool> PostWriteAsync(Uri endpoint, CancellationToken cancellationToken)
@@ -67,17 +69,18 @@ internal sealed class LoadTargets(ISender sender, IHttpContextAccessor requests)
         using HttpResponseMessage response = await _http.PostAsJsonAsync(
             endpoint, NextWrite(), NodeJson.Default.WriteNumber, cancellationToken);
         return response.IsSuccessStatusCode
-            && await response.Content.ReadFromJsonAsync(NodeJson.Default.Done, cancellationToken) is { IsDone: true };
+            && await response.Content.ReadFromJsonAsync(NodeJson.Default.CommandResponse, cancellationToken)
+                is { IsDone: true };
     }
 
     private async ValueTask<bool> SendAsync(CancellationToken cancellationToken)
     {
-        CatgaResult<Done> result = await sender.SendAsync(Nothing.Example, cancellationToken);
+        CatgaResult<CommandResponse> result = await sender.SendAsync(NoOpCommand.Example, cancellationToken);
         return result.IsSuccess;
     }
 
     private async ValueTask<bool> SendToOwnerAsync(CancellationToken cancellationToken) =>
-        (await sender.SendAsync(ForOwner.Example, cancellationToken)).IsSuccess;
+        (await sender.SendAsync(NoOpOwnerCommand.Example, cancellationToken)).IsSuccess;
 
     private async ValueTask<bool> WriteAsync(CancellationToken cancellationToken) =>
         (await sender.SendAsync(NextWrite(), cancellationToken)).IsSuccess;

@@ -4,9 +4,9 @@ namespace Catga.Forward.Load.Node;
 
 /// <summary>Forwarding and the plain endpoint use the same generated JSON code.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(Nothing))]
-[JsonSerializable(typeof(ForOwner))]
-[JsonSerializable(typeof(Done))]
+[JsonSerializable(typeof(NoOpCommand))]
+[JsonSerializable(typeof(NoOpOwnerCommand))]
+[JsonSerializable(typeof(CommandResponse))]
 [JsonSerializable(typeof(WriteNumber))]
 [JsonSerializable(typeof(int))]
 internal sealed partial class NodeJson : JsonSerializerContext;

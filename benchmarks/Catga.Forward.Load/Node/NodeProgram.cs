@@ -11,7 +11,7 @@ namespace Catga.Forward.Load.Node;
 internal static class NodeProgram
 {
     private static readonly byte[] Answer = JsonSerializer.SerializeToUtf8Bytes(
-        new Done(IsDone: true), NodeJson.Default.Done);
+        new CommandResponse(IsDone: true), NodeJson.Default.CommandResponse);
 
     public static WebApplication Build(string[] arguments)
     {
@@ -28,12 +28,12 @@ internal static class NodeProgram
         LeaderRequests toLeader = new();
         builder.Services.AddHttpClient(ForwardingOptions.HttpClientName).AddHttpMessageHandler(toLeader.CreateHandler);
 #if OWNERS
-        ForOwnerHandler.AddClaims(builder.Services);
+        NoOpOwnerCommandHandler.AddClaims(builder.Services);
 #endif
 
         WebApplication app = builder.Build();
 #if OWNERS
-        ForOwnerHandler.MapClaim(app);
+        NoOpOwnerCommandHandler.MapClaim(app);
 #endif
         app.MapGet(NodePaths.LeaderRequests, (int port) =>
         {
@@ -42,9 +42,10 @@ internal static class NodeProgram
         });
         app.MapGet(NodePaths.Heap, () => GC.GetTotalMemory(forceFullCollection: true));
         app.MapPost(NodePaths.Bare, (RequestDelegate)AnswerAsync);
-        app.MapPost(NodePaths.Typed, (Nothing command) => TypedResults.Ok(new Done(command.Number == 42)));
+        app.MapPost(
+            NodePaths.Typed, (NoOpCommand command) => TypedResults.Ok(new CommandResponse(command.Number == 42)));
         app.MapPost(NodePaths.Write, async (WriteNumber command, ISender sender, CancellationToken cancellationToken) =>
-            (await sender.SendAsync(command, cancellationToken)).TryGetValue(out Done? done, out _)
+            (await sender.SendAsync(command, cancellationToken)).TryGetValue(out CommandResponse? done, out _)
                 ? Results.Ok(done)
                 : Results.StatusCode(StatusCodes.Status503ServiceUnavailable));
         app.MapGet(NodePaths.Status, (IClusterCoordinator coordinator) =>

@@ -3,15 +3,15 @@ using Catga.Store;
 namespace Catga.Forward.Load.Node;
 
 /// <summary>A command that writes to the replicated store.</summary>
-internal sealed record WriteNumber(string Key, int Number) : ICommand<Done>;
+internal sealed record WriteNumber(string Key, int Number) : ICommand<CommandResponse>;
 
 [Cluster.ForwardToLeader]
 [Transactional]
-internal sealed class WriteNumberHandler(IStoreTransaction store) : IRequestHandler<WriteNumber, Done>
+internal sealed class WriteNumberHandler(IStoreTransaction store) : IRequestHandler<WriteNumber, CommandResponse>
 {
-    public ValueTask<CatgaResult<Done>> HandleAsync(WriteNumber request, CancellationToken cancellationToken)
+    public ValueTask<CatgaResult<CommandResponse>> HandleAsync(WriteNumber request, CancellationToken cancellationToken)
     {
         store.Put(request.Key, request.Number);
-        return new(CatgaResult<Done>.Success(new Done(IsDone: true)));
+        return new(CatgaResult<CommandResponse>.Success(new CommandResponse(IsDone: true)));
     }
 }

@@ -4,7 +4,7 @@ using Catga.Jobs.Load.Queues;
 namespace Catga.Jobs.Load.Libraries;
 
 /// <summary>Delayed commands of Catga, with the same setup as its enqueued ones.</summary>
-internal sealed class CatgaJobs(string connection, Runs runs, string name) : IJobLibrary
+internal sealed class CatgaJobs(string connection, RunRecorder runs, string name) : IJobLibrary
 {
     private readonly CatgaQueue _service = new(connection, new(), runs: runs);
 
@@ -34,7 +34,7 @@ internal sealed class PlainWorkHandler(WorkHandler work) : IRequestHandler<Plain
 
 internal sealed record Work : ICommand;
 
-internal sealed class WorkHandler(Runs runs, CommandScope command) : IRequestHandler<Work>
+internal sealed class WorkHandler(RunRecorder runs, CommandScope command) : IRequestHandler<Work>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Work request, CancellationToken cancellationToken)
     {

@@ -14,7 +14,7 @@ internal sealed class HangfireJobs : IJobLibrary
 {
     private readonly IHost _host;
 
-    internal HangfireJobs(string connection, Runs runs)
+    internal HangfireJobs(string connection, RunRecorder runs)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
@@ -48,7 +48,7 @@ internal sealed class HangfireJobs : IJobLibrary
         _host.Dispose();
     }
 
-    public sealed class WorkJob(Runs runs)
+    public sealed class WorkJob(RunRecorder runs)
     {
         public void Run(PerformContext context) => runs.Note(context.BackgroundJob.Id);
     }

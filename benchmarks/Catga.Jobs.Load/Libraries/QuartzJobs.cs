@@ -13,7 +13,7 @@ internal sealed class QuartzJobs : IJobLibrary
 
     private readonly IHost _host;
 
-    internal QuartzJobs(string connection, Runs runs)
+    internal QuartzJobs(string connection, RunRecorder runs)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Error);
@@ -58,7 +58,7 @@ internal sealed class QuartzJobs : IJobLibrary
     private async Task<IScheduler> GetSchedulerAsync() =>
         await _host.Services.GetRequiredService<ISchedulerFactory>().GetScheduler();
 
-    private sealed class WorkJob(Runs runs) : IJob
+    private sealed class WorkJob(RunRecorder runs) : IJob
     {
         public ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken = default)
         {

@@ -15,7 +15,7 @@ internal sealed class CatgaQueue : IQueueLibrary
         string connection,
         Tally tally,
         int places = QueueHosts.Workers,
-        Runs? runs = null,
+        RunRecorder? runs = null,
         bool isMariaDb = false,
         bool hasBehaviors = false)
     {

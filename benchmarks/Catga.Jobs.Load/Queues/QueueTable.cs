@@ -24,9 +24,10 @@ internal static class QueueTable
                 ? Alternation.Compare(cases[own].Select(each => each.Rate), rounds.Select(each => each.Rate))
                 : "";
             writer.WriteLine(
-                $"| {Peers.NameOf(rounds.Key)} | {Median(each => each.Rate, "N0")} | {ratio} "
+                $"| {LibraryLabels.NameOf(rounds.Key)} | {Median(each => each.Rate, "N0")} | {ratio} "
                 + $"| {Median(each => each.Delay, "0.0 ms")} | {Median(each => each.Process, "#,0 µs")} "
-                + $"| {Median(each => each.Server, "#,0 µs")} | {Peers.LackOf(rounds.Key)}{rounds.Last().Remark}"
+                + $"| {Median(each => each.Server, "#,0 µs")} "
+                + $"| {LibraryLabels.LackOf(rounds.Key)}{rounds.Last().Remark}"
                 + $"{Median(each => each.Megabytes, "'The heap has' 0 MB")} |");
         }
     }

@@ -28,14 +28,14 @@ internal static class CallCase
         Console.WriteLine("|---:|---|---:|---:|---:|---:|---:|");
         foreach (int inFlight in settings.InFlight)
         {
-            ILookup<string, Measurement> loads = await Turns.RunAsync(
+            ILookup<string, Measurement> loads = await AlternatingRunner.RunAsync(
                 clusters, settings.Turns, (cluster, _) => MeasureAsync(callers[cluster], inFlight, settings.Seconds));
             foreach (IGrouping<string, Measurement> side in loads)
             {
                 Measurement median = Measurement.MedianOf([.. side]);
                 string ratio = Alternation.Compare(
                     side.Select(load => load.WritesPerSecond),
-                    loads[Sides.Orleans].Select(load => load.WritesPerSecond));
+                    loads[ComparedClusters.Orleans].Select(load => load.WritesPerSecond));
                 Console.WriteLine($"| {inFlight} | {side.Key} | {median.WritesPerSecond:N0} | {ratio} "
                     + $"| {median.P50.TotalMicroseconds:N0} µs | {median.P99.TotalMicroseconds:N0} µs "
                     + $"| {median.Failures:N0} |");

@@ -17,7 +17,7 @@ internal static class HoldCase
     {
         Console.WriteLine($"{settings.Held:N0} claims in {settings.Steps} steps, with managed memory after a full "
             + "collection.");
-        foreach (string side in settings.SelectedSides.Where(side => side != Sides.Orleans))
+        foreach (string side in settings.SelectedSides.Where(side => side != ComparedClusters.Orleans))
         {
             await using OwnerCluster cluster = (await launcher.StartAsync([side]))[0];
             string[] keys = Keys.Create("held", settings.Held);

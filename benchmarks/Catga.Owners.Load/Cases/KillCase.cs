@@ -17,7 +17,7 @@ internal static class KillCase
         List<(string Side, bool KillsLeader)> order =
         [
             .. settings.SelectedSides.Select(side => (side, false)),
-            .. settings.SelectedSides.Where(side => side != Sides.Orleans).Select(side => (side, true)),
+            .. settings.SelectedSides.Where(side => side != ComparedClusters.Orleans).Select(side => (side, true)),
         ];
         string[] keys = Keys.Create(Keys.Tasks, settings.TaskKeys);
         List<Recovery> recoveries = [];
@@ -42,7 +42,8 @@ internal static class KillCase
         Console.WriteLine();
         Console.WriteLine("| Side | Killed node | Its keys | All answer again | Speed relative to Orleans |");
         Console.WriteLine("|---|---|---:|---:|---:|");
-        double[] orleans = [.. recoveries.Where(each => each.Side == Sides.Orleans).Select(each => each.Seconds)];
+        double[] orleans =
+            [.. recoveries.Where(each => each.Side == ComparedClusters.Orleans).Select(each => each.Seconds)];
         foreach (IGrouping<(string Side, string Role), Recovery> row in
             recoveries.GroupBy(each => (each.Side, each.Role)))
         {
@@ -54,7 +55,7 @@ internal static class KillCase
 
     private static async Task<Recovery> MeasureAsync(OwnerCluster cluster, string[] keys, bool killsLeader)
     {
-        if (cluster.Side == Sides.Orleans)
+        if (cluster.Side == ComparedClusters.Orleans)
             await cluster.AcquireAsync(keys, mustBeLocal: true);
 
         NodeProcess[] followers = await cluster.FindFollowersAsync();
@@ -67,7 +68,7 @@ internal static class KillCase
         long start = Stopwatch.GetTimestamp();
         await cluster.KillAsync(killed);
         await (caller == killed ? followers[1] : caller).PostAsync<int[]>(NodePaths.Recovery, orphans);
-        string role = cluster.Side == Sides.Orleans ? "Silo" : killsLeader ? "Leader" : "Follower";
+        string role = cluster.Side == ComparedClusters.Orleans ? "Silo" : killsLeader ? "Leader" : "Follower";
         return new(cluster.Side, role, orphans.Length, Stopwatch.GetElapsedTime(start).TotalSeconds);
     }
 

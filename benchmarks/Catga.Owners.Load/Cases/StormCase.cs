@@ -18,7 +18,7 @@ internal static class StormCase
         foreach (OwnerCluster cluster in clusters)
             await MeasureAsync(cluster, database, "warm-up", settings.Claims / 10, settings.Existing);
 
-        ILookup<string, Storm> storms = await Turns.RunAsync(clusters, settings.Turns, (cluster, turn) =>
+        ILookup<string, Storm> storms = await AlternatingRunner.RunAsync(clusters, settings.Turns, (cluster, turn) =>
             MeasureAsync(cluster, database, $"storm{turn}", settings.Claims, settings.Existing));
 
         Console.WriteLine($"{settings.Claims:N0} claims or activations at once, while {settings.Existing:N0} exist. "
@@ -39,12 +39,13 @@ internal static class StormCase
         double Median(Func<Storm, double> figure) => Comparison.Median(side.Select(figure));
 
         string start = $"| {side.Key} | {Median(storm => storm.Seconds):0.00} s "
-            + $"| {SpeedRelativeTo(Sides.ReleaseOf(side.Key))} | {SpeedRelativeTo(Sides.Orleans)} "
+            + $"| {SpeedRelativeTo(ComparedClusters.ReleaseOf(side.Key))} "
+            + $"| {SpeedRelativeTo(ComparedClusters.Orleans)} "
             + $"| {Median(storm => storm.NodeMicroseconds):N0} µs "
             + $"| {Median(storm => storm.DatabaseMicroseconds):N0} µs | {side.Sum(storm => storm.Failed):N0} ";
 
         // Orleans has no fences, and reports neither the loss of an activation nor the end of a deactivation.
-        return side.Key == Sides.Orleans
+        return side.Key == ComparedClusters.Orleans
             ? $"{start}| | | | |"
             : $"{start}| {side.Sum(storm => storm.ExistingLost):N0} | {side.Sum(storm => storm.NewLost):N0} "
                 + $"| {Median(storm => storm.ReleaseSeconds):0.00} s | {side.Sum(storm => storm.FencesLeft):N0} |";

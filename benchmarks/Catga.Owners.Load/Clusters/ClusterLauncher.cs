@@ -50,9 +50,9 @@ internal sealed class ClusterLauncher(LoadSettings settings, PostgresServer post
         string engine = side.Split('-')[^1];
         string storage = engine switch
         {
-            Sides.Postgres => $"--Database={await CreateDatabaseAsync()}",
-            Sides.Raft => $"--Cluster:PersistentStatePath={Path.Combine(folder, name)}",
-            Sides.Orleans => $"--Redis=127.0.0.1:{await StartRedisAsync(name)}",
+            ComparedClusters.Postgres => $"--Database={await CreateDatabaseAsync()}",
+            ComparedClusters.Raft => $"--Cluster:PersistentStatePath={Path.Combine(folder, name)}",
+            ComparedClusters.Orleans => $"--Redis=127.0.0.1:{await StartRedisAsync(name)}",
             _ => throw new ArgumentOutOfRangeException(nameof(side), side, "No such side."),
         };
 
@@ -60,10 +60,12 @@ internal sealed class ClusterLauncher(LoadSettings settings, PostgresServer post
         int[] ports = FreePorts.Find(2 * OwnerCluster.Size);
         Uri[] endpoints = [.. ports[..OwnerCluster.Size].Select(port => new Uri($"http://127.0.0.1:{port}"))];
         string[] members =
-            engine == Sides.Raft ? [.. endpoints.Select((each, index) => $"--Cluster:Members:{index}={each}")] : [];
+            engine == ComparedClusters.Raft
+                ? [.. endpoints.Select((each, index) => $"--Cluster:Members:{index}={each}")]
+                : [];
         return new(side, [.. endpoints.Select((endpoint, index) =>
         {
-            string[] options = engine == Sides.Orleans
+            string[] options = engine == ComparedClusters.Orleans
                 ? [$"--ClusterId={name}", $"--SiloPort={ports[OwnerCluster.Size + index]}"]
                 : [$"--Cluster:LocalNodeEndpoint={endpoint}", $"--Cluster:Secret={name}", $"--TaskKeys={taskKeys}"];
             return new NodeProcess(

@@ -36,7 +36,7 @@ internal sealed class OwnerCluster(string side, NodeProcess[] nodes) : IAsyncDis
         SumAsync(node => node.PostAsync<int>(NodePaths.Lost, ShareOf(node, keys)));
 
     /// <summary>Waits for a leader. Orleans has none, so its first node is returned.</summary>
-    public Task<NodeProcess> FindLeaderAsync() => side == Sides.Orleans
+    public Task<NodeProcess> FindLeaderAsync() => side == ComparedClusters.Orleans
         ? Task.FromResult(_alive[0])
         : Polling.UntilAsync("a node leads", AskForLeaderAsync, CancellationToken.None);
 

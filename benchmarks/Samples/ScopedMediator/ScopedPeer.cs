@@ -7,7 +7,7 @@ namespace ScopedMediator;
 /// <summary>The Mediator package with scoped handlers.</summary>
 public static class ScopedPeer
 {
-    /// <summary>Creates a container with a scoped handler for <see cref="ScopedAsked"/>.</summary>
+    /// <summary>Creates a container with a scoped handler for <see cref="ScopedMessage"/>.</summary>
     public static IServiceProvider Start() =>
         new ServiceCollection()
             .AddScoped<ScopedWork>()
@@ -20,12 +20,12 @@ public static class ScopedPeer
             .BuildServiceProvider();
 }
 
-public sealed record ScopedAsked : IRequest<object>;
+public sealed record ScopedMessage : IRequest<object>;
 
-public sealed class ScopedAskedHandler(ScopedWork work) : IRequestHandler<ScopedAsked, object>
+public sealed class ScopedMessageHandler(ScopedWork work) : IRequestHandler<ScopedMessage, object>
 {
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public ValueTask<object> Handle(ScopedAsked request, CancellationToken cancellationToken) => new(work.Answer);
+    public ValueTask<object> Handle(ScopedMessage request, CancellationToken cancellationToken) => new(work.Response);
 }
 
 /// <summary>Stands for a connection or a DbContext.</summary>
@@ -33,5 +33,5 @@ public sealed class ScopedWork
 {
     private static readonly object Ready = new();
 
-    public object Answer { get; } = Ready;
+    public object Response { get; } = Ready;
 }

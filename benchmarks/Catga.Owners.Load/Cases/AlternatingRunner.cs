@@ -3,7 +3,7 @@ using Catga.Owners.Load.Clusters;
 namespace Catga.Owners.Load.Cases;
 
 /// <summary>Alternates between running clusters, so that machine noise affects all equally.</summary>
-internal static class Turns
+internal static class AlternatingRunner
 {
     /// <summary>Returns the results of each side, in the order of the turns.</summary>
     public static async Task<ILookup<string, T>> RunAsync<T>(

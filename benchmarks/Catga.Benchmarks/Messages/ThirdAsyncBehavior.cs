@@ -1,7 +1,7 @@
 namespace Catga.Benchmarks.Messages;
 
-/// <summary>The first of three behaviors that await the response, as most application behaviors do.</summary>
-public sealed class FirstAwait<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+/// <summary>The third of three behaviors that await the response, as most application behaviors do.</summary>
+public sealed class ThirdAsyncBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ namespace Catga.Benchmarks.Messages;
 /// <summary>
 /// The response of every handler. It is created once, so that a benchmark counts only the allocations of the dispatch.
 /// </summary>
-public sealed record Answer(int Number)
+public sealed record Response(int Number)
 {
-    public static readonly Answer Ready = new(42);
+    public static readonly Response Ready = new(42);
 }

@@ -1,7 +1,7 @@
 namespace Catga.Jobs.Load;
 
 /// <summary>The label of each case in the tables, and the guarantees that it lacks compared with Catga.</summary>
-internal static class Peers
+internal static class LibraryLabels
 {
     public static string NameOf(string name) => name switch
     {

@@ -1,7 +1,7 @@
 namespace Catga.Owners.Load.Clusters;
 
 /// <summary>The names of the clusters that can be compared.</summary>
-internal static class Sides
+internal static class ComparedClusters
 {
     public const string Postgres = "postgres";
     public const string Raft = "raft";

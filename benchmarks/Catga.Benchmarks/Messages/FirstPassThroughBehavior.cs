@@ -1,7 +1,7 @@
 namespace Catga.Benchmarks.Messages;
 
-/// <summary>The second of three behaviors that only call the rest of the chain.</summary>
-public sealed class SecondPass<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+/// <summary>The first of three behaviors that only call the rest of the chain.</summary>
+public sealed class FirstPassThroughBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
 {
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)

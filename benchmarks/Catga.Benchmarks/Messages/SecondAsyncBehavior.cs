@@ -1,7 +1,7 @@
 namespace Catga.Benchmarks.Messages;
 
 /// <summary>The second of three behaviors that await the response, as most application behaviors do.</summary>
-public sealed class SecondAwait<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+public sealed class SecondAsyncBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)

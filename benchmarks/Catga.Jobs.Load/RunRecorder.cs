@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Catga.Jobs.Load;
 
 /// <summary>Records when jobs run.</summary>
-internal sealed class Runs
+internal sealed class RunRecorder
 {
     private readonly ConcurrentDictionary<string, DateTimeOffset> _begun = new(StringComparer.Ordinal);
     private int _count;
