@@ -124,7 +124,7 @@ public sealed class OneAtATimeTests(TestBroker broker, Databases databases)
         .AddRequestHandler<EndWaiting, Unit, CheckoutProcess>()
         .AddRequestHandler<ShipOrder, Unit, ShipOrderHandler>()
         .AddNotificationHandler<CheckoutDecided, CheckoutDecidedHandler>()
-        .AddSingleton<MassTransitCarrier>(static (_, _) => Task.FromResult<CatgaError?>(null))
+        .AddSingleton<Carrier>(static (_, _) => Task.FromResult<CatgaError?>(null))
         .AddDbContext<CheckoutContext>(database).UseDatabase<CheckoutContext>().AddBroker(broker.Address));
 
     internal sealed record Count(decimal OrderId) : ICommand;
