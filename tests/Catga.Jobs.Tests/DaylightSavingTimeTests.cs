@@ -3,7 +3,7 @@ using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Tests;
 
-/// <summary>Daylight saving time transitions in zones with different rules. The jobs guide has the same table.</summary>
+/// <summary>Daylight saving time transitions in zones with different rules.</summary>
 public sealed class DaylightSavingTimeTests
 {
     [Theory]

@@ -36,6 +36,8 @@ internal sealed class BatchScan
     /// <summary>The IDs of the runs in the current page.</summary>
     internal IEnumerable<Guid> Page => _pages.Current.Select(index => StoredBatch.IdAt(_batch.FirstId, index));
 
+    private JobRun Swept => _sweeps ? BatchRuns.WithSweep(_run, _now) : _run;
+
     /// <summary>Moves to the next page. Returns false if the check is complete.</summary>
     internal bool MoveNext() => _pages.MoveNext();
 
@@ -64,17 +66,20 @@ internal sealed class BatchScan
         if (_isFinished)
             return [JobPlanner.Succeed(_run, _now) with { Error = _run.Error }];
 
-        JobRun run = _sweeps ? BatchRuns.WithSweep(_run, _now) : _run;
         if (_batch.Final is not { } final || _outcomes.Contains(ItemOutcome.Pending))
-            return _sweeps || _changeCount > 0 ? [run with { Content = _batch.WithOutcomes(_outcomes).Write() }] : [];
+            return PlanProgress();
 
         // The command is backdated like an enqueued one, for replicas whose clocks are behind.
         return
         [
-            run with { Content = (_batch.WithOutcomes(_outcomes) with { Final = null }).Write() },
+            Swept with { Content = (_batch.WithOutcomes(_outcomes) with { Final = null }).Write() },
             final with { DueAt = _now, StartAt = _now - TimeSpan.FromSeconds(1) },
         ];
     }
+
+    /// <summary>Returns the batch with the outcomes of its items, or nothing if it has not changed.</summary>
+    internal JobRun[] PlanProgress() =>
+        _sweeps || _changeCount > 0 ? [Swept with { Content = _batch.WithOutcomes(_outcomes).Write() }] : [];
 
     // The history keeps an item until its batch has seen it, so a missing item has failed and was discarded.
     private static ItemOutcome ToOutcome(JobRunState? state) => state switch

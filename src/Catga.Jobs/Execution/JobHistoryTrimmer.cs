@@ -28,6 +28,13 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
             _endedJobs[run.Job] = true;
     }
 
+    /// <summary>Requests a trim of the queues. In a full store, no history grows, so nothing else would.</summary>
+    internal void RecordFullStore()
+    {
+        foreach ((string Job, string Queue) history in _grown.Keys.Where(history => history.Queue.Length > 0))
+            _grown[history] = int.MaxValue / 2;
+    }
+
     /// <summary>Removes the runs that have ended after their job was removed.</summary>
     internal async Task RemoveOrphansAsync(CancellationToken cancellationToken)
     {

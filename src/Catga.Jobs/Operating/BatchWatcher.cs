@@ -80,6 +80,8 @@ internal sealed class BatchWatcher(
         {
             steps.Add(step);
             await step.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (IsFull(step.Exception?.InnerException))
+                history.RecordFullStore();
             cancellationToken.ThrowIfCancellationRequested();
         }
 
@@ -136,14 +138,29 @@ internal sealed class BatchWatcher(
     private async Task SaveAsync(BatchScan scan, CancellationToken cancellationToken)
     {
         JobRun[] changed = scan.Plan();
-        if (changed is [] || !await store.SaveAsync(new() { Runs = changed }, cancellationToken).ConfigureAwait(false))
-            return;
+        try
+        {
+            if (changed is [] || !await TrySaveAsync(changed).ConfigureAwait(false))
+                return;
+        }
+        catch (Exception failure) when (changed is [_, _] && IsFull(failure))
+        {
+            // The items can expire, and make room for the final command, only after a sweep is stored.
+            if (scan.PlanProgress() is [_] progress)
+                await TrySaveAsync(progress).ConfigureAwait(false);
+            throw;
+        }
 
         if (changed is [_, var final])
             store.Announce(final.Queue!);
         else if (changed[0].EndedAt is not null)
             history.RecordGrowth(changed[0]);
+
+        ValueTask<bool> TrySaveAsync(JobRun[] runs) => store.SaveAsync(new() { Runs = runs }, cancellationToken);
     }
+
+    private bool IsFull(Exception? failure) =>
+        failure is not null && store.FindRefusal(failure)?.Code == CatgaErrorCodes.Unavailable;
 
     // The host can stop the replicated store before this service.
     private void LogFailure(Exception failure, TimeSpan delay)

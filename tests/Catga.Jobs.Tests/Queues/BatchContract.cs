@@ -357,10 +357,17 @@ public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContra
             configure: static jobs => (jobs.IdWindow, jobs.KeptDelayedCommands) = (TimeSpan.Zero, 2),
             more: static services => services.Configure<StoreOptions>(store => store.MaxStoreBytes = 1024 * 1024)).StartAsync(replicas: 1);
 
-        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("a"), 1_500));
+        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("a"), 1_100));
 
-        await site.AdvanceUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty), steps: 20);
-        Assert.Equal((id, 1_500), Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).First());
+        // A run that ends later would start a trim. So would the maintenance after ten minutes, which the clock does not reach.
+        await site.WakeUntilAsync("a full store without open items", async () =>
+            site.Log.Contains("Failed to check the progress of a batch", StringComparison.Ordinal)
+            && (await site.Jobs.ReadQueuesAsync(TestContext.Current.CancellationToken)).Value
+                .Any(queue => queue is { Name: BackgroundAttribute.DefaultQueue, Waiting: 0, Running: 0 }));
+        DateTimeOffset end = site.Clock.GetUtcNow().AddMinutes(4);
+        await site.AdvanceUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty || site.Clock.GetUtcNow() > end), steps: 20);
+        await site.WakeUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
+        Assert.Equal((id, 1_100), Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).First());
     }
 
     [Fact]
