@@ -109,6 +109,16 @@ public sealed class StoredTypeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_refused_write_does_not_hide_the_member_from_a_later_write_of_its_type()
+    {
+        using TestStore store = Open(services => services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(Code)));
+        Assert.Null((await store.Transact(transaction => transaction.Put("key", new Canary("Ann", true)))).Error);
+
+        foreach (string name in (string[])["Ann", "Ann", "Bob"])
+            await Assert.ThrowsAsync<InvalidOperationException>(async () => await store.Transact(transaction => transaction.Put("key", new Old(name, null))));
+    }
+
+    [Fact]
     public async Task As_an_error_the_warning_refuses_every_such_write_that_does_not_delete_first()
     {
         using TestStore store = Open(services => services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(Code)));
