@@ -44,6 +44,6 @@ internal sealed record Workload(string Name, Setup Setup, int Operations)
     public bool IsIdle => Operations == 0;
 
     public static Workload Find(string name) => All.SingleOrDefault(workload => workload.Name == name)
-        ?? throw new ArgumentException(
+        ?? throw new InvalidOperationException(
             $"There is no workload {name}. Choose from {string.Join(", ", All.Select(workload => workload.Name))}.");
 }
