@@ -12,9 +12,6 @@ namespace Catga.Raft.Log;
 /// </remarks>
 internal sealed class RaftLog
 {
-    // A small entry takes more memory than its size, and only a follower that lags further needs the disk.
-    private const int MaxCommittedInMemory = 20_000;
-
     private readonly int _maxBytesInMemory;
     private RunLengthEncodedTerms _terms;
     private LogTail _tail;
@@ -148,10 +145,6 @@ internal sealed class RaftLog
     }
 
     /// <summary>Reserves half of the memory limit for uncommitted entries.</summary>
-    private void Trim()
-    {
-        LogIndex settled = LogIndex.Min(CommitIndex, PersistedIndex);
-        _tail.ForgetUntilSmallerThan(_maxBytesInMemory / 2, settled);
-        _tail.ForgetBefore(settled.Next + -MaxCommittedInMemory);
-    }
+    private void Trim() =>
+        _tail.ForgetUntilSmallerThan(_maxBytesInMemory / 2, LogIndex.Min(CommitIndex, PersistedIndex));
 }
