@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Format;
 using Catga.Store.State;
@@ -88,7 +87,7 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
             if (table >= tables.Length)
                 throw new InvalidDataException($"This version does not support snapshot table {table}.");
             tables[table] = tables[table].IsIndex
-                ? OrderedMap.EmptyIndex.Put(ReadRecords(reader).Select(entry => FindIndexed(entry, tables[table - 1])))
+                ? tables[table].ReplaceAll(ReadRecords(reader).Select(entry => FindIndexed(entry, tables[table - 1])))
                 : ReadTable(reader, former.Tables[table]);
         }
 
@@ -99,8 +98,7 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
     private static OrderedMap ReadTable(BinaryReader reader, OrderedMap former)
     {
         using FormerRecords formerRecords = new(former);
-        List<StoredRecord> records = [.. ReadRecords(reader).Select(formerRecords.Find)];
-        return new OrderedMap(ImmutableList.CreateRange(records), records.Sum(record => (long)record.Cost));
+        return OrderedMap.Empty.ReplaceAll(ReadRecords(reader).Select(formerRecords.Find));
     }
 
     // A snapshot has a record for each entry of an index. Its value is a key of the previous table.
@@ -137,7 +135,7 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
     /// <summary>Finds records of the former state. They must be asked for in the order of their keys.</summary>
     private sealed class FormerRecords(OrderedMap former) : IDisposable
     {
-        private ImmutableList<StoredRecord>.Enumerator _next = former.All.GetEnumerator();
+        private readonly IEnumerator<StoredRecord> _next = former.All.GetEnumerator();
         private StoredRecord? _current;
 
         /// <summary>Returns the equal record of the former state, or else the given one.</summary>

@@ -3,70 +3,89 @@ using System.Collections.Immutable;
 namespace Catga.Store.State;
 
 /// <summary>
-/// Records in the order of their keys. A map never changes: <see cref="Put"/> and <c>Remove</c> return a new
-/// map, which shares most of its memory with the old one. <paramref name="cost"/> is the memory that the records
-/// use, in bytes.
+/// Records in the order of their keys. A map never changes: <see cref="Put"/> and <c>Remove</c> return a new map, which
+/// shares most of its memory with the old one.
 /// </summary>
-/// <remarks>
-/// An <c>ImmutableSortedDictionary</c> cannot begin in the middle, as <see cref="Range"/> does. If
-/// <paramref name="isIndex"/> is true, the map has the records of another one in the order of their versions. It shares
-/// their memory, and cannot be searched by key.
-/// </remarks>
-internal sealed class OrderedMap(ImmutableList<StoredRecord> records, long cost, bool isIndex = false)
+/// <remarks>An <c>ImmutableSortedDictionary</c> cannot begin in the middle, as <see cref="Range"/> does.</remarks>
+internal sealed class OrderedMap
 {
-    private readonly IComparer<StoredRecord> _order = isIndex ? VersionComparer.Instance : KeyComparer.Instance;
+    // A node of the list takes 48 bytes, so each one holds a page of records. No page is empty.
+    private const int MaxPageSize = 32;
 
-    internal static OrderedMap Empty { get; } = new([], cost: 0);
+    private readonly ImmutableList<StoredRecord[]> _pages;
+    private readonly RecordOrder _order;
 
-    internal static OrderedMap EmptyIndex { get; } = new([], cost: 0, isIndex: true);
+    private OrderedMap(ImmutableList<StoredRecord[]> pages, RecordOrder order, int count, long cost) =>
+        (_pages, _order, Count, Cost) = (pages, order, count, cost);
 
-    internal bool IsIndex => isIndex;
+    internal static OrderedMap Empty { get; } = new([], new(isByVersion: false), count: 0, cost: 0);
 
-    /// <summary>All records. To read them this way is much faster than <see cref="Range"/>.</summary>
-    internal ImmutableList<StoredRecord> All => records;
+    internal static OrderedMap EmptyIndex { get; } = new([], new(isByVersion: true), count: 0, cost: 0);
 
-    internal int Count => records.Count;
+    /// <summary>
+    /// Whether the map has the records of another one in the order of their versions. It shares their memory, and
+    /// cannot be searched by key.
+    /// </summary>
+    internal bool IsIndex => _order.IsByVersion;
 
-    internal long Cost => cost;
+    internal IEnumerable<StoredRecord> All => _pages.SelectMany(static page => page);
+
+    internal int Count { get; }
+
+    /// <summary>The memory that the records use, in bytes.</summary>
+    internal long Cost { get; }
+
+    /// <summary>Returns a map of the same kind with other records, which are already in its order.</summary>
+    internal OrderedMap ReplaceAll(IEnumerable<StoredRecord> sorted)
+    {
+        ImmutableList<StoredRecord[]> pages = [.. sorted.Chunk(MaxPageSize)];
+        return new(pages, _order, pages.Sum(page => page.Length), pages.Sum(page => page.Sum(CostOf)));
+    }
 
     internal bool TryGet(ReadOnlySpan<byte> key, out StoredRecord record)
     {
-        int index = IndexOf(key);
-        record = index >= 0 ? records[index] : default;
+        (int page, int index) = Find(_pages, ProbeOf(key));
+        record = index >= 0 ? _pages[page][index] : default;
         return index >= 0;
     }
 
-    internal bool Contains(ReadOnlySpan<byte> key) => IndexOf(key) >= 0;
+    internal bool Contains(ReadOnlySpan<byte> key) => TryGet(key, out _);
 
-    /// <summary>Adds records, or replaces those with the same keys. One call is much faster than many.</summary>
+    /// <summary>Adds records, or replaces those with the same keys.</summary>
     internal OrderedMap Put(params IEnumerable<StoredRecord> added)
     {
-        ImmutableList<StoredRecord>.Builder builder = records.ToBuilder();
-        long newCost = cost;
+        (ImmutableList<StoredRecord[]> pages, int count, long cost) = (_pages, Count, Cost);
         foreach (StoredRecord record in added)
         {
-            int index = builder.BinarySearch(record, _order);
-            newCost += CostOf(record);
-            if (index < 0)
-            {
-                builder.Insert(~index, record);
-                continue;
-            }
-
-            newCost -= CostOf(builder[index]);
-            builder[index] = record;
+            (int page, int index) = Find(pages, record);
+            StoredRecord[] old = pages.IsEmpty ? [] : pages[page];
+            StoredRecord[] changed = index >= 0
+                ? [.. old.AsSpan(0, index), record, .. old.AsSpan(index + 1)]
+                : [.. old.AsSpan(0, ~index), record, .. old.AsSpan(~index)];
+            count += changed.Length - old.Length;
+            cost += CostOf(record) - (index >= 0 ? CostOf(old[index]) : 0);
+            pages = pages.IsEmpty ? [changed]
+                : changed.Length <= MaxPageSize ? pages.SetItem(page, changed)
+                : pages.SetItem(page, changed[..(MaxPageSize / 2)]).Insert(page + 1, changed[(MaxPageSize / 2)..]);
         }
 
-        return new OrderedMap(builder.ToImmutable(), newCost, isIndex);
+        return new(pages, _order, count, cost);
     }
 
     /// <summary>Removes a record. Returns the same map if there is no record with this key.</summary>
-    internal OrderedMap Remove(ReadOnlySpan<byte> key) => Remove(new StoredRecord(key, value: [], version: 0));
+    internal OrderedMap Remove(ReadOnlySpan<byte> key) => Remove(ProbeOf(key));
 
     internal OrderedMap Remove(StoredRecord record)
     {
-        int index = records.BinarySearch(record, _order);
-        return index >= 0 ? new OrderedMap(records.RemoveAt(index), cost - CostOf(records[index]), isIndex) : this;
+        (int page, int index) = Find(_pages, record);
+        if (index < 0)
+            return this;
+
+        StoredRecord[] old = _pages[page];
+        ImmutableList<StoredRecord[]> pages = old.Length == 1
+            ? _pages.RemoveAt(page)
+            : _pages.SetItem(page, [.. old.AsSpan(0, index), .. old.AsSpan(index + 1)]);
+        return new(pages, _order, Count - 1, Cost - CostOf(old[index]));
     }
 
     /// <summary>Reads the records in a range of keys.</summary>
@@ -74,40 +93,48 @@ internal sealed class OrderedMap(ImmutableList<StoredRecord> records, long cost,
     /// <param name="before">The first key after the range; null to read all remaining records.</param>
     internal IEnumerable<StoredRecord> Range(byte[] from, byte[]? before = null)
     {
-        int index = IndexOf(from);
-        for (index = index >= 0 ? index : ~index; index < records.Count; index++)
+        (int page, int index) = Find(_pages, ProbeOf(from));
+        for (index = index >= 0 ? index : ~index; page < _pages.Count; page++, index = 0)
         {
-            StoredRecord record = records[index];
-            if (before is not null && record.Key.SequenceCompareTo(before) >= 0)
-                yield break;
-            yield return record;
+            for (StoredRecord[] records = _pages[page]; index < records.Length; index++)
+            {
+                if (before is not null && records[index].Key.SequenceCompareTo(before) >= 0)
+                    yield break;
+                yield return records[index];
+            }
         }
     }
 
     /// <summary>Reads the records whose keys start with a prefix.</summary>
     internal IEnumerable<StoredRecord> Prefix(byte[] prefix) => Range(prefix, ByteKeyComparer.AfterPrefix(prefix));
 
-    /// <summary>Returns the record with the lowest key; null if the map is empty.</summary>
-    internal StoredRecord? First() => records.IsEmpty ? null : records[0];
+    /// <summary>Returns the first record; null if the map is empty.</summary>
+    internal StoredRecord? First() => _pages.IsEmpty ? null : _pages[0][0];
+
+    private static StoredRecord ProbeOf(ReadOnlySpan<byte> key) => new(key, value: [], version: 0);
 
     // All nodes must agree on the cost, and earlier releases keep a separate record with the version and the key.
-    private int CostOf(StoredRecord record) =>
-        isIndex ? StoredRecord.CostOf(record.Key, value: []) + sizeof(long) : record.Cost;
+    private long CostOf(StoredRecord record) =>
+        IsIndex ? StoredRecord.CostOf(record.Key, value: []) + sizeof(long) : record.Cost;
 
-    private int IndexOf(ReadOnlySpan<byte> key) =>
-        records.BinarySearch(new StoredRecord(key, value: [], version: 0), KeyComparer.Instance);
-
-    private sealed class KeyComparer : IComparer<StoredRecord>
+    /// <summary>Returns a record's page and its index there, or the complement of the index where it belongs.</summary>
+    private (int Page, int Index) Find(ImmutableList<StoredRecord[]> pages, StoredRecord record)
     {
-        internal static KeyComparer Instance { get; } = new();
+        if (pages.IsEmpty)
+            return (0, ~0);
 
-        public int Compare(StoredRecord x, StoredRecord y) => x.Key.SequenceCompareTo(y.Key);
+        int next = pages.BinarySearch([record], _order);
+        int page = next >= 0 ? next : int.Max(~next - 1, 0);
+        return (page, Array.BinarySearch(pages[page], record, _order));
     }
 
-    private sealed class VersionComparer : IComparer<StoredRecord>
+    private sealed class RecordOrder(bool isByVersion) : IComparer<StoredRecord>, IComparer<StoredRecord[]>
     {
-        internal static VersionComparer Instance { get; } = new();
+        internal bool IsByVersion => isByVersion;
 
-        public int Compare(StoredRecord x, StoredRecord y) => x.Version.CompareTo(y.Version);
+        public int Compare(StoredRecord x, StoredRecord y) =>
+            isByVersion ? x.Version.CompareTo(y.Version) : x.Key.SequenceCompareTo(y.Key);
+
+        public int Compare(StoredRecord[]? x, StoredRecord[]? y) => Compare(x![0], y![0]);
     }
 }

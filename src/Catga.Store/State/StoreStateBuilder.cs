@@ -26,7 +26,7 @@ internal sealed class StoreStateBuilder(StoreState state, StoreCounters counters
 
     internal void Remove(StoreTable table, StoredRecord record) => _tables[(int)table] = this[table].Remove(record);
 
-    /// <summary>Writes several records, which is faster than single calls. Skips records without a value.</summary>
+    /// <summary>Writes several records. Skips records without a value.</summary>
     internal void Put(StoreTable table, IEnumerable<(byte[] Key, byte[]? Value)> records) =>
         _tables[(int)table] = this[table].Put(
             records.Where(record => record.Value is not null)

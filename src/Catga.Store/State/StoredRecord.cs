@@ -12,7 +12,7 @@ internal readonly struct StoredRecord
 {
     private const int HeaderBytes = 12;
 
-    // The header of the array, and the node of the map.
+    // The header of the array, and an allowance for the map. All nodes must agree on it, so it cannot change.
     private const int OverheadBytes = 72;
 
     internal StoredRecord(byte[] bytes) => Bytes = bytes;

@@ -82,6 +82,19 @@ public sealed class OrderedMapTests
         Assert.Equal(500, map.Range([]).Count());
     }
 
+    [Fact]
+    public void An_index_costs_as_much_as_the_separate_records_of_a_snapshot()
+    {
+        StoredRecord[] records = [.. Enumerable.Range(1, 100).Select(version => new StoredRecord(Key(1_000 - version), [7], version))];
+
+        OrderedMap index = OrderedMap.EmptyIndex.Put(records).Remove(records[0]);
+
+        Assert.Equal(records[1..].Select(record => record.Bytes), index.All.Select(record => record.Bytes));
+        Assert.Equal(records[1..].Sum(record => new StoredRecord(TableKeys.Of(record.Version), record.Key, 0).Cost), index.Cost);
+        OrderedMap read = OrderedMap.EmptyIndex.ReplaceAll(index.All);
+        Assert.Equal((99, index.Cost), (read.Count, read.Cost));
+    }
+
     private static void AssertSame(SortedDictionary<byte[], long> model, OrderedMap view)
     {
         Assert.Equal(model.Count, view.Count);
