@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
@@ -18,19 +20,23 @@ internal sealed record RepeatedQuery(string Name, Func<DbContext, IQueryable> Bu
         if (translations.TryGetValue(Name, out Translation? known))
         {
             DbCommand repeated = context.Database.GetDbConnection().CreateCommand();
+            repeated.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
             repeated.CommandText = known.Text;
             repeated.CommandTimeout = context.Database.GetCommandTimeout() ?? repeated.CommandTimeout;
             repeated.Parameters.AddRange(Array.ConvertAll(known.Parameters, parameter => parameter.Clone()));
             return repeated;
         }
 
-        // Not every driver can copy its parameters.
+        // Not every driver can copy its parameters, and the values of a query filter can differ between contexts.
         DbCommand command = Build(context).CreateDbCommand();
         ICloneable[] parameters = [.. command.Parameters.OfType<ICloneable>().Select(each => (ICloneable)each.Clone())];
-        if (parameters.Length == command.Parameters.Count)
+        if (parameters.Length == command.Parameters.Count && !context.Model.GetEntityTypes().Any(IsFiltered))
             translations[Name] = new(command.CommandText, parameters);
         return command;
     }
+
+    private static bool IsFiltered(IEntityType table) =>
+        table.ClrType.IsAssignableTo(typeof(TableRow)) && table.GetDeclaredQueryFilters().Count > 0;
 
     private sealed record Translation(string Text, ICloneable[] Parameters);
 }
