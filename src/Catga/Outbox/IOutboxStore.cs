@@ -36,8 +36,8 @@ public interface IOutboxStore
 
     /// <summary>Claims the next messages to publish, and fences out relays with older tokens.</summary>
     /// <remarks>
-    /// A relay must complete or fail the messages of one claim before it claims again. Messages that were claimed but
-    /// not completed are returned again, with the redelivered header.
+    /// A relay can claim again while it is still publishing. Messages that were claimed but not completed are
+    /// returned again, with the redelivered header.
     /// </remarks>
     /// <param name="token">The fencing token of the relay.</param>
     /// <param name="max">The maximum number of messages; at least 1.</param>

@@ -53,7 +53,7 @@ internal sealed class RelayLoop(
     private Task? _nextChange;
     private Task<CatgaResult<Unit>>? _nextMessage;
 
-    /// <summary>Returns whether the relay must stop, as if its idle timeout had expired.</summary>
+    /// <summary>Returns whether the relay must stop because this process cannot publish, and another may.</summary>
     internal Func<bool>? Resigns { get; init; }
 
     // Timers count whole milliseconds, so round up.

@@ -63,7 +63,7 @@ internal sealed class ForwardedCommandRunner(
     private async ValueTask<ForwardedCommandResponse> AcceptAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
-        // 3. Find the handler, and decide the command's kind.
+        // 3. Find the handler, which unwraps a message of the Mediator library, and decide the command's kind.
         if (!reader.FindTarget(ref command).TryGetValue(out CommandTarget? target, out CatgaError? error))
             return ForwardedCommandResponse.NotExecuted(error);
         var kind = ForwardedCommandKind.Of(command);
@@ -127,6 +127,7 @@ internal sealed class ForwardedCommandRunner(
     }
 
     // Not canceled with the request: the sender may have lost the connection, and may retry to get the response.
+    // The executor enforces the sender's timeout, and turns the handler's exceptions into outcomes.
     private async Task ExecuteAsync(
         ForwardedCommand command, ForwardedCommandKind kind, ReceivedCommand received, object message,
         CachedResponse cached, ResponseCache cache)
