@@ -6,8 +6,8 @@ namespace Catga.Compare.Load;
 /// <summary>The command-line options.</summary>
 /// <param name="Workloads">What is measured. Default: all but those that measure the heap.</param>
 /// <param name="Rounds">How many times both builds start new processes. Default: 5.</param>
-/// <param name="Turns">How many times the builds alternate for each workload in a round. Default: 16.</param>
-/// <param name="IdleSeconds">How long idle replicas are measured in a round. Default: 15.</param>
+/// <param name="Turns">How many times the builds alternate for each workload in a round. Default: 12.</param>
+/// <param name="IdleSeconds">How long idle replicas are measured in a round. Default: 10.</param>
 internal sealed record LoadSettings(IReadOnlyList<Workload> Workloads, int Rounds, int Turns, int IdleSeconds)
 {
     public static LoadSettings Read(string[] arguments)
@@ -18,7 +18,7 @@ internal sealed record LoadSettings(IReadOnlyList<Workload> Workloads, int Round
                 ? [.. Workload.All.Intersect(names.Split(',').Select(Workload.Find))]
                 : [.. Workload.All.Where(workload => !workload.MeasuresHeap)],
             int.Parse(given.GetValueOrDefault("rounds", "5"), CultureInfo.InvariantCulture),
-            int.Parse(given.GetValueOrDefault("turns", "16"), CultureInfo.InvariantCulture),
-            int.Parse(given.GetValueOrDefault("idle-seconds", "15"), CultureInfo.InvariantCulture));
+            int.Parse(given.GetValueOrDefault("turns", "12"), CultureInfo.InvariantCulture),
+            int.Parse(given.GetValueOrDefault("idle-seconds", "10"), CultureInfo.InvariantCulture));
     }
 }

@@ -7,6 +7,8 @@ namespace Catga.Compare.Load.Replicas;
 /// <summary>The processes of one build. Each runs <see cref="ReplicaProgram"/>.</summary>
 internal sealed class ReplicaSet(PeerProcess[] replicas) : IAsyncDisposable
 {
+    private static readonly TimeSpan TimeToSnapshot = TimeSpan.FromSeconds(5);
+
     /// <summary>Waits until each replica has started, and knows its leader.</summary>
     public Task WaitForStartAsync() => ReadAsync();
 
@@ -29,8 +31,15 @@ internal sealed class ReplicaSet(PeerProcess[] replicas) : IAsyncDisposable
 
         throw new InvalidOperationException("The cluster has no follower.");
 
-        async Task<long> ReadHeapAsync(PeerProcess replica) =>
-            workload.MeasuresHeap ? (await replica.MeasureAsync<ReplicaReply>("heap")).Heap : 0;
+        async Task<long> ReadHeapAsync(PeerProcess replica)
+        {
+            if (!workload.MeasuresHeap)
+                return 0;
+
+            // After 100,000 entries, a snapshot removes most of the log from memory.
+            await Task.Delay(TimeToSnapshot);
+            return (await replica.MeasureAsync<ReplicaReply>("heap")).Heap;
+        }
     }
 
     public async ValueTask DisposeAsync()
