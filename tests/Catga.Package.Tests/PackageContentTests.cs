@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
 namespace Catga.Package.Tests;
@@ -41,6 +42,21 @@ public sealed class PackageContentTests(PackedCatga package)
         Assert.Contains("LICENSE", package.Entries());
         Assert.Equal("README.md", Value(metadata, "readme"));
         Assert.Equal("MIT", Value(metadata, "license"));
+    }
+
+    [Fact]
+    public void The_readme_of_each_library_is_packed_with_absolute_links()
+    {
+        Assert.All(package.FindLibraries(), name =>
+        {
+            string source = File.ReadAllText(Path.Combine(package.Repository, "src", name, "README.md"));
+            string packed = package.Read(name, "README.md");
+
+            Assert.DoesNotContain("](..", packed, StringComparison.Ordinal);
+            Assert.Equal(
+                source.TrimEnd(),
+                Regex.Replace(packed, @"https://\S+?/blob/main/", "../../", RegexOptions.None, TimeSpan.FromMinutes(1)).TrimEnd());
+        });
     }
 
     [Fact]

@@ -3,7 +3,7 @@ namespace Catga.FromMediatR.Conversion;
 /// <summary>The conversion of one file: its edits, and the locations that need manual changes.</summary>
 internal sealed class FileConversion(SemanticModel model, ProjectFacts project)
 {
-    internal const string Guide = "https://github.com/catga/catga/blob/main/docs/guides/migration-from-mediatr.md";
+    internal const string Guide = Repository.Url + "docs/guides/migration-from-mediatr.md";
     internal const string Section = "#what-is-left-for-you";
 
     internal SemanticModel Model => model;

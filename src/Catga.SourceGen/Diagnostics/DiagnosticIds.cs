@@ -27,5 +27,5 @@ internal static class DiagnosticIds
     internal const string UnregisteredProject = "CATGA022";
 
     /// <summary>The base address of the documentation. A diagnostic's page adds its id and <c>.md</c>.</summary>
-    internal const string Pages = "https://github.com/catga/catga/blob/main/docs/diagnostics/";
+    internal const string Pages = Repository.Url + "docs/diagnostics/";
 }

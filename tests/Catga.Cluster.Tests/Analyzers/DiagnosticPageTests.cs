@@ -22,7 +22,7 @@ public sealed class DiagnosticPageTests
 
         string[] lines = File.ReadAllLines(Path.Combine(Pages, id + ".md"));
 
-        Assert.Equal($"https://github.com/catga/catga/blob/main/docs/diagnostics/{id}.md", rule.HelpLinkUri);
+        Assert.Matches($@"^https://[^ ]+/blob/main/docs/diagnostics/{id}\.md$", rule.HelpLinkUri);
         Assert.Equal($"# {id}: {rule.Title}", lines[0].Replace("`", ""), ignoreCase: true);
         Assert.StartsWith($"Severity: {rule.DefaultSeverity}.", lines[2], StringComparison.OrdinalIgnoreCase);
         Assert.Equal(

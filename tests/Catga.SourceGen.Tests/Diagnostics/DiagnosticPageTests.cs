@@ -36,7 +36,7 @@ public sealed class DiagnosticPageTests
 
         string[] lines = File.ReadAllLines(PageOf(id));
 
-        Assert.Equal($"https://github.com/catga/catga/blob/main/docs/diagnostics/{id}.md", rule.HelpLinkUri);
+        Assert.Matches($@"^https://[^ ]+/blob/main/docs/diagnostics/{id}\.md$", rule.HelpLinkUri);
         Assert.StartsWith($"# {id}: ", lines[0], StringComparison.Ordinal);
         Assert.Equal(rule.Title.ToString(CultureInfo.InvariantCulture), lines[0][$"# {id}: ".Length..].Replace("`", ""), ignoreCase: true);
         Assert.StartsWith($"Severity: {rule.DefaultSeverity}.", lines[2], StringComparison.OrdinalIgnoreCase);
