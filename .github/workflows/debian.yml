@@ -21,7 +21,6 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.minutes }}
     # The tests install their servers from Debian, because Ubuntu has Chromium only as a snap. The privileges let them
     # create network namespaces, and the init process reaps the programs that they kill.
     container:
@@ -40,11 +39,13 @@ jobs:
         with:
           global-json-file: global.json
       # The long runs get Kubernetes and the newer servers from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: contains(inputs.command, 'eng/faults')
+      # Unlike a time limit of the job, that of a step lets the next step upload the reports.
       - run: ${{ inputs.command }}
         shell: bash
-      - uses: actions/upload-artifact@v4
+        timeout-minutes: ${{ inputs.minutes }}
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: ${{ inputs.name }}

@@ -52,7 +52,6 @@ jobs:
     name: Contracts on SQL Server
     if: inputs.sql-server
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
     services:
       sql-server:
         image: mcr.microsoft.com/mssql/server:2022-latest
@@ -73,9 +72,10 @@ jobs:
           global-json-file: global.json
       # With CI=true, the skipped rows for databases that this machine lacks would count as failures.
       - run: CI=false eng/faults --servers sqlserver
+        timeout-minutes: 120
         env:
           CATGA_SQLSERVER: Server=127.0.0.1,1433;User Id=sa;Password=Only-for-tests-1;TrustServerCertificate=true
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: sql-server
@@ -84,7 +84,6 @@ jobs:
   windows:
     name: First tier on Windows
     runs-on: windows-2025
-    timeout-minutes: 60
     steps:
       # This is what a visitor has: Git's default settings, the SDK, and Windows PowerShell 5.1.
       - uses: actions/checkout@v5
@@ -93,9 +92,10 @@ jobs:
           global-json-file: global.json
       - run: dotnet run --project eng/TestRunner
         shell: powershell
+        timeout-minutes: 60
         env:
           CI: 'false'
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: windows

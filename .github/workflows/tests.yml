@@ -17,7 +17,6 @@ jobs:
   first-tier:
     name: First tier
     runs-on: ubuntu-24.04
-    timeout-minutes: 20
     steps:
       # This is what a visitor has: a shallow clone, the SDK, and a user who is not root.
       - uses: actions/checkout@v5
@@ -25,14 +24,26 @@ jobs:
         with:
           global-json-file: global.json
       - run: CI=false ./eng/test
-      - uses: actions/upload-artifact@v4
+        timeout-minutes: 20
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: first-tier
           path: artifacts/test-reports
 
+  dotnet-test:
+    name: First tier with dotnet test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: CI=false dotnet test --filter-not-trait Suite=Full
+
   analyzers:
-    name: Analyzers and linters
+    name: Analyzers, linters and vulnerable packages
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -40,7 +51,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
-      - run: dotnet build --configuration Release
+      - run: dotnet build --configuration Release -p:NuGetAudit=true
       - run: eng/lint
 
   projects:

@@ -13,9 +13,12 @@ cp -a /etc/containers configuration
 mount --bind configuration /etc/containers
 for folder in /run /dev/shm /var/lib /var/cache; do mount -t tmpfs none $folder; done
 
+# Inside a container, the folder is already on an overlay file system, which the overlay driver does not support.
+driver=overlay
+[ "$(stat --file-system --format %T .)" != overlayfs ] || driver=vfs
 cat > /etc/containers/storage.conf << END
 [storage]
-driver = "overlay"
+driver = "$driver"
 graphroot = "$PWD/storage"
 runroot = "/run/containers"
 END
