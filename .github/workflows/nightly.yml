@@ -35,6 +35,14 @@ jobs:
         && CI=false eng/faults --shard ${{ matrix.shard }}/6
       minutes: 240
 
+  delayed-replies:
+    name: Cluster tests with delayed replies
+    uses: ./.github/workflows/debian.yml
+    with:
+      name: delayed-replies
+      command: CATGA_REPLY_DELAY_SEED=${{ github.run_number }} eng/test Catga.Cluster.Tests
+      minutes: 30
+
   simulations:
     name: Simulations
     runs-on: ubuntu-24.04

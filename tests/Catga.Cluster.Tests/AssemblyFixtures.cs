@@ -1,3 +1,5 @@
+using Catga.TestKit.Network;
 using Catga.TestKit.Processes;
 
+[assembly: AssemblyFixture(typeof(ReplyDelays))]
 [assembly: AssemblyFixture(typeof(UserFolder))]

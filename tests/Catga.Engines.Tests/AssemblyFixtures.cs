@@ -1,0 +1,3 @@
+using Catga.TestKit.Network;
+
+[assembly: AssemblyFixture(typeof(ReplyDelays))]
