@@ -44,8 +44,11 @@ internal sealed class TestSchedule(Selection selection, string reports, StageTim
     private IEnumerable<TestProject> ProjectsWith(string kind) =>
         selection.Projects.Where(project => project.HasTestsOfKind(kind));
 
-    private ProjectRun Plan(TestProject project, string phase, params string[] options) =>
-        new(project, phase, ["-quiet", .. options, .. selection.Options]);
+    // The further combinations of databases, editions and engines belong to eng/faults, unless you select them.
+    private ProjectRun Plan(TestProject project, string phase, params string[] options) => new(
+        project,
+        phase,
+        ["-quiet", .. options, .. HasOwnOptions ? [] : (string[])["-trait-", "Suite=Combinations"], .. selection.Options]);
 
     private ProjectRun[] PlanParallelRuns(TestProject project)
     {

@@ -26,6 +26,7 @@ public sealed class ShardTests
         string[][] shards = await Task.WhenAll(ShardsOf("nightly.yml").Select(ListAsync));
 
         Assert.Contains("Catga.Compatibility.Tests.DifferentialTests", all);
+        Assert.Contains("Catga.Jobs.Tests.combinations", all);
         Assert.Equal(all.Order(StringComparer.Ordinal), shards.SelectMany(steps => steps).Order(StringComparer.Ordinal));
 
         static async Task<string[]> ListAsync(string shard) =>

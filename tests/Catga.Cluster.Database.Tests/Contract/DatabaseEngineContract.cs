@@ -32,11 +32,11 @@ public abstract class DatabaseEngineContract(TestServers servers, DatabaseKind k
 
 public sealed class PostgresEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.Postgres);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqliteEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.Sqlite);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.MariaDb);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqlServerEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.SqlServer);

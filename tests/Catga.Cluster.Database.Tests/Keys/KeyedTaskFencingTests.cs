@@ -129,14 +129,14 @@ public sealed class KeyedTaskFencingTests(TestServers servers)
 
     // Each way to commit gets a new database, because Catga examines a database only when it is first used.
     [Theory]
-    [InlineData(DatabaseKind.Sqlite, 1, true)]
-    [InlineData(DatabaseKind.Sqlite, 2, true)]
-    [InlineData(DatabaseKind.Sqlite, 1, false)]
+    [InlineData(DatabaseKind.Sqlite, 1, true, Traits = ["Suite", "Combinations"])]
+    [InlineData(DatabaseKind.Sqlite, 2, true, Traits = ["Suite", "Combinations"])]
+    [InlineData(DatabaseKind.Sqlite, 1, false, Traits = ["Suite", "Combinations"])]
     [InlineData(DatabaseKind.Postgres, 1, true)]
     [InlineData(DatabaseKind.Postgres, 2, true)]
     [InlineData(DatabaseKind.Postgres, 1, false)]
-    [InlineData(DatabaseKind.MariaDb, 2, true)]
-    [InlineData(DatabaseKind.MariaDb, 1, false)]
+    [InlineData(DatabaseKind.MariaDb, 2, true, Traits = ["Suite", "Combinations"])]
+    [InlineData(DatabaseKind.MariaDb, 1, false, Traits = ["Suite", "Combinations"])]
     public async Task Tenant_databases_accept_the_owner_and_refuse_a_former_one(DatabaseKind kind, int defaults, bool hasRelay)
     {
         (_defaults, _hasRelay) = (defaults, hasRelay);

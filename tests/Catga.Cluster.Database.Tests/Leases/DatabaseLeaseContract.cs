@@ -36,9 +36,10 @@ public abstract class DatabaseLeaseContract(TestServers servers, DatabaseKind ki
 
 public sealed class PostgresLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.Postgres);
 
+[Trait("Suite", "Combinations")]
 public sealed class SqliteLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.Sqlite);
 
 public sealed class MariaDbLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.MariaDb);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqlServerLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.SqlServer);

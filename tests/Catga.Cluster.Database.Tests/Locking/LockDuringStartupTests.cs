@@ -8,8 +8,8 @@ public sealed class LockDuringStartupTests(TestServers servers)
 {
     [Theory]
     [InlineData(Engine.Raft, "before Run")]
-    [InlineData(Engine.Raft, "in a hosted service", Traits = ["Suite", "Full"])]
-    [InlineData(Engine.PostgreSql, "before Run", Traits = ["Suite", "Full"])]
+    [InlineData(Engine.Raft, "in a hosted service", Traits = ["Suite", "Combinations"])]
+    [InlineData(Engine.PostgreSql, "before Run", Traits = ["Suite", "Combinations"])]
     [InlineData(Engine.PostgreSql, "in a hosted service", Traits = ["Suite", "Full"])]
     public async Task Each_node_of_a_new_cluster_gets_the_lock_and_then_serves(Engine engine, string where)
     {

@@ -6,7 +6,7 @@ namespace Catga.Compatibility.Tests.Differential;
 public sealed class InvariantTests(Servers servers) : IClassFixture<Servers>
 {
     [Theory]
-    [InlineData(Build.Sqlite, 0)]
+    [InlineData(Build.Sqlite, 0, Traits = ["Suite", "Combinations"])]
     [InlineData(Build.Postgres, 0)]
     [InlineData(Build.Postgres, 1)]
     public async Task A_success_stores_all_of_its_changes(string provider, int safetyLevel)
@@ -19,7 +19,7 @@ public sealed class InvariantTests(Servers servers) : IClassFixture<Servers>
     }
 
     [Theory]
-    [InlineData(Build.Sqlite, 0)]
+    [InlineData(Build.Sqlite, 0, Traits = ["Suite", "Combinations"])]
     [InlineData(Build.Postgres, 0)]
     [InlineData(Build.Postgres, 1)]
     public async Task Replicas_agree_unless_a_single_node_warns(string provider, int safetyLevel)

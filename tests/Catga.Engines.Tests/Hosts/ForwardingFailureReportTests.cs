@@ -16,8 +16,8 @@ public sealed class ForwardingFailureReportTests(Servers servers)
 {
     [Theory]
     [InlineData(Engine.Raft)]
-    [InlineData(Engine.Database, Traits = ["Suite", "Full"])]
-    [InlineData(Engine.Etcd, Traits = ["Suite", "Full"])]
+    [InlineData(Engine.Database, Traits = ["Suite", "Combinations"])]
+    [InlineData(Engine.Etcd, Traits = ["Suite", "Combinations"])]
     [InlineData(Engine.DotNext, Traits = ["Suite", "Full"])]
     [InlineData(Engine.Kubernetes, Explicit = true)]
     public async Task The_health_check_and_the_log_report_rejected_forwarding_before_a_command_is_sent_and_health_recovers(Engine engine)

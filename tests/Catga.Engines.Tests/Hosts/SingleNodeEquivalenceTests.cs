@@ -24,10 +24,10 @@ public sealed class SingleNodeEquivalenceTests(Servers servers)
     [Theory]
     [InlineData(Engine.Raft, HostFeatures.BehindProxy | HostFeatures.Http2Only)]
     [InlineData(Engine.Database, HostFeatures.BehindProxy | HostFeatures.Http2Only | HostFeatures.Tls)]
-    [InlineData(Engine.Etcd, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Full"])]
+    [InlineData(Engine.Etcd, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Combinations"])]
     [InlineData(Engine.DotNext, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Full"])]
-    [InlineData(Engine.DotNext, HostFeatures.Tls, Traits = ["Suite", "Full"])]
-    [InlineData(Engine.DotNextOverTcp, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Full"])]
+    [InlineData(Engine.DotNext, HostFeatures.Tls, Traits = ["Suite", "Combinations"])]
+    [InlineData(Engine.DotNextOverTcp, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Combinations"])]
     [InlineData(Engine.Kubernetes, HostFeatures.BehindProxy | HostFeatures.Http2Only, Explicit = true)]
     public Task Three_nodes_behave_like_one_in_a_host_with_many_features(Engine engine, HostFeatures features) =>
         CompareAsync(engine, new ShopHost(features));

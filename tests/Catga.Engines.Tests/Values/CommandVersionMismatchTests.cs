@@ -12,8 +12,8 @@ public sealed class CommandVersionMismatchTests(Servers servers)
     [Theory]
     [InlineData(Engine.Raft)]
     [InlineData(Engine.Raft, Library.Mediator)]
-    [InlineData(Engine.Database, Traits = ["Suite", "Full"])]
-    [InlineData(Engine.Etcd, Traits = ["Suite", "Full"])]
+    [InlineData(Engine.Database, Traits = ["Suite", "Combinations"])]
+    [InlineData(Engine.Etcd, Traits = ["Suite", "Combinations"])]
     [InlineData(Engine.Kubernetes, Explicit = true)]
     public async Task Both_nodes_warn_once_of_a_member_that_the_leader_does_not_know(Engine engine, Library library = Library.Catga)
     {

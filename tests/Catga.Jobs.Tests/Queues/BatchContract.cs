@@ -252,10 +252,10 @@ public abstract class BatchContract(TestServers servers, StoreKind store)
 [Trait("Suite", "Full")]
 public sealed class PostgresBatchTests(TestServers servers) : BatchContract(servers, StoreKind.Postgres);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqliteBatchTests(TestServers servers) : BatchContract(servers, StoreKind.Sqlite);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbBatchTests(TestServers servers) : BatchContract(servers, StoreKind.MariaDb);
 
 public sealed class ReplicatedStoreBatchTests(TestServers servers) : BatchContract(servers, StoreKind.Replicated)

@@ -13,7 +13,7 @@ public sealed class BulkRetryTests(TestServers servers)
     [InlineData(StoreKind.Sqlite)]
     [InlineData(StoreKind.Replicated)]
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
-    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Combinations"])]
     public Task Retried_runs_keep_the_order_of_their_key(StoreKind store) => FailAndRetryAsync(store, count: 16, keys: 2);
 
     // The faster counterpart is Retried_runs_keep_the_order_of_their_key.

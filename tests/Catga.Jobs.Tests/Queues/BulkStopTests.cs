@@ -14,9 +14,9 @@ public sealed class BulkStopTests(TestServers servers)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(StoreKind.Sqlite, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Sqlite, Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
-    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Replicated, Traits = ["Suite", "Full"])]
     public async Task Busy_workers_do_not_outrun_a_bulk_stop(StoreKind store)
     {

@@ -22,12 +22,12 @@ public sealed class ConcurrentEnqueueTests(TestServers servers)
     [InlineData(StoreKind.Postgres, "none")]
     [InlineData(StoreKind.Postgres, "handler")]
     [InlineData(StoreKind.Postgres, "caller")]
-    [InlineData(StoreKind.Sqlite, "none")]
-    [InlineData(StoreKind.Sqlite, "handler")]
+    [InlineData(StoreKind.Sqlite, "none", Traits = ["Suite", "Combinations"])]
+    [InlineData(StoreKind.Sqlite, "handler", Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Replicated, "none")]
     [InlineData(StoreKind.Replicated, "handler")]
-    [InlineData(StoreKind.SqlServer, "none")]
-    [InlineData(StoreKind.SqlServer, "handler")]
+    [InlineData(StoreKind.SqlServer, "none", Traits = ["Suite", "Combinations"])]
+    [InlineData(StoreKind.SqlServer, "handler", Traits = ["Suite", "Combinations"])]
     [OnRealSqlServer(StoreKind.SqlServer, "caller")]
     public async Task Concurrent_requests_that_add_the_same_run_all_succeed_and_store_it_once(StoreKind store, string transaction)
     {

@@ -118,13 +118,13 @@ public sealed class PostgresEnqueueManyTests(TestServers servers) : EnqueueManyC
     }
 }
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqliteEnqueueManyTests(TestServers servers) : EnqueueManyContract(servers, StoreKind.Sqlite);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbEnqueueManyTests(TestServers servers) : EnqueueManyContract(servers, StoreKind.MariaDb);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqlServerEnqueueManyTests(TestServers servers) : EnqueueManyContract(servers, StoreKind.SqlServer);
 
 public sealed class ReplicatedStoreEnqueueManyTests(TestServers servers) : EnqueueManyContract(servers, StoreKind.Replicated)

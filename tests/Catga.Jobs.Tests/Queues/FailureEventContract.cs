@@ -201,8 +201,8 @@ public sealed class PostgresFailureEventTests(TestServers servers) : FailureEven
     }
 }
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbFailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.MariaDb);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqliteVersion1FailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.Sqlite, defaults: 1);

@@ -15,10 +15,10 @@ public sealed class FairRelayTests(TestServers servers)
     private readonly HeldBus _bus = new();
 
     [Theory]
-    [InlineData(StoreKind.Sqlite, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Sqlite, Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
-    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Full"])]
-    [InlineData(StoreKind.SqlServer, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Combinations"])]
+    [InlineData(StoreKind.SqlServer, Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Replicated)]
     public async Task Messages_overtake_the_backlogs_of_other_keys_and_names_but_not_the_backlog_of_their_own_key(StoreKind store)
     {

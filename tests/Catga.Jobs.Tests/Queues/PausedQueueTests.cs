@@ -9,11 +9,11 @@ public sealed class PausedQueueTests(TestServers servers)
     private static CancellationToken TestToken => TwoReplicaSite.TestToken;
 
     [Theory]
-    [InlineData(StoreKind.Sqlite, false, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.Sqlite, false, Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Postgres, false, Traits = ["Suite", "Full"])]
     [InlineData(StoreKind.Postgres, true, Traits = ["Suite", "Full"])]
-    [InlineData(StoreKind.MariaDb, false, Traits = ["Suite", "Full"])]
-    [InlineData(StoreKind.SqlServer, false, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, false, Traits = ["Suite", "Combinations"])]
+    [InlineData(StoreKind.SqlServer, false, Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Replicated, false)]
     public async Task No_replica_begins_a_run_of_a_paused_queue_until_it_is_resumed(StoreKind store, bool hasTotalLimit)
     {

@@ -272,7 +272,7 @@ public sealed class PostgresQueueTests(TestServers servers) : QueueContract(serv
 [Trait("Suite", "Full")]
 public sealed class MariaDbQueueTests(TestServers servers) : QueueContract(servers, StoreKind.MariaDb);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqlServerQueueTests(TestServers servers) : QueueContract(servers, StoreKind.SqlServer);
 
 [Trait("Suite", "Full")]
@@ -281,5 +281,5 @@ public sealed class ReplicatedStoreQueueTests(TestServers servers) : QueueContra
 [Trait("Suite", "Full")]
 public sealed class PostgresVersion1QueueTests(TestServers servers) : QueueContract(servers, StoreKind.Postgres, defaults: 1);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class ReplicatedStoreVersion1QueueTests(TestServers servers) : QueueContract(servers, StoreKind.Replicated, defaults: 1);

@@ -169,10 +169,10 @@ public abstract class RateLimitContract(TestServers servers, StoreKind store)
 [Trait("Suite", "Full")]
 public sealed class PostgresRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.Postgres);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqliteRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.Sqlite);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.MariaDb);
 
 public sealed class ReplicatedStoreRateLimitTests(TestServers servers) : RateLimitContract(servers, StoreKind.Replicated);

@@ -82,10 +82,10 @@ public abstract class RunResultContract(TestServers servers, StoreKind store)
 [Trait("Suite", "Full")]
 public sealed class PostgresRunResultTests(TestServers servers) : RunResultContract(servers, StoreKind.Postgres);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqliteRunResultTests(TestServers servers) : RunResultContract(servers, StoreKind.Sqlite);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbRunResultTests(TestServers servers) : RunResultContract(servers, StoreKind.MariaDb);
 
 public sealed class ReplicatedStoreRunResultTests(TestServers servers) : RunResultContract(servers, StoreKind.Replicated);

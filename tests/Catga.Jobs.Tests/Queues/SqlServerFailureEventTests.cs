@@ -3,5 +3,5 @@ using Catga.TestKit.Databases;
 
 namespace Catga.Jobs.Tests.Queues;
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqlServerFailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.SqlServer);

@@ -131,8 +131,8 @@ public sealed class ReplicatedStoreStopEventTests(TestServers servers) : StopEve
 [Trait("Suite", "Full")]
 public sealed class PostgresStopEventTests(TestServers servers) : StopEventContract(servers, StoreKind.Postgres);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbStopEventTests(TestServers servers) : StopEventContract(servers, StoreKind.MariaDb);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class SqliteStopEventTests(TestServers servers) : StopEventContract(servers, StoreKind.Sqlite);

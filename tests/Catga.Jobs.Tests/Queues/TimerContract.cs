@@ -274,7 +274,7 @@ public abstract class TimerContract(TestServers servers, StoreKind store)
 [Trait("Suite", "Full")]
 public sealed class PostgresTimerTests(TestServers servers) : TimerContract(servers, StoreKind.Postgres);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class MariaDbTimerTests(TestServers servers) : TimerContract(servers, StoreKind.MariaDb);
 
 public sealed class ReplicatedStoreTimerTests(TestServers servers) : TimerContract(servers, StoreKind.Replicated);

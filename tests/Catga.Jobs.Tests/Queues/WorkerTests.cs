@@ -16,8 +16,8 @@ public sealed class WorkerTests(TestServers servers)
     [Theory]
     [InlineData(StoreKind.Postgres, false)]
     [InlineData(StoreKind.Postgres, true)]
-    [InlineData(StoreKind.MariaDb, false)]
-    [InlineData(StoreKind.MariaDb, true)]
+    [InlineData(StoreKind.MariaDb, false, Traits = ["Suite", "Combinations"])]
+    [InlineData(StoreKind.MariaDb, true, Traits = ["Suite", "Combinations"])]
     [OnRealSqlServer(StoreKind.SqlServer, false)]
     [Trait("Suite", "Full")]
     public async Task The_run_of_a_frozen_worker_is_taken_over_and_its_late_commit_is_rejected(StoreKind store, bool endsSession)
@@ -44,7 +44,7 @@ public sealed class WorkerTests(TestServers servers)
 
     [Theory]
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
-    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Full"])]
+    [InlineData(StoreKind.MariaDb, Traits = ["Suite", "Combinations"])]
     [InlineData(StoreKind.Replicated)]
     [OnRealSqlServer(StoreKind.SqlServer)]
     public async Task A_stopped_handler_that_ignores_its_token_commits_nothing(StoreKind store)

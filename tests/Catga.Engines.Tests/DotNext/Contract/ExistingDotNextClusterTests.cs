@@ -12,7 +12,7 @@ namespace Catga.Engines.Tests.DotNext.Contract;
 /// <summary>
 /// A DotNext cluster that an application runs already, in memory, as DotNext's documentation shows it.
 /// </summary>
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class ExistingDotNextClusterTests : EngineContract
 {
     protected override bool HasFencing => false;

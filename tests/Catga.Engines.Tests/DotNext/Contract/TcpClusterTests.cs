@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Engines.Tests.DotNext.Contract;
 
 /// <summary>A DotNext cluster that an application runs already, over TCP and with a log on disk.</summary>
+[Trait("Suite", "Combinations")]
 public sealed class TcpClusterTests : EngineContract
 {
     private ExistingTcpCluster? _cluster;

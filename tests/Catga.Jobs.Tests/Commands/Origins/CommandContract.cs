@@ -281,10 +281,10 @@ public abstract class CommandContract(BankFixture banks, Edition edition)
 [Collection<SharedBanks>]
 public sealed class ServiceCommandTests(BankFixture banks) : CommandContract(banks, Edition.Service);
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 [SampledCells(0)]
 public sealed class IndividualCallCommandTests(BankFixture banks) : CommandContract(banks, Edition.IndividualCalls), IClassFixture<BankFixture>;
 
-[Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 [SampledCells(1)]
 public sealed class Version1CommandTests(BankFixture banks) : CommandContract(banks, Edition.Version1), IClassFixture<BankFixture>;
