@@ -1,5 +1,5 @@
 using Catga.TestKit.Scheduling;
 
 // Every test project compiles this file.
-[assembly: AssemblyFixture(typeof(OneProjectAtATime))]
-[assembly: CollectionBehavior(typeof(RealTimeCollections))]
+[assembly: AssemblyFixture(typeof(SequentialTestProjectFixture))]
+[assembly: CollectionBehavior(typeof(RealTimeTestCollectionFactory))]

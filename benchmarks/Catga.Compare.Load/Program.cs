@@ -17,14 +17,14 @@ string folder = Directory.CreateTempSubdirectory("catga-compare-").FullName;
 try
 {
     await using PostgresServer postgres = await PostgresServer.StartAsync(folder);
-    await using BrokerServer broker = new(Directory.CreateDirectory(Path.Combine(folder, "rabbitmq")).FullName);
+    await using RabbitMqServer broker = new(Directory.CreateDirectory(Path.Combine(folder, "rabbitmq")).FullName);
     if (settings.Workloads.Any(workload => workload.Setup == Setup.Broker))
     {
         broker.Start();
         await broker.WaitAsync();
     }
 
-    ReplicaLauncher launcher = new(postgres, broker.AddressOf(BrokerServer.User), folder, args);
+    ReplicaLauncher launcher = new(postgres, broker.AddressOf(RabbitMqServer.User), folder, args);
     List<RoundResult> results = await new ComparisonRun(settings, launcher, Console.Error).RunAsync();
     return ComparisonTable.Write(Console.Out, results) ? 1 : 0;
 }

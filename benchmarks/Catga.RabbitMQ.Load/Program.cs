@@ -27,10 +27,10 @@ string folder = Directory.CreateTempSubdirectory("catga-mq-load-").FullName;
 try
 {
     await using PostgresServer postgres = await PostgresServer.StartAsync(folder);
-    await using BrokerServer broker = new(Directory.CreateDirectory(Path.Combine(folder, "rabbitmq")).FullName);
+    await using RabbitMqServer broker = new(Directory.CreateDirectory(Path.Combine(folder, "rabbitmq")).FullName);
     broker.Start();
     await broker.WaitAsync().WaitAsync(interruption.Token);
-    Rounds rounds = new(settings, postgres, broker.AddressOf(BrokerServer.User), args, Console.Error);
+    Rounds rounds = new(settings, postgres, broker.AddressOf(RabbitMqServer.User), args, Console.Error);
     LoadTable.Write(Console.Out, await rounds.RunAsync(interruption.Token));
     return 0;
 }

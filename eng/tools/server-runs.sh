@@ -1,13 +1,13 @@
 # The part of eng/faults that runs the contracts on newer servers than Debian's, and on SQL Server.
-# ServerRunFilterTests reads the filters in this file, and compares them with the test classes.
+# DatabaseTestScriptFilterTests reads the filters in this file, and compares them with the test classes.
 
 # Runs the contracts of the dialect, the stores, the queues and the leases: PHASE KIND [OPTIONS FOR THE FIRST PROJECT]
 run_contracts() {
     local phase=$1 kind=$2
     shift 2
     run_project "$phase" Catga.EntityFrameworkCore.Tests -class "*.${kind}InboxTests" -class "*.${kind}OutboxTests" \
-        -class "*.${kind}JobTests" -class "*.${kind}TransactionTests" -class '*.DialectTests' \
-        -class '*.FenceBatchTests' "$@"
+        -class "*.${kind}JobStoreTests" -class "*.${kind}TransactionTests" -class '*.DialectTests' \
+        -class '*.FencingTokenBatchUpdateTests' "$@"
     run_project "$phase" Catga.Jobs.Tests -class "*.${kind}QueueTests"
     run_project "$phase" Catga.Cluster.Database.Tests -parallel none -class "*.${kind}LeaseTests" \
         -class "*.${kind}EngineTests"
@@ -35,20 +35,20 @@ run_on_server() {
         postgresql)
             echo "Contracts on $("$programs/postgres" --version | cut -d ' ' -f 2,3 | tr -d '()'):"
             CATGA_POSTGRESQL=$programs run_contracts postgresql Postgres -class '*.PostgresCommitTests' \
-                -class '*.PostgresSaveTests' -class '*.LongTransactionTests' -class '*.ReadyMessageReaderTests'
+                -class '*.PostgresSaveChangesFailureTests' -class '*.QueueClaimDuringLongTransactionTests' -class '*.OutboxReadyMessageQueryTests'
             ;;
         mysql)
             echo "Contracts on MySQL $("$programs/mysqld" --version | sed -E 's/.* Ver ([^ ]+).*/\1/'):"
-            CATGA_MYSQL=$programs run_contracts mysql MariaDb -class '*.OpenTransactionTests'
+            CATGA_MYSQL=$programs run_contracts mysql MariaDb -class '*.UncommittedRowBlockingTests'
             echo "The same with Oracle's provider:"
             CATGA_MYSQL=$programs CATGA_MYSQL_PROVIDER=oracle run_contracts oracle MariaDb \
-                -class '*.ModelConventionTests' -class '*.OpenTransactionTests'
+                -class '*.ModelConventionTests' -class '*.UncommittedRowBlockingTests'
             ;;
         rabbitmq)
             echo "Contracts on RabbitMQ 4:"
             CATGA_RABBITMQ_SERVER=$programs/rabbitmq-server run_project rabbitmq Catga.RabbitMQ.Tests -explicit on \
                 -class '*.SendingTests' -class '*.ReceivingTests' -class '*.MessageOrderTests' \
-                -class '*.FailedMessagesTests' -class '*.DeliveryLimitTests' -class '*.ReleasedQueuesTests' \
+                -class '*.FailedMessageAdministrationTests' -class '*.DeliveryLimitTests' -class '*.EarlierReleaseQueueUpgradeTests' \
                 -class '*.PoisonMessageCrashTests'
             ;;
         sqlserver)
@@ -56,15 +56,15 @@ run_on_server() {
             # Each test creates a database, which can fail while another one is being created.
             run_project sqlserver Catga.EntityFrameworkCore.Tests -parallel none -class '*SqlServer*' \
                 -class '*.DialectTests' -class '*.SpecialCharacterTests' -class '*.DomainEventTests' \
-                -class '*.ForwardedCommandTests' -class '*.IsolationLevelTests' -class '*.MessageOrderTests' \
-                -class '*.ReceivedCommandTests' -class '*.RelayTests' -class '*.SavingTests' -class '*.FenceBatchTests'
+                -class '*.ForwardedCommandStoredReplyTests' -class '*.IsolationLevelTests' -class '*.OutboxMessageOrderingTests' \
+                -class '*.ReceivedCommandDeduplicationTests' -class '*.DatabaseOutboxRelayTests' -class '*.SaveChangesTests' -class '*.FencingTokenBatchUpdateTests'
             run_project sqlserver Catga.Jobs.Tests -parallel none -class '*SqlServer*' \
-                -class '*.ConcurrentEnqueueTests' -class '*.FairRelayTests' -class '*.ApplicationTransactionTests' \
-                -class '*.PausedQueueTests' -class '*.WorkerTests'
+                -class '*.ConcurrentEnqueueTests' -class '*.OutboxRelayFairnessTests' -class '*.ApplicationTransactionTests' \
+                -class '*.PausedQueueTests' -class '*.WorkerRecoveryTests'
             run_project sqlserver Catga.Cluster.Database.Tests -parallel none -class '*SqlServer*' \
                 -class '*.ModifiedFencingTokenRowTests' -class '*.KeyedTaskFencingTests' -class '*.LeaderFencingTests' \
                 -class '*.DatabaseErrorReportingTests' -class '*.StaleLeaderTests' \
-                -class '*.OutboxLeaderNotificationTests' -class '*.CanceledStatementTests' \
+                -class '*.OutboxLeaderNotificationTests' -class '*.CanceledSqlStatementTests' \
                 -class '*.DatabaseServerSettingsTests'
             ;;
     esac

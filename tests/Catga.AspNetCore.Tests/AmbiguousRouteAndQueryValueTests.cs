@@ -26,7 +26,7 @@ public sealed class AmbiguousRouteAndQueryValueTests(AmbiguousRouteAndQueryValue
     [InlineData("moment=01.02.2026 10:00 GMT")]
     [InlineData("duration=36:00:00")]
     public async Task Ambiguous_text_is_rejected_with_the_parameter_name(string query) =>
-        Assert.Equal($"400 {query.Split('=')[0]}", BoundValues.In(await SendAsync(query)));
+        Assert.Equal($"400 {query.Split('=')[0]}", BoundValueFormatter.In(await SendAsync(query)));
 
     [Theory]
     [InlineData("price=1,500.25", "1500.25")]
@@ -90,15 +90,15 @@ public sealed class AmbiguousRouteAndQueryValueTests(AmbiguousRouteAndQueryValue
     {
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(
             FindBills request, CancellationToken cancellationToken) =>
-            BoundValues.AsJson(request);
+            BoundValueFormatter.AsJson(request);
     }
 
     public sealed class Endpoints : IAsyncLifetime
     {
-        internal TestServer Server { get; private set; } = null!;
+        internal KestrelTestApplication Server { get; private set; } = null!;
 
         public async ValueTask InitializeAsync() =>
-            Server = await TestServer.StartAsync(app => app.MapGet<FindBills>("/bills"));
+            Server = await KestrelTestApplication.StartAsync(app => app.MapGet<FindBills>("/bills"));
 
         public ValueTask DisposeAsync() => Server.DisposeAsync();
     }

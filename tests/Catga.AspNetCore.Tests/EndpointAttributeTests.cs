@@ -122,9 +122,9 @@ public sealed class EndpointAttributeTests(EndpointAttributeTests.Endpoints endp
 
     public sealed class Endpoints : IAsyncLifetime
     {
-        internal TestServer Server { get; private set; } = null!;
+        internal KestrelTestApplication Server { get; private set; } = null!;
 
-        public async ValueTask InitializeAsync() => Server = await TestServer.StartAsync(
+        public async ValueTask InitializeAsync() => Server = await KestrelTestApplication.StartAsync(
             app =>
             {
                 app.MapGet<ByRequest>("/request");

@@ -9,7 +9,7 @@ public sealed class EndpointBuilderMethodTests
     [Fact]
     public async Task A_filter_is_added_by_its_type()
     {
-        await using TestServer server = await TestServer.StartAsync(app =>
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapGet<FindItem>("/ours/{id}").WithTags("items").AddEndpointFilter<NamingFilter>();
             app.MapGroup("/group").AddEndpointFilter<NamingFilter>().MapGet<FindItem>("/{id}");
@@ -24,7 +24,7 @@ public sealed class EndpointBuilderMethodTests
     [Fact]
     public async Task Responses_and_the_body_can_be_described()
     {
-        await using TestServer server = await TestServer.StartAsync(app =>
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapGet<FindItem>("/items/{id}").Produces<Address>().Produces(410).ProducesProblem(429);
             app.MapPost<AddItem>("/items").Accepts<Address>("application/json");

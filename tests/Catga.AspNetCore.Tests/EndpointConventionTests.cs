@@ -11,7 +11,7 @@ public sealed class EndpointConventionTests
     [Fact]
     public async Task Filters_see_the_request_and_can_replace_it()
     {
-        await using TestServer server = await TestServer.StartAsync(app =>
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app =>
         {
             RouteGroupBuilder shop = app.MapGroup("/shops/{shop}");
             shop.AddEndpointFilter(async (context, next) => $"{await next(context) is IResult}");
@@ -39,7 +39,7 @@ public sealed class EndpointConventionTests
     [Fact]
     public async Task Metadata_of_the_application_wins()
     {
-        await using TestServer server = await TestServer.StartAsync(app =>
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app =>
             ((RouteHandlerBuilder)app.MapPost<AddToShop>("/shops/{shop}/items")
                 .WithName("add")
                 .WithTags("shops"))
@@ -55,7 +55,7 @@ public sealed class EndpointConventionTests
     [Fact]
     public async Task A_generic_method_can_map_requests()
     {
-        await using TestServer server = await TestServer.StartAsync(MapCommand<AddToShop>);
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(MapCommand<AddToShop>);
 
         Answer answer = await server.SendAsync("POST", "/7/commands", """{"name":"tea"}""");
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Catga.AspNetCore.Tests;
 
-public sealed class HttpEndpointTests(Shop shop) : IClassFixture<Shop>
+public sealed class HttpEndpointTests(ShopWebApplicationFixture shop) : IClassFixture<ShopWebApplicationFixture>
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -15,7 +15,7 @@ public sealed class IdempotencyHeaderTests
     [InlineData("iso-8859-1", "/keys")]
     public async Task A_key_with_a_letter_outside_ascii_is_refused_with_the_reason(string encoding, string path)
     {
-        await using TestServer server = await TestServer.StartAsync(app =>
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapPost<AddKeyed>("/keyed");
             app.MapPost("/keys", (IdempotencyKey key) => key);
@@ -30,7 +30,7 @@ public sealed class IdempotencyHeaderTests
     [Fact]
     public async Task The_header_can_have_another_name()
     {
-        await using TestServer server = await TestServer.StartAsync(
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(
             app => app.MapPost<AddKeyed>("/keyed"),
             services => services.Configure<CatgaHttpOptions>(options => options.IdempotencyHeader = "x-requestid"));
         Guid key = Guid.NewGuid();

@@ -100,9 +100,9 @@ public sealed class OpenApiTests(OpenApiTests.Endpoints endpoints) : IClassFixtu
 
     public sealed class Endpoints : IAsyncLifetime
     {
-        internal TestServer Server { get; private set; } = null!;
+        internal KestrelTestApplication Server { get; private set; } = null!;
 
-        public async ValueTask InitializeAsync() => Server = await TestServer.StartAsync(app =>
+        public async ValueTask InitializeAsync() => Server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapGroup("/shops/{shop}").MapPost<AddToShop>("/items");
             app.MapPost<AddItem>("/items");

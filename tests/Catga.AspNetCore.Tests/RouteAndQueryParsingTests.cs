@@ -59,9 +59,9 @@ public sealed class RouteAndQueryParsingTests(RouteAndQueryParsingTests.Endpoint
 
     public sealed class Endpoints : IAsyncLifetime
     {
-        internal TestServer Server { get; private set; } = null!;
+        internal KestrelTestApplication Server { get; private set; } = null!;
 
-        public async ValueTask InitializeAsync() => Server = await TestServer.StartAsync(app =>
+        public async ValueTask InitializeAsync() => Server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapGet<Texts>("/ours/{id}");
             app.MapGet("/theirs/{id}", ([AsParameters] Texts texts) => texts);

@@ -83,11 +83,11 @@ public sealed class ServerSentEventTests(ServerSentEventTests.Endpoints endpoint
 
     public sealed class Endpoints : IAsyncLifetime
     {
-        internal TestServer Server { get; private set; } = null!;
+        internal KestrelTestApplication Server { get; private set; } = null!;
 
         internal TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public async ValueTask InitializeAsync() => Server = await TestServer.StartAsync(app =>
+        public async ValueTask InitializeAsync() => Server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapGet<WatchItems>("/items/{count}");
             app.MapGet<WatchEvents>("/events");

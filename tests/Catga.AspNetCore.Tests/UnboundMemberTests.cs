@@ -20,8 +20,8 @@ public sealed class UnboundMemberTests
     public async Task An_optional_object_in_a_query_logs_a_warning_and_is_rejected_if_it_is_sent(string query)
     {
         using Warnings log = new();
-        await using TestServer server =
-            await TestServer.StartAsync(MapQuery<Search>, services => services.AddSingleton<ILoggerFactory>(log));
+        await using KestrelTestApplication server =
+            await KestrelTestApplication.StartAsync(MapQuery<Search>, services => services.AddSingleton<ILoggerFactory>(log));
 
         Answer without = await server.SendAsync("GET", "/?nearest=1");
         Answer with = await server.SendAsync("GET", $"/?{query}");
@@ -34,7 +34,7 @@ public sealed class UnboundMemberTests
     [Fact]
     public async Task An_optional_object_beside_a_file_is_refused_if_it_is_sent()
     {
-        await using TestServer server = await TestServer.StartAsync(app => app.MapPost<Upload>("/").DisableAntiforgery());
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app => app.MapPost<Upload>("/").DisableAntiforgery());
         using StringContent file = new("tea");
         using StringContent street = new("Main Street");
         using MultipartFormDataContent form = new() { { file, "file", "tea.txt" }, { street, "place.street" } };
@@ -55,7 +55,7 @@ public sealed class UnboundMemberTests
     [Fact]
     public async Task The_application_can_exclude_a_member_from_binding_or_set_it_itself()
     {
-        await using TestServer server = await TestServer.StartAsync(app =>
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapGet<OwnSearch>("/");
             app.MapPost<Upload>("/", (upload, _) => upload with { Place = new("Main Street") });
@@ -69,7 +69,7 @@ public sealed class UnboundMemberTests
     {
         using Warnings log = new();
 
-        await using TestServer server = await TestServer.StartAsync(
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(
             app => app.MapPost<Tag>("/"), services => services.AddSingleton<ILoggerFactory>(log));
 
         Assert.Contains("Tags of Tag", Assert.Single(log.Lines), StringComparison.Ordinal);
@@ -81,7 +81,7 @@ public sealed class UnboundMemberTests
     public async Task A_query_cannot_set_a_BindNever_member_and_a_member_with_only_JsonIgnore_logs_a_warning(string method)
     {
         using Warnings log = new();
-        await using TestServer server = await TestServer.StartAsync(
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(
             app => _ = method is "PUT" ? app.MapPut<EditUser>("/{id}") : app.MapGet<EditUser>("/{id}"),
             services => services.AddSingleton<ILoggerFactory>(log));
 
@@ -94,7 +94,7 @@ public sealed class UnboundMemberTests
     private static async Task AssertStopsAsync(Action<IEndpointRouteBuilder> map, string member)
     {
         InvalidOperationException refused =
-            await Assert.ThrowsAsync<InvalidOperationException>(() => TestServer.StartAsync(map));
+            await Assert.ThrowsAsync<InvalidOperationException>(() => KestrelTestApplication.StartAsync(map));
 
         Assert.StartsWith($"CATGA1901: The member {member} of ", refused.Message, StringComparison.Ordinal);
     }

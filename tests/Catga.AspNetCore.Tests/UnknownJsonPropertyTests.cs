@@ -12,7 +12,7 @@ public sealed class UnknownJsonPropertyTests
     [InlineData("""{"name":"a"}""")]
     public async Task JsonExtensionData_receives_unknown_properties_alongside_a_route_value_as_in_minimal_apis(string body)
     {
-        await using TestServer server = await TestServer.StartAsync(app =>
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app =>
         {
             app.MapPut<EditTag>("/ours/{id}");
             app.MapPut("/theirs/{id}", (int id, EditTag tag) => tag with { Id = id });
@@ -21,7 +21,7 @@ public sealed class UnknownJsonPropertyTests
         Answer ours = await server.SendAsync("PUT", "/ours/5", body);
         Answer theirs = await server.SendAsync("PUT", "/theirs/5", body);
 
-        Assert.Equal(theirs.Text, BoundValues.In(ours));
+        Assert.Equal(theirs.Text, BoundValueFormatter.In(ours));
     }
 
     public sealed record EditTag : ICommand<JsonElement>
@@ -37,6 +37,6 @@ public sealed class UnknownJsonPropertyTests
     internal sealed class EditTagHandler : IRequestHandler<EditTag, JsonElement>
     {
         public ValueTask<CatgaResult<JsonElement>> HandleAsync(EditTag request, CancellationToken cancellationToken) =>
-            BoundValues.AsJson(request);
+            BoundValueFormatter.AsJson(request);
     }
 }

@@ -3,4 +3,4 @@ using Catga.TestKit.Network;
 
 [assembly: AssemblyFixture(typeof(ReplyDelays))]
 [assembly: AssemblyFixture(typeof(SqlServerStandIn.FinalCheck))]
-[assembly: AssemblyFixture(typeof(TestServers))]
+[assembly: AssemblyFixture(typeof(DatabaseServersFixture))]

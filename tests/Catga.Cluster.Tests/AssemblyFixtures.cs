@@ -2,4 +2,4 @@ using Catga.TestKit.Network;
 using Catga.TestKit.Processes;
 
 [assembly: AssemblyFixture(typeof(ReplyDelays))]
-[assembly: AssemblyFixture(typeof(UserFolder))]
+[assembly: AssemblyFixture(typeof(UserFolderRedirect))]

@@ -1,3 +1,3 @@
 using Catga.Dashboard.Tests.Browsers;
 
-[assembly: AssemblyFixture(typeof(Browser))]
+[assembly: AssemblyFixture(typeof(SharedBrowser))]

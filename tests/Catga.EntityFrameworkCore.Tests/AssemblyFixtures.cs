@@ -1,4 +1,4 @@
 using Catga.TestKit.Databases;
 
 [assembly: AssemblyFixture(typeof(SqlServerStandIn.FinalCheck))]
-[assembly: AssemblyFixture(typeof(TestServers))]
+[assembly: AssemblyFixture(typeof(DatabaseServersFixture))]

@@ -25,7 +25,7 @@ public sealed class DelayedCommandRaceTests
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        change(builder.Services.AddSingleton<CallLog>().AddCallLogHandlers().AddJobs());
+        change(builder.Services.AddSingleton<HandlerCallRecorder>().AddCallLogHandlers().AddJobs());
         using IHost host = builder.Build();
         await host.StartAsync(TestToken);
         IJobScheduler jobs = host.Services.GetRequiredService<IJobScheduler>();
@@ -34,7 +34,7 @@ public sealed class DelayedCommandRaceTests
         CatgaResult<Guid> id = await jobs.SendAtAsync(new Remind("Ada"), now + delay, cancellationToken: TestToken);
 
         Assert.Null(id.Error);
-        await Poll.UntilAsync("the command runs", () => host.Services.GetRequiredService<CallLog>().Count("remind Ada") > 0);
+        await Poll.UntilAsync("the command runs", () => host.Services.GetRequiredService<HandlerCallRecorder>().Count("remind Ada") > 0);
         Assert.Equal(id.Value, Assert.Single((await jobs.ReadRunsAsync("", cancellationToken: TestToken)).Value).Id);
         await host.StopAsync(TestToken);
     }

@@ -2,7 +2,7 @@ using Catga.Jobs.Stores;
 
 namespace Catga.Jobs.Tests;
 
-public sealed class InMemoryJobStoreTests : JobStoreContract
+public sealed class InMemoryJobStoreTests : JobStoreContractTests
 {
     private protected override IJobStore Store { get; } = new InMemoryJobStore();
 }

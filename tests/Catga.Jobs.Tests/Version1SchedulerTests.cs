@@ -1,7 +1,7 @@
 namespace Catga.Jobs.Tests;
 
 /// <summary>Adds tests for runs without a queue.</summary>
-public sealed class Version1SchedulerTests() : SchedulerContract(defaults: 1)
+public sealed class Version1SchedulerTests() : SchedulerContractTests(defaults: 1)
 {
     [Fact]
     public async Task A_run_that_fails_is_attempted_three_times_and_can_be_repeated()

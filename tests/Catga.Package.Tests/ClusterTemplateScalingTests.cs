@@ -10,11 +10,11 @@ namespace Catga.Package.Tests;
 
 /// <summary>Follows the manual with the service of the template <c>catga-cluster</c>, while a client writes.</summary>
 [Trait("Suite", "Full")]
-public sealed class ClusterTemplateScalingTests(PackedCatga package) : IDisposable
+public sealed class ClusterTemplateScalingTests(NuGetPackagesFixture package) : IDisposable
 {
     private const int WritesBetweenSteps = 20;
 
-    private readonly FreshFolder _folder = new();
+    private readonly TemporaryProjectFolder _folder = new();
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(30) };
     private readonly string[] _addresses = [.. FreePorts.Choose(5).Select(port => $"http://127.0.0.1:{port}")];
     private readonly ConcurrentDictionary<int, Process> _nodes = new();
@@ -30,7 +30,7 @@ public sealed class ClusterTemplateScalingTests(PackedCatga package) : IDisposab
     public async Task One_node_with_data_grows_to_three_and_five_and_shrinks_to_three_without_losing_a_write()
     {
         string created = await TemplateTests.CreateAsync(package, _folder, "catga-cluster", "Visits");
-        await DotNet.RunAsync(created, package.Environment, "build", "Visits", "--output", "../built");
+        await DotNetCli.RunAsync(created, package.Environment, "build", "Visits", "--output", "../built");
         await StartAsync(0);
         Task client = WriteAsync();
         await WaitForWritesAsync();
@@ -103,7 +103,7 @@ public sealed class ClusterTemplateScalingTests(PackedCatga package) : IDisposab
         Assert.True(_nodes.TryRemove(node, out Process? process));
         using (process)
         {
-            await Command.RunAsync("bash", "-c", $"kill {process.Id}");
+            await ExternalCommand.RunAsync("bash", "-c", $"kill {process.Id}");
             await process.WaitForExitAsync(TestToken);
         }
     }
@@ -112,7 +112,7 @@ public sealed class ClusterTemplateScalingTests(PackedCatga package) : IDisposab
     {
         await StopAsync(node);
         await WaitForWritesAsync();
-        await Command.RunAsync("dotnet", Program, "members", "remove", name, "--node", _addresses[4]);
+        await ExternalCommand.RunAsync("dotnet", Program, "members", "remove", name, "--node", _addresses[4]);
     }
 
     private Task WaitForWritesAsync()

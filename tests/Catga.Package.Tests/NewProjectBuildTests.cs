@@ -4,7 +4,7 @@ namespace Catga.Package.Tests;
 /// A user's program with two libraries that have internal handlers, and one that has only messages and references
 /// Catga.Abstractions alone. All four use Catga only as a package.
 /// </summary>
-public sealed class NewProjectBuildTests(PackedCatga package)
+public sealed class NewProjectBuildTests(NuGetPackagesFixture package)
 {
     private static readonly string[] Answers =
     [
@@ -20,7 +20,7 @@ public sealed class NewProjectBuildTests(PackedCatga package)
     [Fact]
     public async Task A_new_program_builds_without_warnings_and_its_calls_are_intercepted()
     {
-        using FreshFolder folder = Samples();
+        using TemporaryProjectFolder folder = Samples();
 
         string[] lines = await BuildAndRunAsync(folder);
 
@@ -34,7 +34,7 @@ public sealed class NewProjectBuildTests(PackedCatga package)
     [Trait("Suite", "Full")]
     public async Task Without_interception_the_results_are_the_same()
     {
-        using FreshFolder folder = Samples();
+        using TemporaryProjectFolder folder = Samples();
 
         string[] lines = await BuildAndRunAsync(folder, "-p:CatgaInterceptCalls=false");
 
@@ -45,14 +45,14 @@ public sealed class NewProjectBuildTests(PackedCatga package)
         Assert.Contains("Catga.Module.g.cs", folder.GeneratedFor("Shop"));
     }
 
-    private FreshFolder Samples() =>
-        new FreshFolder().With(Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples"));
+    private TemporaryProjectFolder Samples() =>
+        new TemporaryProjectFolder().With(Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples"));
 
-    private async Task<string[]> BuildAndRunAsync(FreshFolder folder, params string[] properties)
+    private async Task<string[]> BuildAndRunAsync(TemporaryProjectFolder folder, params string[] properties)
     {
-        await DotNet.RunAsync(folder.Path, package.Environment, ["build", "Shop/Shop.csproj", .. properties]);
+        await DotNetCli.RunAsync(folder.Path, package.Environment, ["build", "Shop/Shop.csproj", .. properties]);
         string program = Path.Combine(folder.Path, "Shop", "bin", "Debug", "net10.0", "Shop.dll");
-        string output = await DotNet.RunAsync(folder.Path, package.Environment, "exec", program);
+        string output = await DotNetCli.RunAsync(folder.Path, package.Environment, "exec", program);
         return output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 

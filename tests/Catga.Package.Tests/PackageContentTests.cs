@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Catga.Package.Tests;
 
-public sealed class PackageContentTests(PackedCatga package)
+public sealed class PackageContentTests(NuGetPackagesFixture package)
 {
     [Fact]
     public void The_package_contains_the_library_for_net10_with_its_documentation()

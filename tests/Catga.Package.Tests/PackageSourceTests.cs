@@ -3,7 +3,7 @@ using System.IO.Compression;
 namespace Catga.Package.Tests;
 
 /// <summary>Restores empty packages from local feeds with the nuget.config of a new service.</summary>
-public sealed class PackageSourceTests(PackedCatga package)
+public sealed class PackageSourceTests(NuGetPackagesFixture package)
 {
     private const string OwnMapping = """
         <packageSourceMapping>
@@ -29,7 +29,7 @@ public sealed class PackageSourceTests(PackedCatga package)
     [InlineData(true)]
     public async Task Catga_comes_from_its_folder_and_other_packages_from_the_sources_of_the_user(bool hasMapping)
     {
-        using FreshFolder folder = new();
+        using TemporaryProjectFolder folder = new();
         string service = Directory.CreateDirectory(Path.Combine(folder.Path, "service")).FullName;
         string restored = Path.Combine(folder.Path, "restored");
         Dictionary<string, string> environment = new(StringComparer.Ordinal) { ["NUGET_PACKAGES"] = restored };
@@ -45,10 +45,10 @@ public sealed class PackageSourceTests(PackedCatga package)
             </configuration>
             """, TestContext.Current.CancellationToken);
 
-        await DotNet.RunAsync(
+        await DotNetCli.RunAsync(
             folder.Path, environment, "msbuild", "-t:NamePackageFolder", "-p:NamesPackageFolder=true",
             "-p:PackageOutputPath=local", "-p:IntermediateOutputPath=service/");
-        await DotNet.RunAsync(service, environment, "restore");
+        await DotNetCli.RunAsync(service, environment, "restore");
 
         Assert.Equal(
             ["catga.0.1.0", "catga.service.0.1.0", "company.1.0.0", "public.9.0.0"],
@@ -56,7 +56,7 @@ public sealed class PackageSourceTests(PackedCatga package)
             StringComparer.Ordinal);
     }
 
-    private static void CreateFeed(FreshFolder folder, string name, string version, params string[] packages)
+    private static void CreateFeed(TemporaryProjectFolder folder, string name, string version, params string[] packages)
     {
         string feed = Directory.CreateDirectory(Path.Combine(folder.Path, name)).FullName;
         foreach (string id in packages)

@@ -6,7 +6,7 @@ namespace Catga.Package.Tests;
 
 /// <summary>Creates services from the templates, as a user does, with the packages alone.</summary>
 [Trait("Suite", "Full")]
-public sealed class TemplateTests(PackedCatga package)
+public sealed class TemplateTests(NuGetPackagesFixture package)
 {
     /// <summary>
     /// A name with every difficult case: a leading digit, a space, a dash, a dot and non-Latin letters.
@@ -18,7 +18,7 @@ public sealed class TemplateTests(PackedCatga package)
     [Fact]
     public async Task A_service_with_a_difficult_name_passes_its_tests_and_shows_errors_to_its_developer()
     {
-        using FreshFolder folder = new();
+        using TemporaryProjectFolder folder = new();
         string created = await CreateAsync(package, folder, "catga", DifficultName);
         Change(created, "Program.cs", "app.Run();", """
             app.MapGet("/till", string () => throw new InvalidOperationException("The till is open."));
@@ -26,7 +26,7 @@ public sealed class TemplateTests(PackedCatga package)
             """);
 
         await TestAsync(created);
-        await using CreatedService service = await CreatedService.StartAsync(created, package.Environment);
+        await using RunningTemplateService service = await RunningTemplateService.StartAsync(created, package.Environment);
         JsonNode? greeting = await service.Http.GetFromJsonAsync<JsonNode>("/hello/Ada", TestToken);
         using HttpResponseMessage failure = await service.Http.GetAsync("/till", TestToken);
 
@@ -38,7 +38,7 @@ public sealed class TemplateTests(PackedCatga package)
     [Fact]
     public async Task A_service_for_several_nodes_passes_its_tests_counts_and_sends_the_messages_of_its_outbox()
     {
-        using FreshFolder folder = new();
+        using TemporaryProjectFolder folder = new();
         string created = await CreateAsync(package, folder, "catga-cluster", "my-shop");
         Change(created, "Program.cs", "app.Run();", """
             app.MapPost<Bake>("/bread");
@@ -74,7 +74,7 @@ public sealed class TemplateTests(PackedCatga package)
             """, TestToken);
 
         await TestAsync(created);
-        await using CreatedService service = await CreatedService.StartAsync(created, package.Environment);
+        await using RunningTemplateService service = await RunningTemplateService.StartAsync(created, package.Environment);
         using HttpResponseMessage visit =
             await service.Http.PostAsync("/pages/home/visits", content: null, TestToken);
         JsonNode? visits = await visit.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(TestToken);
@@ -87,19 +87,19 @@ public sealed class TemplateTests(PackedCatga package)
 
     /// <summary>Creates a service from a template.</summary>
     /// <returns>The folder with its solution.</returns>
-    internal static async Task<string> CreateAsync(PackedCatga package, FreshFolder folder, string template, string name)
+    internal static async Task<string> CreateAsync(NuGetPackagesFixture package, TemporaryProjectFolder folder, string template, string name)
     {
         File.Copy(
             Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples", "Directory.Build.props"),
             Path.Combine(folder.Path, "Directory.Build.props"));
         string[] ownSettings = ["--debug:custom-hive", Path.Combine(folder.Path, "templates")];
-        await DotNet.RunAsync(folder.Path, package.Environment, ["new", "install", package.Templates, .. ownSettings]);
-        await DotNet.RunAsync(folder.Path, package.Environment, ["new", template, "--name", name, .. ownSettings]);
+        await DotNetCli.RunAsync(folder.Path, package.Environment, ["new", "install", package.Templates, .. ownSettings]);
+        await DotNetCli.RunAsync(folder.Path, package.Environment, ["new", template, "--name", name, .. ownSettings]);
         return Path.Combine(folder.Path, name);
     }
 
     private async Task TestAsync(string created) => Assert.Contains(
-        "Passed!", await DotNet.RunAsync(created, package.Environment, "test"), StringComparison.Ordinal);
+        "Passed!", await DotNetCli.RunAsync(created, package.Environment, "test"), StringComparison.Ordinal);
 
     private static void Change(string created, string file, string before, string after)
     {

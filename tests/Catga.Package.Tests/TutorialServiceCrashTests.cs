@@ -10,7 +10,7 @@ using Npgsql;
 namespace Catga.Package.Tests;
 
 /// <summary>Kills the replicas of the tutorial's service, in Production on PostgreSQL, while clients place orders.</summary>
-public sealed class TutorialServiceCrashTests(PackedCatga package) : IDisposable
+public sealed class TutorialServiceCrashTests(NuGetPackagesFixture package) : IDisposable
 {
     private const int Succeeded = 2;
     private const int Clients = 4;
@@ -30,18 +30,18 @@ public sealed class TutorialServiceCrashTests(PackedCatga package) : IDisposable
     public async Task Each_confirmed_order_its_event_and_its_reminder_take_effect_once()
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed.");
-        using FreshFolder folder = new();
-        using FreshFolder data = new();
+        using TemporaryProjectFolder folder = new();
+        using TemporaryProjectFolder data = new();
         await using PostgresServer postgres = new(data.Path);
         await postgres.StartAsync();
-        Tutorial tutorial = new(package, folder);
+        TutorialScriptRunner tutorial = new(package, folder);
         Assert.Contains("Build succeeded", await tutorial.RunAsync(tutorial.Service), StringComparison.Ordinal);
         string database = $"{postgres.Connection};Database=shop";
         await StartAsync(0, tutorial, database);
         await StartAsync(1, tutorial, database);
 
         Task clients = Task.WhenAll(Enumerable.Range(0, Clients).Select(PlaceOrdersAsync));
-        int kills = Rounds.Of(brief: 2, extended: 2, soak: 20);
+        int kills = IterationCount.Of(brief: 2, extended: 2, soak: 20);
         for (int kill = 0; kill < kills; kill++)
         {
             int enough = _confirmed.Count + OrdersBetweenKills;
@@ -109,7 +109,7 @@ public sealed class TutorialServiceCrashTests(PackedCatga package) : IDisposable
         }
     }
 
-    private async Task StartAsync(int replica, Tutorial tutorial, string database)
+    private async Task StartAsync(int replica, TutorialScriptRunner tutorial, string database)
     {
         string project = Path.Combine(tutorial.Shop, "Shop");
         Process process = _replicas[replica] = Process.Start(new ProcessStartInfo(

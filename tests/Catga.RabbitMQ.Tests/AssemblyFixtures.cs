@@ -1,3 +1,3 @@
 using Catga.TestKit.Brokers;
 
-[assembly: AssemblyFixture(typeof(TestBroker))]
+[assembly: AssemblyFixture(typeof(RabbitMqFixture))]

@@ -1,3 +1,3 @@
 using Catga.TestKit.Processes;
 
-[assembly: AssemblyFixture(typeof(UserFolder))]
+[assembly: AssemblyFixture(typeof(UserFolderRedirect))]

@@ -10,8 +10,8 @@ internal static class Program
 {
     public static async Task<int> Main(string[] args) => args switch
     {
-        ["simulate", .. string[] options] => LongRun.Start(options),
-        [TestSettingsLauncher.Verb, .. string[] options] => TestSettingsLauncher.Run(options),
+        ["simulate", .. string[] options] => SimulationBatchRunner.Start(options),
+        [CounterNodeLauncher.Verb, .. string[] options] => CounterNodeLauncher.Run(options),
         _ when args.Contains("--server") || args.Contains("--internal-msbuild-node") =>
             await TestPlatformTestFramework.RunAsync(args, SelfRegisteredExtensions.AddSelfRegisteredExtensions),
         _ => await ConsoleRunner.Run(args),

@@ -1,5 +1,5 @@
 using Catga.Service.Tests;
 using Catga.TestKit.Brokers;
 
-[assembly: AssemblyFixture(typeof(Databases))]
-[assembly: AssemblyFixture(typeof(TestBroker))]
+[assembly: AssemblyFixture(typeof(TestDatabaseFixture))]
+[assembly: AssemblyFixture(typeof(RabbitMqFixture))]

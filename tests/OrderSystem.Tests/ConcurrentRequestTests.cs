@@ -5,7 +5,7 @@ namespace OrderSystem.Tests;
 
 public sealed class ConcurrentRequestTests : IAsyncDisposable
 {
-    private readonly TestShop _shop = new();
+    private readonly OrderTestApplication _shop = new();
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 

@@ -15,7 +15,7 @@ public sealed class EventPublishingTests
     public async Task The_events_of_an_order_are_published_in_the_order_in_which_they_happened()
     {
         Listener listener = new();
-        await using TestShop shop = OpenShopWith(listener);
+        await using OrderTestApplication shop = OpenShopWith(listener);
 
         Order order = (await shop.Mediator.SendAsync(AnOrder())).Value;
         await shop.Mediator.SendAsync(new PayOrder(order.Id));
@@ -35,7 +35,7 @@ public sealed class EventPublishingTests
     public async Task An_order_whose_caller_has_already_cancelled_is_neither_placed_nor_published()
     {
         Listener listener = new();
-        await using TestShop shop = OpenShopWith(listener);
+        await using OrderTestApplication shop = OpenShopWith(listener);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             async () => _ = await shop.Mediator.SendAsync(AnOrder(), new CancellationToken(canceled: true)));
@@ -47,7 +47,7 @@ public sealed class EventPublishingTests
         Assert.Equal([new OrderPlaced(placed.Id, placed.Total)], listener.Heard);
     }
 
-    private static TestShop OpenShopWith(Listener listener) => new(services => services
+    private static OrderTestApplication OpenShopWith(Listener listener) => new(services => services
         .AddSingleton(listener)
         .AddNotificationHandler<INotification, Listener>());
 

@@ -10,7 +10,7 @@ public sealed class HealthCheckTests
     [Fact]
     public async Task A_running_shop_is_healthy()
     {
-        await using TestShop shop = new();
+        await using OrderTestApplication shop = new();
 
         HttpResponseMessage response = await shop.Http.GetAsync("/health");
 
@@ -21,7 +21,7 @@ public sealed class HealthCheckTests
     [Fact]
     public async Task A_failed_health_check_returns_503_for_load_balancers()
     {
-        await using TestShop shop = new(services =>
+        await using OrderTestApplication shop = new(services =>
             services.AddHealthChecks().AddCheck("cash register", () => HealthCheckResult.Unhealthy()));
 
         HttpResponseMessage response = await shop.Http.GetAsync("/health");

@@ -23,7 +23,7 @@ public sealed class HttpErrorMappingTests
     [InlineData("shop.unheard_of", HttpStatusCode.InternalServerError)]
     public async Task Each_error_code_maps_to_its_status_code(string code, HttpStatusCode status)
     {
-        await using TestShop shop = OpenShopWhoseStatistics(() => new CatgaError(code, "It is so."));
+        await using OrderTestApplication shop = OpenShopWhoseStatistics(() => new CatgaError(code, "It is so."));
 
         HttpResponseMessage response = await shop.Http.GetAsync("/stats");
 
@@ -35,7 +35,7 @@ public sealed class HttpErrorMappingTests
     [Fact]
     public async Task An_exception_from_a_handler_is_not_revealed_in_the_response()
     {
-        await using TestShop shop = OpenShopWhoseStatistics(() => throw new InvalidOperationException("a secret"));
+        await using OrderTestApplication shop = OpenShopWhoseStatistics(() => throw new InvalidOperationException("a secret"));
 
         HttpResponseMessage response = await shop.Http.GetAsync("/stats");
 
@@ -45,7 +45,7 @@ public sealed class HttpErrorMappingTests
         Assert.DoesNotContain(nameof(InvalidOperationException), body, StringComparison.Ordinal);
     }
 
-    private static TestShop OpenShopWhoseStatistics(Func<CatgaResult<OrderStatistics>> answer) => new(services =>
+    private static OrderTestApplication OpenShopWhoseStatistics(Func<CatgaResult<OrderStatistics>> answer) => new(services =>
         services.AddSingleton<IRequestHandler<GetStatistics, OrderStatistics>>(new FakeHandler(answer)));
 
     private sealed class FakeHandler(Func<CatgaResult<OrderStatistics>> answer)

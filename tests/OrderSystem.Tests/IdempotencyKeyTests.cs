@@ -10,7 +10,7 @@ public sealed class IdempotencyKeyTests : IAsyncDisposable
     private const string AnOrder = """{"customerId":"c1","items":[{"sku":"A","quantity":2,"unitPrice":9.5}]}""";
     private const string AnotherOrder = """{"customerId":"c1","items":[{"sku":"A","quantity":3,"unitPrice":9.5}]}""";
 
-    private readonly TestShop _shop = new();
+    private readonly OrderTestApplication _shop = new();
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 

@@ -7,7 +7,7 @@ namespace OrderSystem.Tests;
 /// <summary>Requests that cannot be read as a message also get an error that explains the problem.</summary>
 public sealed class MalformedRequestTests : IAsyncDisposable
 {
-    private readonly TestShop _shop = new();
+    private readonly OrderTestApplication _shop = new();
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 

@@ -8,7 +8,7 @@ public sealed class OrderPlacementTests : IAsyncDisposable
 {
     private const string AnOrder = """{"customerId":"c1","items":[{"sku":"A","quantity":2,"unitPrice":9.5}]}""";
 
-    private readonly TestShop _shop = new();
+    private readonly OrderTestApplication _shop = new();
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 

@@ -6,7 +6,7 @@ namespace OrderSystem.Tests;
 /// <summary>Every status transition of an order: which ones the shop allows, and which it rejects.</summary>
 public sealed class OrderStatusTransitionTests : IAsyncDisposable
 {
-    private readonly TestShop _shop = new();
+    private readonly OrderTestApplication _shop = new();
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 

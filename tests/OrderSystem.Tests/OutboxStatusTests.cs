@@ -14,7 +14,7 @@ public sealed class OutboxStatusTests
     [Fact]
     public async Task A_new_shop_has_published_nothing()
     {
-        await using TestShop shop = new();
+        await using OrderTestApplication shop = new();
 
         Assert.Equal(
             """{"pending":0,"published":0,"dead":0,"oldestAgeSeconds":null}""",
@@ -25,7 +25,7 @@ public sealed class OutboxStatusTests
     [Fact]
     public async Task Handled_events_count_as_published()
     {
-        await using TestShop shop = new();
+        await using OrderTestApplication shop = new();
 
         await shop.PlaceAsync("c1", "pay ship");
         await shop.UntilAllIsToldAsync();
@@ -36,7 +36,7 @@ public sealed class OutboxStatusTests
     [Fact]
     public async Task A_message_that_cannot_be_handled_waits_and_the_outbox_says_for_how_long()
     {
-        await using TestShop shop = OpenShopThatFails(new Bookkeeper { IsAway = true }, attempts: 20);
+        await using OrderTestApplication shop = OpenShopThatFails(new Bookkeeper { IsAway = true }, attempts: 20);
 
         await shop.PlaceAsync();
 
@@ -49,7 +49,7 @@ public sealed class OutboxStatusTests
     public async Task A_dead_letter_blocks_no_other_message_is_listed_and_counts_once_after_its_replay()
     {
         Bookkeeper bookkeeper = new() { IsAway = true };
-        await using TestShop shop = OpenShopThatFails(bookkeeper, attempts: 1);
+        await using OrderTestApplication shop = OpenShopThatFails(bookkeeper, attempts: 1);
         await shop.PlaceAsync();
         await Poll.UntilAsync("a letter is dead", async () => (await ReadAsync(shop)).Dead == 1);
         bookkeeper.IsAway = false;
@@ -74,20 +74,20 @@ public sealed class OutboxStatusTests
     [InlineData("7")]
     public async Task Replaying_an_id_that_is_not_a_dead_letter_returns_not_found(string id)
     {
-        await using TestShop shop = new();
+        await using OrderTestApplication shop = new();
 
         HttpResponseMessage response = await ReplayAsync(shop, id);
 
         await response.ReadProblemAsync(HttpStatusCode.NotFound);
     }
 
-    private static Task<HttpResponseMessage> ReplayAsync(TestShop shop, string id) =>
+    private static Task<HttpResponseMessage> ReplayAsync(OrderTestApplication shop, string id) =>
         shop.Http.PostAsync($"/outbox/dead/{id}/replay", content: null);
 
-    private static async Task<OutboxReply> ReadAsync(TestShop shop) =>
+    private static async Task<OutboxReply> ReadAsync(OrderTestApplication shop) =>
         (await shop.Http.GetFromJsonAsync<OutboxReply>("/outbox"))!;
 
-    private static TestShop OpenShopThatFails(Bookkeeper bookkeeper, int attempts) => new(services => services
+    private static OrderTestApplication OpenShopThatFails(Bookkeeper bookkeeper, int attempts) => new(services => services
         .Configure<OutboxRelayOptions>(options => options.MaxAttempts = attempts)
         .AddSingleton(bookkeeper)
         .AddNotificationHandler<OrderPlaced, Bookkeeper>());

@@ -7,7 +7,7 @@ public sealed class ValidationTests : IAsyncDisposable
 {
     private const string GoodItem = """{"sku":"A","quantity":2,"unitPrice":9.5}""";
 
-    private readonly TestShop _shop = new();
+    private readonly OrderTestApplication _shop = new();
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 

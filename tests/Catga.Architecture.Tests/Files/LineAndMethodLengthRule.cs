@@ -10,13 +10,13 @@ internal static class LineAndMethodLengthRule
     private const int MostColumns = 120;
     private const int MostLinesOfAMethod = 60;
 
-    internal static IEnumerable<Violation> CheckLines(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> CheckLines(IEnumerable<SourceFile> files) =>
         from file in files
         from line in file.Lines.Select((text, index) => (Columns: text.TrimEnd('\r').Length, Number: index + 1))
         where line.Columns > MostColumns
         select file.Wrong(line.Number, $"{line.Columns} columns", $"A line can have at most {MostColumns} columns");
 
-    internal static IEnumerable<Violation> CheckMethods(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> CheckMethods(IEnumerable<SourceFile> files) =>
         from file in files
         from method in file.Root.DescendantNodes().OfType<BaseMethodDeclarationSyntax>()
         let lines = LinesOf(method)

@@ -6,10 +6,10 @@ public sealed class LineAndMethodLengthTests
 {
     [Fact]
     public void No_line_is_longer_than_120_columns() =>
-        Rule.Holds(LineAndMethodLengthRule.CheckLines(Repository.CodeIn("src", "examples", "benchmarks")));
+        RuleAssert.Holds(LineAndMethodLengthRule.CheckLines(RepositoryFiles.CodeIn("src", "examples", "benchmarks")));
 
     [Fact]
-    public void No_method_is_longer_than_60_lines() => Rule.Holds(LineAndMethodLengthRule.CheckMethods(Repository.Source));
+    public void No_method_is_longer_than_60_lines() => RuleAssert.Holds(LineAndMethodLengthRule.CheckMethods(RepositoryFiles.Source));
 
     [Theory]
     [InlineData(120, true)]
@@ -18,7 +18,7 @@ public sealed class LineAndMethodLengthTests
     {
         SourceFile file = new("src/Catga/Wide.cs", "// narrow\n" + new string('/', columns) + "\n");
 
-        Rule.IsBrokenAt(LineAndMethodLengthRule.CheckLines([file]), isRight ? [] : ["src/Catga/Wide.cs:2"]);
+        RuleAssert.IsBrokenAt(LineAndMethodLengthRule.CheckLines([file]), isRight ? [] : ["src/Catga/Wide.cs:2"]);
     }
 
     [Theory]
@@ -29,6 +29,6 @@ public sealed class LineAndMethodLengthTests
         string body = string.Concat(Enumerable.Repeat("\n", lines - 1));
         SourceFile file = new("src/Catga/Deep.cs", $"class Deep {{ void Go() {{{body}}} }}");
 
-        Rule.IsBrokenAt(LineAndMethodLengthRule.CheckMethods([file]), isRight ? [] : ["src/Catga/Deep.cs:1"]);
+        RuleAssert.IsBrokenAt(LineAndMethodLengthRule.CheckMethods([file]), isRight ? [] : ["src/Catga/Deep.cs:1"]);
     }
 }

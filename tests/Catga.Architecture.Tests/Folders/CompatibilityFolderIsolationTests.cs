@@ -10,7 +10,7 @@ namespace Catga.Architecture.Tests.Folders;
 public sealed class CompatibilityFolderIsolationTests
 {
     [Fact]
-    public void Code_outside_the_Compatibility_folders_uses_neither_them_nor_the_defaults_version() => Rule.Holds(Check(Repository.Source));
+    public void Code_outside_the_Compatibility_folders_uses_neither_them_nor_the_defaults_version() => RuleAssert.Holds(Check(RepositoryFiles.Source));
 
     [Theory]
     [InlineData("using Catga.Jobs.Compatibility;")]
@@ -18,16 +18,16 @@ public sealed class CompatibilityFolderIsolationTests
     [InlineData("class It { bool Is(CatgaOptions options) => options.Defaults == 2; }")]
     public void A_use_of_compatibility_code_outside_its_folder_is_reported(string code)
     {
-        Rule.IsBrokenAt(Check([new("src/Catga.Jobs/Execution/It.cs", code)]), "src/Catga.Jobs/Execution/It.cs:1");
-        Rule.Holds(Check([new("src/Catga.Jobs/Compatibility/It.cs", code)]));
+        RuleAssert.IsBrokenAt(Check([new("src/Catga.Jobs/Execution/It.cs", code)]), "src/Catga.Jobs/Execution/It.cs:1");
+        RuleAssert.Holds(Check([new("src/Catga.Jobs/Compatibility/It.cs", code)]));
     }
 
     [Fact]
-    public void Registration_code_cannot_read_the_defaults_version() => Rule.IsBrokenAt(
+    public void Registration_code_cannot_read_the_defaults_version() => RuleAssert.IsBrokenAt(
         Check([new("src/Catga/DependencyInjection/It.cs", "using Catga.Compatibility;\nbool it = chosen.AreNew;")]),
         "src/Catga/DependencyInjection/It.cs:2");
 
-    private static IEnumerable<Violation> Check(IEnumerable<SourceFile> files) =>
+    private static IEnumerable<RuleViolation> Check(IEnumerable<SourceFile> files) =>
         from file in files
         where file.TopFolder != "Compatibility"
         from name in file.Root.DescendantNodes().OfType<IdentifierNameSyntax>()

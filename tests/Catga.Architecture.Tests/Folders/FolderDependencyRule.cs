@@ -10,38 +10,38 @@ internal static class FolderDependencyRule
     /// Registrations can use the classes of all folders, so no other folder can use a registration. The root can use every
     /// folder, because an attribute names the behavior that does its work.
     /// </remarks>
-    internal static IEnumerable<Violation> CheckCircles(IReadOnlyList<FolderUse> arrows)
+    internal static IEnumerable<RuleViolation> CheckCircles(IReadOnlyList<FolderDependency> arrows)
     {
-        FolderUse[] betweenFolders = [.. arrows.Where(arrow => arrow.From.Length > 0)];
-        FolderUse[] oneOfEachPair = [.. betweenFolders.DistinctBy(arrow => (arrow.From, arrow.To))];
+        FolderDependency[] betweenFolders = [.. arrows.Where(arrow => arrow.From.Length > 0)];
+        FolderDependency[] oneOfEachPair = [.. betweenFolders.DistinctBy(arrow => (arrow.From, arrow.To))];
         var waysBack = oneOfEachPair.ToDictionary(
             arrow => (arrow.From, arrow.To), arrow => WayBack(oneOfEachPair, arrow));
         return
             from arrow in betweenFolders
             let wayBack = waysBack[(arrow.From, arrow.To)]
             where wayBack.Length > 0
-            select new Violation(
+            select new RuleViolation(
                 arrow.Place,
                 $"{arrow.From} uses {arrow.Type} of {Name(arrow.To)}, which uses {arrow.From} ({wayBack})",
                 "Remove one of the two dependencies: move the type, or use an interface");
     }
 
     /// <summary>Finds places where a folder uses one of the folders that it must not use.</summary>
-    internal static IEnumerable<Violation> CheckClosed(
-        IReadOnlyList<FolderUse> arrows, string folder, params string[] closed) =>
+    internal static IEnumerable<RuleViolation> CheckClosed(
+        IReadOnlyList<FolderDependency> arrows, string folder, params string[] closed) =>
         from arrow in arrows
         where arrow.From == folder && closed.Contains(arrow.To, StringComparer.Ordinal)
-        select new Violation(
+        select new RuleViolation(
             arrow.Place, $"{folder} uses {arrow.Type} of {arrow.To}", $"{folder} must not use {string.Join(", ", closed)}");
 
     // Finds the shortest dependency path that leads back from the used folder.
-    private static string WayBack(IReadOnlyList<FolderUse> arrows, FolderUse arrow)
+    private static string WayBack(IReadOnlyList<FolderDependency> arrows, FolderDependency arrow)
     {
         Dictionary<string, string> ways = new(StringComparer.Ordinal) { [arrow.To] = Name(arrow.To) };
         Queue<string> ahead = new([arrow.To]);
         while (ahead.TryDequeue(out string? folder))
         {
-            foreach (FolderUse next in arrows.Where(each => each.From == folder))
+            foreach (FolderDependency next in arrows.Where(each => each.From == folder))
             {
                 if (ways.TryAdd(next.To, $"{ways[folder]} → {Name(next.To)} at {next.Place}"))
                     ahead.Enqueue(next.To);

@@ -19,7 +19,7 @@ internal static class GeneratorFolderDependencyRule
     ];
 
     /// <summary>Only the folders Reading, Interception and Diagnostics can use types of the compiler.</summary>
-    internal static IEnumerable<Violation> CheckSymbols(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> CheckSymbols(IEnumerable<SourceFile> files) =>
         from file in files
         where !FoldersOfSymbols.Contains(file.TopFolder, StringComparer.Ordinal)
         from type in TypesNamed(file)
@@ -29,7 +29,7 @@ internal static class GeneratorFolderDependencyRule
             "Read the necessary values in Reading, and pass on a record of strings and numbers");
 
     /// <summary>The generator does not know the cluster. The cluster adds its behaviors with attributes.</summary>
-    internal static IEnumerable<Violation> CheckLeader(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> CheckLeader(IEnumerable<SourceFile> files) =>
         from file in files
         from line in file.Lines.Select((text, index) => (Text: text, Number: index + 1))
         where line.Text.Contains("leader", StringComparison.OrdinalIgnoreCase)

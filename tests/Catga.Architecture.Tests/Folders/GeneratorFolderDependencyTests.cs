@@ -4,14 +4,14 @@ namespace Catga.Architecture.Tests.Folders;
 
 public sealed class GeneratorFolderDependencyTests
 {
-    private static IEnumerable<SourceFile> Generator => Repository.Source.Where(file => file.Project == "Catga.SourceGen");
+    private static IEnumerable<SourceFile> Generator => RepositoryFiles.Source.Where(file => file.Project == "Catga.SourceGen");
 
     [Fact]
     public void Only_some_folders_of_the_generator_use_compiler_types() =>
-        Rule.Holds(GeneratorFolderDependencyRule.CheckSymbols(Generator));
+        RuleAssert.Holds(GeneratorFolderDependencyRule.CheckSymbols(Generator));
 
     [Fact]
-    public void The_generator_does_not_contain_the_word_leader() => Rule.Holds(GeneratorFolderDependencyRule.CheckLeader(Generator));
+    public void The_generator_does_not_contain_the_word_leader() => RuleAssert.Holds(GeneratorFolderDependencyRule.CheckLeader(Generator));
 
     [Theory]
     [InlineData("record HandlerModel(INamedTypeSymbol Handler);")]
@@ -24,20 +24,20 @@ public sealed class GeneratorFolderDependencyTests
     {
         SourceFile file = new("src/Catga.SourceGen/Models/HandlerModel.cs", code);
 
-        Rule.IsBrokenAt(GeneratorFolderDependencyRule.CheckSymbols([file]), file.Path + ":1");
+        RuleAssert.IsBrokenAt(GeneratorFolderDependencyRule.CheckSymbols([file]), file.Path + ":1");
     }
 
     [Theory]
     [InlineData("Models", "record CallModel(string Location, int Syntax);")]
     [InlineData("Reading", "class HandlerReader { ISymbol? _symbol; }")]
     public void Allowed_uses_of_compiler_types_are_not_reported(string folder, string code) =>
-        Rule.Holds(GeneratorFolderDependencyRule.CheckSymbols([new SourceFile($"src/Catga.SourceGen/{folder}/It.cs", code)]));
+        RuleAssert.Holds(GeneratorFolderDependencyRule.CheckSymbols([new SourceFile($"src/Catga.SourceGen/{folder}/It.cs", code)]));
 
     [Fact]
     public void The_word_leader_is_reported()
     {
         SourceFile file = new("src/Catga.SourceGen/Planning/It.cs", "\n// LeaderOnly comes first.\n");
 
-        Rule.IsBrokenAt(GeneratorFolderDependencyRule.CheckLeader([file]), file.Path + ":2");
+        RuleAssert.IsBrokenAt(GeneratorFolderDependencyRule.CheckLeader([file]), file.Path + ":2");
     }
 }

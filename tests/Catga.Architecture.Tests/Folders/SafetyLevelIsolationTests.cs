@@ -14,15 +14,15 @@ public sealed class SafetyLevelIsolationTests
     };
 
     [Fact]
-    public void Only_the_code_that_presets_the_options_knows_the_level() => Rule.Holds(Check(Repository.Source));
+    public void Only_the_code_that_presets_the_options_knows_the_level() => RuleAssert.Holds(Check(RepositoryFiles.Source));
 
     [Theory]
     [InlineData("class It { int Level => SafetyLevel.Newest; }")]
     [InlineData("class It(ErrorFromLevelAttribute row);")]
     public void Other_code_that_reads_the_level_is_a_violation(string code) =>
-        Rule.IsBrokenAt(Check([new("src/Catga/Compatibility/It.cs", code)]), "src/Catga/Compatibility/It.cs:1");
+        RuleAssert.IsBrokenAt(Check([new("src/Catga/Compatibility/It.cs", code)]), "src/Catga/Compatibility/It.cs:1");
 
-    private static IEnumerable<Violation> Check(IEnumerable<SourceFile> files) =>
+    private static IEnumerable<RuleViolation> Check(IEnumerable<SourceFile> files) =>
         from file in files
         from name in file.Root.DescendantNodes().OfType<IdentifierNameSyntax>()
         where AllowedFiles.GetValueOrDefault(name.Identifier.ValueText)?.Contains(file.Name, StringComparer.Ordinal) == false

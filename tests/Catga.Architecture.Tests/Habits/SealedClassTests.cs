@@ -6,13 +6,13 @@ public sealed class SealedClassTests
 {
     [Fact]
     public void Every_class_is_sealed_unless_it_is_a_base_class() =>
-        Rule.Holds(SealedRule.Check([.. Repository.Source]));
+        RuleAssert.Holds(SealedClassRule.Check([.. RepositoryFiles.Source]));
 
     [Theory]
     [InlineData("public class Open;")]
     [InlineData("internal record Open(int Number);")]
     public void A_class_that_is_not_sealed_is_reported(string code) =>
-        Rule.IsBrokenAt(SealedRule.Check([new SourceFile("src/Catga/Open.cs", code)]), "src/Catga/Open.cs:1");
+        RuleAssert.IsBrokenAt(SealedClassRule.Check([new SourceFile("src/Catga/Open.cs", code)]), "src/Catga/Open.cs:1");
 
     [Theory]
     [InlineData("public sealed class Closed;")]
@@ -23,5 +23,5 @@ public sealed class SealedClassTests
     [InlineData("public class Base { protected virtual void Go() { } }")]
     [InlineData("public class Base; public sealed class Derived : Base;")]
     public void Sealed_static_and_abstract_classes_are_not_reported(string code) =>
-        Rule.Holds(SealedRule.Check([new SourceFile("src/Catga/Closed.cs", code)]));
+        RuleAssert.Holds(SealedClassRule.Check([new SourceFile("src/Catga/Closed.cs", code)]));
 }

@@ -17,7 +17,7 @@ internal static class StaticStateRule
         "ConditionalWeakTable", "Dictionary", "List", "Queue", "SortedDictionary", "Stack", "ThreadLocal",
     ];
 
-    internal static IEnumerable<Violation> Check(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> Check(IEnumerable<SourceFile> files) =>
         from file in files
         from member in file.Root.DescendantNodes().OfType<MemberDeclarationSyntax>()
         where member.Modifiers.Any(SyntaxKind.StaticKeyword) && CanChange(member) && !IsAllowed(member)

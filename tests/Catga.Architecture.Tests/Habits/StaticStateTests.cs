@@ -5,7 +5,7 @@ namespace Catga.Architecture.Tests.Habits;
 public sealed class StaticStateTests
 {
     [Fact]
-    public void No_static_field_can_change() => Rule.Holds(StaticStateRule.Check(Repository.Source));
+    public void No_static_field_can_change() => RuleAssert.Holds(StaticStateRule.Check(RepositoryFiles.Source));
 
     [Theory]
     [InlineData("private static int _count;")]
@@ -19,7 +19,7 @@ public sealed class StaticStateTests
     {
         SourceFile file = new("src/Catga/Shared.cs", $"class Shared {{ {member} }}");
 
-        Rule.IsBrokenAt(StaticStateRule.Check([file]), "src/Catga/Shared.cs:1");
+        RuleAssert.IsBrokenAt(StaticStateRule.Check([file]), "src/Catga/Shared.cs:1");
     }
 
     [Theory]
@@ -30,5 +30,5 @@ public sealed class StaticStateTests
     [InlineData("internal static List<int> Fresh => [];")]
     [InlineData("private int _count;")]
     public void A_static_field_that_cannot_change_is_not_reported(string member) =>
-        Rule.Holds(StaticStateRule.Check([new SourceFile("src/Catga/Shared.cs", $"class Shared {{ {member} }}")]));
+        RuleAssert.Holds(StaticStateRule.Check([new SourceFile("src/Catga/Shared.cs", $"class Shared {{ {member} }}")]));
 }

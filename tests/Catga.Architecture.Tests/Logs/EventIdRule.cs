@@ -10,17 +10,17 @@ namespace Catga.Architecture.Tests.Logs;
 /// </summary>
 internal static partial class EventIdRule
 {
-    internal static IEnumerable<Violation> Check(IReadOnlyCollection<SourceFile> files)
+    internal static IEnumerable<RuleViolation> Check(IReadOnlyCollection<SourceFile> files)
     {
         var events = files.SelectMany(EventsOf).ToList();
-        IEnumerable<Violation> twice =
+        IEnumerable<RuleViolation> twice =
             from one in events
             group one by one.Id into same
             where same.Count() > 1
             from one in same
             select one.File.Wrong(
                 one.Argument, $"event id {one.Id}, which {same.Count()} messages use", "Give each message a unique id");
-        IEnumerable<Violation> outside =
+        IEnumerable<RuleViolation> outside =
             from one in events
             let block = Block().Match(one.File.Text)
             where !block.Success || one.Id < Number(block.Groups["first"].Value) || one.Id > Number(block.Groups["last"].Value)

@@ -9,11 +9,11 @@ public sealed class LogCategoryTests
     [Fact]
     public void Each_released_category_is_still_in_use()
     {
-        string[] released = Repository.Read("tests/Catga.Architecture.Tests/Logs/Categories.txt")
+        string[] released = RepositoryFiles.Read("tests/Catga.Architecture.Tests/Logs/Categories.txt")
             .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
         Assert.Contains("Catga.Jobs.Running.Scheduler", released);
-        Assert.Empty(released.Except(FindCategories([.. Repository.Source, .. Repository.LogCategories]), StringComparer.Ordinal));
+        Assert.Empty(released.Except(FindCategories([.. RepositoryFiles.Source, .. RepositoryFiles.LogCategories]), StringComparer.Ordinal));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed partial class WarningCodeTests
 {
     private static readonly (string Name, string Code, string Mark)[] Codes =
     [
-        .. from member in Repository.Source.Single(file => file.Name == "WarningCode").Root.DescendantNodes()
+        .. from member in RepositoryFiles.Source.Single(file => file.Name == "WarningCode").Root.DescendantNodes()
                .OfType<EnumMemberDeclarationSyntax>()
            select (member.Identifier.ValueText, $"CATGA{member.EqualsValue?.Value}", MarkOf(member)),
     ];
@@ -17,7 +17,7 @@ public sealed partial class WarningCodeTests
     [Fact]
     public void The_reference_has_one_row_for_each_code_with_the_mark_of_the_table() => Assert.Equal(
         Codes.Select(each => $"{each.Code} {each.Mark}").Order(StringComparer.Ordinal),
-        Row().Matches(Repository.Read("docs/reference/warnings.md"))
+        Row().Matches(RepositoryFiles.Read("docs/reference/warnings.md"))
             .Select(row => $"{row.Groups["code"]} {row.Groups["mark"]}").Order(StringComparer.Ordinal),
         StringComparer.Ordinal);
 
@@ -29,10 +29,10 @@ public sealed partial class WarningCodeTests
     {
         string folder = $"templates/Catga.Templates/content/{template}";
 
-        Assert.Contains(".WithSafetyLevel(1)", Repository.Read($"{folder}/My-Service/Program.cs"), StringComparison.Ordinal);
+        Assert.Contains(".WithSafetyLevel(1)", RepositoryFiles.Read($"{folder}/My-Service/Program.cs"), StringComparison.Ordinal);
         Assert.All(
             ["README.md", "My-Service/appsettings.json"],
-            file => Assert.DoesNotContain("CATGA", Repository.Read($"{folder}/{file}"), StringComparison.Ordinal));
+            file => Assert.DoesNotContain("CATGA", RepositoryFiles.Read($"{folder}/{file}"), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed partial class WarningCodeTests
         select attribute.ArgumentList is { Arguments: [var level] } ? $"level {level}" : "log only");
 
     private static IEnumerable<string> FindInSource(Regex pattern) =>
-        Repository.Source.SelectMany(file => pattern.Matches(file.Text)).Select(match => match.Groups["code"].Value);
+        RepositoryFiles.Source.SelectMany(file => pattern.Matches(file.Text)).Select(match => match.Groups["code"].Value);
 
     [GeneratedRegex(@"^\| (?<code>CATGA\d+)( \*(error|health)\*,?)?( \*(?<mark>log only|level \d)\*)? \|", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Row();

@@ -6,7 +6,7 @@ namespace Catga.Architecture.Tests.Naming;
 /// <summary>Checks that the namespace of a file is the name of its project and its folders.</summary>
 internal static class NamespaceRule
 {
-    internal static IEnumerable<Violation> Check(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> Check(IEnumerable<SourceFile> files) =>
         from file in files
         from declaration in file.Root.DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>()
         let name = declaration.Name.ToString()

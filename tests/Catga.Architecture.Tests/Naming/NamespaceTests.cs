@@ -6,7 +6,7 @@ public sealed class NamespaceTests
 {
     [Fact]
     public void Every_namespace_matches_the_project_and_the_folder() =>
-        Rule.Holds(NamespaceRule.Check(Repository.Code));
+        RuleAssert.Holds(NamespaceRule.Check(RepositoryFiles.Code));
 
     [Theory]
     [InlineData("src/Catga/Unit.cs", "namespace Catga;")]
@@ -18,7 +18,7 @@ public sealed class NamespaceTests
     [InlineData("tests/Catga.Tests/Handlers/Confusing.cs", "namespace Mediator.Unsafe { }")]
     [InlineData("examples/OrderSystem/Program.cs", "return 0;")]
     public void Correct_namespaces_are_not_reported(string path, string code) =>
-        Rule.Holds(NamespaceRule.Check([new SourceFile(path, code)]));
+        RuleAssert.Holds(NamespaceRule.Check([new SourceFile(path, code)]));
 
     [Theory]
     [InlineData("src/Catga/Outbox/Relay.cs", "namespace Catga;")]
@@ -28,5 +28,5 @@ public sealed class NamespaceTests
     [InlineData("tests/Catga.Tests/Handlers/HandlerTests.cs", "namespace Catga.Tests;")]
     [InlineData("src/Catga/DependencyInjection/Registrations.cs", "namespace Microsoft.Extensions.DependencyInjection;")]
     public void Wrong_namespaces_are_reported(string path, string code) =>
-        Rule.IsBrokenAt(NamespaceRule.Check([new SourceFile(path, code)]), path + ":1");
+        RuleAssert.IsBrokenAt(NamespaceRule.Check([new SourceFile(path, code)]), path + ":1");
 }

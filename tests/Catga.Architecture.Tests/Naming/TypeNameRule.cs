@@ -18,7 +18,7 @@ internal static partial class TypeNameRule
         "Turns", "Witness",
     ];
 
-    internal static IEnumerable<Violation> Check(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> Check(IEnumerable<SourceFile> files) =>
         from file in files
         from type in file.Root.DescendantNodes().OfType<MemberDeclarationSyntax>()
         let name = NameOf(type)
@@ -27,7 +27,7 @@ internal static partial class TypeNameRule
         select file.Wrong(type, $"'{word}' in {name}", "Use a name that says what the type does");
 
     /// <summary>Finds words that had several meanings. Public types keep their released names.</summary>
-    internal static IEnumerable<Violation> CheckRetiredWords(IEnumerable<SourceFile> files) =>
+    internal static IEnumerable<RuleViolation> CheckRetiredWords(IEnumerable<SourceFile> files) =>
         from file in files
         from type in file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
         where !type.Modifiers.Any(modifier => modifier.ValueText == "public")

@@ -5,14 +5,14 @@ namespace Catga.Architecture.Tests.Naming;
 public sealed class TypeNameTests
 {
     [Fact]
-    public void No_type_name_contains_a_vague_word() => Rule.Holds(TypeNameRule.Check(Repository.Code));
+    public void No_type_name_contains_a_vague_word() => RuleAssert.Holds(TypeNameRule.Check(RepositoryFiles.Code));
 
     [Fact]
     public void No_internal_type_name_contains_a_retired_word() =>
-        Rule.Holds(TypeNameRule.CheckRetiredWords(Repository.Source));
+        RuleAssert.Holds(TypeNameRule.CheckRetiredWords(RepositoryFiles.Source));
 
     [Fact]
-    public void A_retired_word_in_a_type_name_is_reported() => Rule.IsBrokenAt(
+    public void A_retired_word_in_a_type_name_is_reported() => RuleAssert.IsBrokenAt(
         TypeNameRule.CheckRetiredWords([new SourceFile("src/Catga/Named.cs", "class LockKeeper;")]), "src/Catga/Named.cs:1");
 
     [Theory]
@@ -23,12 +23,12 @@ public sealed class TypeNameTests
     [InlineData("delegate void MediatorImpl();")]
     [InlineData("class Outer { class DateUtils; }")]
     public void A_vague_word_in_a_type_name_is_reported(string code) =>
-        Rule.IsBrokenAt(TypeNameRule.Check([new SourceFile("src/Catga/Named.cs", code)]), "src/Catga/Named.cs:1");
+        RuleAssert.IsBrokenAt(TypeNameRule.Check([new SourceFile("src/Catga/Named.cs", code)]), "src/Catga/Named.cs:1");
 
     [Theory]
     [InlineData("class Metadata;")]
     [InlineData("class LockTable { string Info; }")]
     [InlineData("class Implicit;")]
     public void Words_that_only_resemble_a_vague_word_are_allowed(string code) =>
-        Rule.Holds(TypeNameRule.Check([new SourceFile("src/Catga/Named.cs", code)]));
+        RuleAssert.Holds(TypeNameRule.Check([new SourceFile("src/Catga/Named.cs", code)]));
 }

@@ -15,11 +15,11 @@ public sealed class CheckoutPathIndependenceTests : IDisposable
     public async Task Only_the_repositorys_own_src_folder_contains_libraries(string project, string isSourceProject)
     {
         DirectoryInfo clone = _folder.CreateSubdirectory("src/my clone");
-        File.Copy(Path.Combine(Repository.Root, "Directory.Build.props"), Path.Combine(clone.FullName, "Directory.Build.props"));
+        File.Copy(Path.Combine(RepositoryFiles.Root, "Directory.Build.props"), Path.Combine(clone.FullName, "Directory.Build.props"));
         string file = Path.Combine(clone.CreateSubdirectory(project).FullName, "Probe.proj");
         await File.WriteAllTextAsync(file, """<Project><Import Project="../../Directory.Build.props" /></Project>""");
 
-        string output = await Command.ReadOutputAsync(
+        string output = await ExternalCommand.ReadOutputAsync(
             new ProcessStartInfo("dotnet", ["msbuild", file, "-getProperty:IsSourceProject"]),
             TestContext.Current.CancellationToken);
 

@@ -45,8 +45,8 @@ internal sealed record SourceFile(string Path, string Text)
     internal bool IsIn(params string[] tops) => tops.Contains(Path.Split('/')[0], StringComparer.Ordinal);
 
     /// <summary>Creates a violation for a place in this file.</summary>
-    internal Violation Wrong(SyntaxNodeOrToken at, string wrong, string right) =>
+    internal RuleViolation Wrong(SyntaxNodeOrToken at, string wrong, string right) =>
         Wrong(at.GetLocation()!.GetLineSpan().StartLinePosition.Line + 1, wrong, right);
 
-    internal Violation Wrong(int line, string wrong, string right) => new($"{Path}:{line}", wrong, right);
+    internal RuleViolation Wrong(int line, string wrong, string right) => new($"{Path}:{line}", wrong, right);
 }

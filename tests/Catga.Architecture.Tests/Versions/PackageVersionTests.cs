@@ -5,8 +5,8 @@ namespace Catga.Architecture.Tests.Versions;
 public sealed class PackageVersionTests
 {
     [Fact]
-    public void Every_package_version_is_exact_and_in_its_file() => Rule.Holds(PackageVersionRule.Check(
-        Repository.Files(".csproj", ".props", ".targets").Where(file => !Repository.IsGuest(file))));
+    public void Every_package_version_is_exact_and_in_its_file() => RuleAssert.Holds(PackageVersionRule.Check(
+        RepositoryFiles.Files(".csproj", ".props", ".targets").Where(file => !RepositoryFiles.IsGuest(file))));
 
     [Theory]
     [InlineData("src/Catga/Catga.csproj", "<PackageReference Include='Npgsql' Version='10.0.0' />")]
@@ -19,12 +19,12 @@ public sealed class PackageVersionTests
     [InlineData("src/Directory.Packages.props", "<PackageVersion Include='Npgsql' Version='10.0.0' />")]
     [InlineData("src/Directory.Packages.props", "<PackageVersion Update='Npgsql' Version='10.*' />")]
     public void A_version_that_is_not_exact_is_reported(string path, string line) =>
-        Rule.IsBrokenAt(PackageVersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]), path);
+        RuleAssert.IsBrokenAt(PackageVersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]), path);
 
     [Theory]
     [InlineData("src/Catga/Catga.csproj", "<PackageReference Include='Npgsql' />")]
     [InlineData("Directory.Packages.props", "<PackageVersion Include='Npgsql' Version='10.0.0-rc.1' />")]
     [InlineData("src/Directory.Packages.props", "<PackageVersion Update='Npgsql' Version='10.0.0' />")]
     public void An_exact_version_is_not_reported(string path, string line) =>
-        Rule.Holds(PackageVersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]));
+        RuleAssert.Holds(PackageVersionRule.Check([new SourceFile(path, $"<Project>{line}</Project>")]));
 }

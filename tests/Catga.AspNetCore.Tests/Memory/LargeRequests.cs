@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Catga.AspNetCore.Tests.Memory;
 
-// The requests of SmallHeapTests.
+// The requests of LargeBodyHeapLimitTests.
 
 internal sealed record Line([Range(1, 100)] int Q, Line? Next = null);
 

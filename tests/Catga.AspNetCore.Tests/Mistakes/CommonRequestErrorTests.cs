@@ -24,7 +24,7 @@ public sealed class CommonRequestErrorTests(CommonRequestErrorTests.Endpoints en
     // Catga reads the whole body, Catga reads each member, and ASP.NET Core reads the body.
     private static readonly string[] Paths = ["/bookings", "/bookings/7", "/custom"];
 
-    private TestServer Server => endpoints.Server;
+    private KestrelTestApplication Server => endpoints.Server;
 
     [Theory]
     [InlineData("count", "\"two\"", $"count must be {Whole}")]
@@ -199,11 +199,11 @@ public sealed class CommonRequestErrorTests(CommonRequestErrorTests.Endpoints en
 
     public sealed class Endpoints : IAsyncLifetime
     {
-        internal TestServer Server { get; private set; } = null!;
+        internal KestrelTestApplication Server { get; private set; } = null!;
 
-        internal LogLines Log { get; } = new();
+        internal LogLineRecorder Log { get; } = new();
 
-        public async ValueTask InitializeAsync() => Server = await TestServer.StartAsync(
+        public async ValueTask InitializeAsync() => Server = await KestrelTestApplication.StartAsync(
             app =>
             {
                 app.MapPost<Book>("/bookings");

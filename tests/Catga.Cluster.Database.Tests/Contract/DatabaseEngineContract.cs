@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Database.Tests.Contract;
 
 /// <summary>The rules of all engines, on three nodes that share a database.</summary>
-public abstract class DatabaseEngineContract(TestServers servers, DatabaseKind kind) : EngineContract, IAsyncLifetime
+public abstract class DatabaseEngineContract(DatabaseServersFixture servers, DatabaseKind kind) : EngineContract, IAsyncLifetime
 {
     private string _connection = "";
 
@@ -30,13 +30,13 @@ public abstract class DatabaseEngineContract(TestServers servers, DatabaseKind k
     }
 }
 
-public sealed class PostgresEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.Postgres);
+public sealed class PostgresEngineTests(DatabaseServersFixture servers) : DatabaseEngineContract(servers, DatabaseKind.Postgres);
 
 [Trait("Suite", "Combinations")]
-public sealed class SqliteEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.Sqlite);
+public sealed class SqliteEngineTests(DatabaseServersFixture servers) : DatabaseEngineContract(servers, DatabaseKind.Sqlite);
 
 [Trait("Suite", "Combinations")]
-public sealed class MariaDbEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.MariaDb);
+public sealed class MariaDbEngineTests(DatabaseServersFixture servers) : DatabaseEngineContract(servers, DatabaseKind.MariaDb);
 
 [Trait("Suite", "Combinations")]
-public sealed class SqlServerEngineTests(TestServers servers) : DatabaseEngineContract(servers, DatabaseKind.SqlServer);
+public sealed class SqlServerEngineTests(DatabaseServersFixture servers) : DatabaseEngineContract(servers, DatabaseKind.SqlServer);

@@ -5,13 +5,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Database.Tests.Contract;
 
-public sealed class ReplicaDiscoveryTests(TestServers servers)
+public sealed class ReplicaDiscoveryTests(DatabaseServersFixture servers)
 {
     [Fact]
     public async Task Replicas_find_each_other_in_the_database_and_send_messages_to_all()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        await using Replicas replicas = await Replicas.StartAsync(DatabaseKind.Sqlite, connection);
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Sqlite, connection);
         await replicas.LeaderAsync();
 
         foreach (WebApplication node in replicas.Nodes)
@@ -20,7 +20,7 @@ public sealed class ReplicaDiscoveryTests(TestServers servers)
                 .SendToAllAsync(new GetName(), TestContext.Current.CancellationToken);
 
             Assert.Equal(
-                replicas.Nodes.Select(each => Replicas.CoordinatorOf(each).NodeId).Order(),
+                replicas.Nodes.Select(each => InProcessReplicaCluster.CoordinatorOf(each).NodeId).Order(),
                 answers.Select(answer => answer.Result.Value!).Order());
         }
     }

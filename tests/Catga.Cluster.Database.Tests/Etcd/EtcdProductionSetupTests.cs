@@ -16,8 +16,8 @@ public sealed class EtcdProductionSetupTests
     [Fact]
     public async Task A_node_with_a_password_leads_before_and_after_etcd_enables_authentication_and_after_a_restart()
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync();
-        await using SingleNode node = await StartAsync(etcd, User);
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync();
+        await using SingleNodeTestHost node = await StartAsync(etcd, User);
         await node.LeadsAsync();
 
         await etcd.RequireUsersAsync();
@@ -33,10 +33,10 @@ public sealed class EtcdProductionSetupTests
     [InlineData("invalid user ID or password", "Cluster:Etcd:User=shop", "Cluster:Etcd:Password=wrong")]
     public async Task The_log_contains_the_error_from_etcd(string reason, params string[] settings)
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync();
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync();
         await etcd.RequireUsersAsync();
 
-        await using SingleNode node = await StartAsync(etcd, settings);
+        await using SingleNodeTestHost node = await StartAsync(etcd, settings);
 
         Assert.StartsWith($"Warning: {Problem}", await node.LogsAsync(reason));
     }
@@ -46,10 +46,10 @@ public sealed class EtcdProductionSetupTests
     [InlineData("another name", true)]
     public async Task A_node_leads_with_a_client_certificate_and_users(string commonName, bool hasPassword)
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync(usesTls: true);
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync(usesTls: true);
         await etcd.RequireUsersAsync();
 
-        await using SingleNode node = await StartAsync(etcd, [.. FilesOf(etcd, commonName), .. hasPassword ? User : []]);
+        await using SingleNodeTestHost node = await StartAsync(etcd, [.. FilesOf(etcd, commonName), .. hasPassword ? User : []]);
 
         await node.LeadsAsync();
     }
@@ -57,12 +57,12 @@ public sealed class EtcdProductionSetupTests
     [Fact]
     public async Task The_log_explains_why_a_certificate_is_not_accepted()
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync(usesTls: true);
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync(usesTls: true);
         await etcd.RequireUsersAsync();
 
-        await using SingleNode stranger = await StartAsync(etcd, FilesOf(etcd, "stranger"));
-        await using SingleNode withoutAuthority = await StartAsync(etcd, FilesOf(etcd, "shop")[1..]);
-        await using SingleNode withHandler = new(services => services.AddEtcdEngine(etcd.Addresses[0], "shop")
+        await using SingleNodeTestHost stranger = await StartAsync(etcd, FilesOf(etcd, "stranger"));
+        await using SingleNodeTestHost withoutAuthority = await StartAsync(etcd, FilesOf(etcd, "shop")[1..]);
+        await using SingleNodeTestHost withHandler = new(services => services.AddEtcdEngine(etcd.Addresses[0], "shop")
             .AddHttpClient("CatgaEtcd").ConfigurePrimaryHttpMessageHandler(() => etcd.CreateHandler("shop")));
         await withHandler.StartAsync();
 
@@ -76,8 +76,8 @@ public sealed class EtcdProductionSetupTests
     [InlineData(true)]
     public async Task A_node_leads_when_its_etcd_member_stops_or_hangs(bool hangs)
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync(count: 3);
-        await using SingleNode node = await StartAsync(etcd);
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync(count: 3);
+        await using SingleNodeTestHost node = await StartAsync(etcd);
         await node.LeadsAsync();
 
         if (hangs)
@@ -97,14 +97,14 @@ public sealed class EtcdProductionSetupTests
     {
         OptionsValidationException refusal = await Assert.ThrowsAsync<OptionsValidationException>(async () =>
         {
-            await using SingleNode node = new(services => services.AddEtcdEngine($"{scheme}://127.0.0.1:1"), setting);
+            await using SingleNodeTestHost node = new(services => services.AddEtcdEngine($"{scheme}://127.0.0.1:1"), setting);
             await node.StartAsync();
         });
 
         Assert.Contains(reason, refusal.Message);
     }
 
-    private static string[] FilesOf(EtcdMembers etcd, string commonName)
+    private static string[] FilesOf(EtcdTestCluster etcd, string commonName)
     {
         (string certificate, string key) = etcd.Certificates!.Issue(commonName);
         return
@@ -114,9 +114,9 @@ public sealed class EtcdProductionSetupTests
         ];
     }
 
-    private static async Task<SingleNode> StartAsync(EtcdMembers etcd, params string[] settings)
+    private static async Task<SingleNodeTestHost> StartAsync(EtcdTestCluster etcd, params string[] settings)
     {
-        SingleNode node = new(services => services.AddEtcdEngine(string.Join(',', etcd.Addresses), "shop"), settings);
+        SingleNodeTestHost node = new(services => services.AddEtcdEngine(string.Join(',', etcd.Addresses), "shop"), settings);
         await node.StartAsync();
         return node;
     }

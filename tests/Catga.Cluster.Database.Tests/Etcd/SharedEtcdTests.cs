@@ -21,7 +21,7 @@ public sealed class SharedEtcdTests
     [InlineData(true, 0)]
     public async Task The_log_asks_for_compaction_if_nobody_removes_old_revisions(bool isCompacted, int warnings)
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync();
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync();
         for (int change = 0; change <= History; change++)
             await etcd.PutAsync("other", $"{change}");
         if (isCompacted)
@@ -38,8 +38,8 @@ public sealed class SharedEtcdTests
     [Fact]
     public async Task A_cluster_whose_name_is_a_prefix_of_another_has_its_own_leader()
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync();
-        await new LeaseElectionNodes(Open(etcd, "shop/europe")).ElectAsync();
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync();
+        await new LeaseElectionTestCluster(Open(etcd, "shop/europe")).ElectAsync();
 
         Assert.Empty(await Open(etcd, "shop").ReadAsync(TestToken));
     }
@@ -47,7 +47,7 @@ public sealed class SharedEtcdTests
     [Fact]
     public async Task A_key_of_another_program_is_reported()
     {
-        await using EtcdMembers etcd = await EtcdMembers.StartAsync();
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync();
         await etcd.PutAsync("shop/colour", "red");
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Open(etcd, "shop").ReadAsync(TestToken));
@@ -55,10 +55,10 @@ public sealed class SharedEtcdTests
         Assert.StartsWith("The etcd key shop/colour is not a Catga lease.", refusal.Message);
     }
 
-    private EtcdLeases Open(EtcdMembers etcd, string cluster) => new(
+    private EtcdLeases Open(EtcdTestCluster etcd, string cluster) => new(
         new EtcdClient(() => new(etcd.CreateHandler("shop")) { BaseAddress = new Uri(etcd.Addresses[0]) }, [], new()),
         cluster,
-        new LoggerFactory([new QueueLogger(_log)]).CreateLogger<EtcdLeases>())
+        new LoggerFactory([new RecordingLogger(_log)]).CreateLogger<EtcdLeases>())
     {
         MaxRevisions = History,
     };

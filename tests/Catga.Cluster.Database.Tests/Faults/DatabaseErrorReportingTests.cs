@@ -8,7 +8,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>What a replica reports when its database has a problem, and how it recovers.</summary>
-public sealed class DatabaseErrorReportingTests(TestServers servers)
+public sealed class DatabaseErrorReportingTests(DatabaseServersFixture servers)
 {
     private static readonly TimeSpan PatienceOfProbe = TimeSpan.FromSeconds(8);
 
@@ -74,7 +74,7 @@ public sealed class DatabaseErrorReportingTests(TestServers servers)
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
         await RunAsync(database, """ALTER TABLE "CatgaLeases" ADD CONSTRAINT nobody CHECK ("Name" <> 'leader')""");
-        await using Replicas replica = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count: 1);
+        await using InProcessReplicaCluster replica = await InProcessReplicaCluster.StartAsync(DatabaseKind.Postgres, connection, count: 1);
 
         await replica.UntilAsync("the node has renewed its lease", () => database.Database
             .SqlQuery<long>($"""SELECT "Version" AS "Value" FROM "CatgaLeases" """).AnyAsync(version => version > 5, TestToken));
@@ -86,14 +86,14 @@ public sealed class DatabaseErrorReportingTests(TestServers servers)
     public async Task The_health_check_and_the_log_say_that_two_replicas_have_the_same_name()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using Replicas replicas = await Replicas.StartAsync(
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(
             DatabaseKind.Postgres, connection, more: services => services.Configure<RaftClusterConfiguration>(node => node.NodeId = "shop"));
 
         await replicas.UntilAsync("the log names the setting, and a node leads", () => Task.FromResult(
             replicas.Log.Any(line => line.Contains("its own Cluster:NodeId", StringComparison.Ordinal))
-            && replicas.Nodes.Count(node => Replicas.CoordinatorOf(node).IsLeader) == 1));
+            && replicas.Nodes.Count(node => InProcessReplicaCluster.CoordinatorOf(node).IsLeader) == 1));
 
-        int second = Replicas.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 1 : 0;
+        int second = InProcessReplicaCluster.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 1 : 0;
         HealthReportEntry health = await replicas.CheckHealthAsync(second).WaitAsync(PatienceOfProbe, TestToken);
         Assert.Equal(
             (HealthStatus.Unhealthy, "Another process has the same name as this node. See the log for details."),
@@ -103,7 +103,7 @@ public sealed class DatabaseErrorReportingTests(TestServers servers)
     /// <summary>Starts a replica with a problem, and removes the problem when the replica has reported it.</summary>
     private static async Task RecoverAsync(DatabaseKind kind, string connection, string reason, Func<Task> repair)
     {
-        await using Replicas replica = await Replicas.StartAsync(kind, connection, count: 1);
+        await using InProcessReplicaCluster replica = await InProcessReplicaCluster.StartAsync(kind, connection, count: 1);
         string[] Reports() => [.. replica.Log.Where(line => line.Contains("cannot read or update", StringComparison.Ordinal))];
         await replica.UntilAsync("the problem is in the log", () => Task.FromResult(Reports().Length > 0));
         HealthReportEntry health = await replica.CheckHealthAsync(0).WaitAsync(PatienceOfProbe, TestToken);

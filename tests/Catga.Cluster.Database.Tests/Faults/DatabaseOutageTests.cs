@@ -23,22 +23,22 @@ public sealed class DatabaseOutageTests
             await server.StartAsync();
 
             // A round mostly waits. Each fault therefore hits several pairs of replicas.
-            BusyReplicas[] pairs = await Task.WhenAll(Enumerable.Range(0, Rounds.Of(brief: 1, extended: 2, soak: 8))
-                .Select(_ => BusyReplicas.StartAsync(server)));
+            ReplicasUnderWriteLoad[] pairs = await Task.WhenAll(Enumerable.Range(0, IterationCount.Of(brief: 1, extended: 2, soak: 8))
+                .Select(_ => ReplicasUnderWriteLoad.StartAsync(server)));
             try
             {
-                for (int fault = 0; fault < Rounds.Of(brief: 2, extended: 2, soak: 25); fault++)
+                for (int fault = 0; fault < IterationCount.Of(brief: 2, extended: 2, soak: 25); fault++)
                 {
                     await Task.WhenAll(pairs.Select(pair => pair.ProgressAsync()));
                     await (crashes ? CrashAsync(server) : PauseAsync(server, pairs));
                 }
 
-                foreach (BusyReplicas pair in pairs)
+                foreach (ReplicasUnderWriteLoad pair in pairs)
                     await pair.JudgeAsync();
             }
             finally
             {
-                foreach (BusyReplicas pair in pairs)
+                foreach (ReplicasUnderWriteLoad pair in pairs)
                     await pair.DisposeAsync();
             }
         }
@@ -52,12 +52,12 @@ public sealed class DatabaseOutageTests
         await server.ContinueAsync();
     }
 
-    private static async Task PauseAsync(PostgresServer server, BusyReplicas[] pairs)
+    private static async Task PauseAsync(PostgresServer server, ReplicasUnderWriteLoad[] pairs)
     {
         int[] processes = server.FindProcesses();
-        Array.ForEach(processes, Signal.SendStop);
+        Array.ForEach(processes, ProcessSignal.SendStop);
         await Poll.LastAsync(LongerThanALease);
         Assert.All(pairs, pair => Assert.False(pair.HasLeader));
-        Array.ForEach(processes, Signal.SendContinue);
+        Array.ForEach(processes, ProcessSignal.SendContinue);
     }
 }

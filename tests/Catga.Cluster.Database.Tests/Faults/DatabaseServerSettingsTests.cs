@@ -13,7 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>Settings of a server or its driver that change how the statements of Catga run.</summary>
-public sealed class DatabaseServerSettingsTests(TestServers servers)
+public sealed class DatabaseServerSettingsTests(DatabaseServersFixture servers)
 {
     private const string Multiplexing = ";Pooling=true;Multiplexing=true";
     private const string Serializable = ";Options=-c default_transaction_isolation=serializable";
@@ -52,7 +52,7 @@ public sealed class DatabaseServerSettingsTests(TestServers servers)
         await database.Database.ExecuteSqlRawAsync(script, TestToken);
 
         // With a real clock, the startup would skip its checks if it had to wait for the connection.
-        await using Replicas replicas = await Replicas.StartAsync(
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(
             DatabaseKind.Postgres, connection, count: 1, services => services.AddSingleton<TimeProvider>(new FakeTimeProvider()));
         await replicas.LeaderAsync();
 
@@ -80,7 +80,7 @@ public sealed class DatabaseServerSettingsTests(TestServers servers)
     }
 
     // The second node takes each key from the first one.
-    private static async Task MoveKeyAsync(Replicas replicas, string key)
+    private static async Task MoveKeyAsync(InProcessReplicaCluster replicas, string key)
     {
         foreach (WebApplication node in replicas.Nodes)
             Assert.Null((await node.Services.GetRequiredService<IKeyClaims<string>>().ClaimAsync(key, key, TestToken)).EndReason);
@@ -88,10 +88,10 @@ public sealed class DatabaseServerSettingsTests(TestServers servers)
 
     private async Task RunAsync(DatabaseKind kind, string setting, int commands, int claims)
     {
-        string connection = await QueueTablesCustomizer.CreateAsync(servers, kind);
+        string connection = await CommandQueueModelCustomizer.CreateAsync(servers, kind);
         await using NoteContext database = NoteContext.Open(kind, connection);
-        await using Replicas replicas = await Replicas.StartAsync(kind, connection + setting, more: services => services
-            .ConfigureDbContext<NoteContext>(options => QueueTablesCustomizer.Apply(ChooseStrategy(options, kind, setting)))
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(kind, connection + setting, more: services => services
+            .ConfigureDbContext<NoteContext>(options => CommandQueueModelCustomizer.Apply(ChooseStrategy(options, kind, setting)))
             .Configure<RaftClusterConfiguration>(options => options.Forwarding.Timeout = TimeSpan.FromSeconds(90))
             .AddRequestHandler<AddNote, Unit, AddNoteHandler>()
             .AddPipelineBehavior<AddNote, Unit, TransactionalBehavior<AddNote, Unit>>(BehaviorOrder.Transaction)

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>A request uses its context while it waits for a <c>[ForwardToLeader]</c> query that has another one.</summary>
-public sealed class ForwardedQueryDbContextTests(TestServers servers)
+public sealed class ForwardedQueryDbContextTests(DatabaseServersFixture servers)
 {
     private const int Rows = 300;
 
@@ -16,7 +16,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     [Fact]
     public async Task No_node_reads_a_context_that_the_handler_does_not_inject()
     {
-        await using Replicas replicas = await StartAsync<OwnContextHandler>();
+        await using InProcessReplicaCluster replicas = await StartAsync<OwnContextHandler>();
 
         foreach (WebApplication node in replicas.Nodes)
             Assert.False(await ReadsContextAsync(node, isBusy: false));
@@ -25,7 +25,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     [Fact]
     public async Task A_context_that_the_handler_injects_is_read_only_while_it_is_idle()
     {
-        await using Replicas replicas = await StartAsync<SharedContextHandler>(count: 1);
+        await using InProcessReplicaCluster replicas = await StartAsync<SharedContextHandler>(count: 1);
 
         Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
         Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
@@ -34,7 +34,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     [Fact]
     public async Task No_context_is_read_for_suppressed_warnings()
     {
-        await using Replicas replicas = await StartAsync<SharedContextHandler>(count: 1, noWarn: "CATGA7908;CATGA7909");
+        await using InProcessReplicaCluster replicas = await StartAsync<SharedContextHandler>(count: 1, noWarn: "CATGA7908;CATGA7909");
 
         Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
     }
@@ -43,7 +43,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     public async Task CATGA7908_as_an_error_refuses_a_command_whose_handler_finds_the_context_indirectly()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using Replicas replicas = await Replicas.StartAsync(DatabaseKind.Postgres, connection, 1, static services => services
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Postgres, connection, 1, static services => services
             .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7908"))
             .AddRequestHandler<SaveNotes, int, IndirectHandler>()
             .AddPipelineBehavior<SaveNotes, int, ForwardToLeaderBehavior<SaveNotes, int>>(BehaviorOrder.Forward));
@@ -61,7 +61,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     [Fact]
     public async Task CATGA7908_as_an_error_checks_every_context_before_a_query()
     {
-        await using Replicas replicas = await StartAsync<OwnContextHandler>(count: 1, errors: "CATGA7908");
+        await using InProcessReplicaCluster replicas = await StartAsync<OwnContextHandler>(count: 1, errors: "CATGA7908");
 
         Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
         Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
@@ -70,7 +70,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     [Fact]
     public async Task At_safety_level_1_CATGA7908_reads_no_context_that_a_query_is_using()
     {
-        await using Replicas replicas = await StartAsync<SharedContextHandler>(count: 1, hasLevel: true);
+        await using InProcessReplicaCluster replicas = await StartAsync<SharedContextHandler>(count: 1, hasLevel: true);
 
         Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
         Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
@@ -82,7 +82,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     [InlineData("CATGA7908")]
     public async Task Two_thousand_requests_succeed_on_the_leader_and_on_a_follower(string errors)
     {
-        await using Replicas replicas = await StartAsync<OwnContextHandler>(errors: errors);
+        await using InProcessReplicaCluster replicas = await StartAsync<OwnContextHandler>(errors: errors);
         List<string> failures = [];
 
         foreach (WebApplication node in replicas.Nodes)
@@ -91,7 +91,7 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
             {
                 bool sendsFirst = request % 2 == 0;
                 if (await Record.ExceptionAsync(() => ShowPageAsync(node, sendsFirst)) is { } failure)
-                    failures.Add($"{(Replicas.CoordinatorOf(node).IsLeader ? "Leader" : "Follower")}: {failure.Message}");
+                    failures.Add($"{(InProcessReplicaCluster.CoordinatorOf(node).IsLeader ? "Leader" : "Follower")}: {failure.Message}");
             }
         }
 
@@ -131,13 +131,13 @@ public sealed class ForwardedQueryDbContextTests(TestServers servers)
     private static async Task<int> CountAsync(AsyncServiceScope scope) =>
         (await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new CountNotes(), TestToken)).GetValueOrThrow();
 
-    private async Task<Replicas> StartAsync<THandler>(int count = 2, string noWarn = "", string errors = "", bool hasLevel = false)
+    private async Task<InProcessReplicaCluster> StartAsync<THandler>(int count = 2, string noWarn = "", string errors = "", bool hasLevel = false)
         where THandler : class, IRequestHandler<CountNotes, int>
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
         await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") SELECT '', generate_series(1, {Rows})""", TestToken);
-        Replicas replicas = await Replicas.StartAsync(DatabaseKind.Postgres, connection, count, services => (hasLevel ? services.WithSafetyLevel(1) : services)
+        InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Postgres, connection, count, services => (hasLevel ? services.WithSafetyLevel(1) : services)
             .Configure<CatgaOptions>(options => options.NoWarn.Add(noWarn))
             .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(errors))
             .Configure<RaftClusterConfiguration>(options => options.Forwarding.Timeout = TimeSpan.FromSeconds(90))

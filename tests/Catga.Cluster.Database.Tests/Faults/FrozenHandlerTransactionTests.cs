@@ -14,24 +14,24 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// <summary>
 /// Two processes that monitor each other. A process is frozen while the test does not advance its clock.
 /// </summary>
-public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncDisposable
+public sealed class FrozenHandlerTransactionTests(DatabaseServersFixture servers) : IAsyncDisposable
 {
     private const int RoundsOfALease = 5;
 
     private static readonly TimeSpan Round = new EntityFrameworkOptions().RelayLease / RoundsOfALease;
 
-    private readonly List<(ServiceProvider Services, LockstepClock Clock)> _processes = [];
-    private Pooler? _pooler;
+    private readonly List<(ServiceProvider Services, SharedFakeLeaseClock Clock)> _processes = [];
+    private PgBouncerConnectionFixture? _pooler;
 
-    public static TheoryData<DatabaseRoute> Routes => Pooler.Routes;
+    public static TheoryData<DatabaseConnectionKind> Routes => PgBouncerConnectionFixture.Routes;
 
-    public static MatrixTheoryData<DatabaseRoute, string> Leases => new([DatabaseRoute.Postgres, DatabaseRoute.MariaDb], ["outbox", "jobs"]);
+    public static MatrixTheoryData<DatabaseConnectionKind, string> Leases => new([DatabaseConnectionKind.Postgres, DatabaseConnectionKind.MariaDb], ["outbox", "jobs"]);
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [MemberData(nameof(Routes))]
-    public async Task The_transaction_of_a_frozen_handler_is_ended_after_a_lease(DatabaseRoute route)
+    public async Task The_transaction_of_a_frozen_handler_is_ended_after_a_lease(DatabaseConnectionKind route)
     {
         await StartAsync(route);
         Pause pause = new();
@@ -50,7 +50,7 @@ public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncD
     [Theory]
     [MemberData(nameof(Routes))]
     [Trait("Suite", "Full")]
-    public async Task A_handler_in_a_live_process_can_wait_for_many_lease_periods(DatabaseRoute route)
+    public async Task A_handler_in_a_live_process_can_wait_for_many_lease_periods(DatabaseConnectionKind route)
     {
         await StartAsync(route);
         Pause pause = new();
@@ -66,7 +66,7 @@ public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncD
     [Fact]
     public async Task The_row_of_a_process_that_has_ended_is_removed()
     {
-        await StartAsync(DatabaseRoute.Postgres);
+        await StartAsync(DatabaseConnectionKind.Postgres);
 
         await PassAsync(RoundsOfALease, 1);
 
@@ -75,7 +75,7 @@ public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncD
 
     [Theory]
     [MemberData(nameof(Leases))]
-    public async Task A_lease_is_free_as_soon_as_its_process_is_known_to_have_ended(DatabaseRoute route, string work)
+    public async Task A_lease_is_free_as_soon_as_its_process_is_known_to_have_ended(DatabaseConnectionKind route, string work)
     {
         await StartAsync(route);
         Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(TestToken));
@@ -92,7 +92,7 @@ public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncD
 
     [Theory]
     [MemberData(nameof(Leases))]
-    public async Task The_end_of_a_former_holder_does_not_free_a_lease(DatabaseRoute route, string work)
+    public async Task The_end_of_a_former_holder_does_not_free_a_lease(DatabaseConnectionKind route, string work)
     {
         await StartAsync(route);
         await LeaseOf(0, work).ReleaseAsync((await LeaseOf(0, work).TryTakeAsync(TestToken))!.Value, TestToken);
@@ -108,7 +108,7 @@ public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncD
 
     [Theory]
     [MemberData(nameof(Leases))]
-    public async Task A_process_that_requests_an_expired_lease_does_not_wait_for_another_lease_period(DatabaseRoute route, string work)
+    public async Task A_process_that_requests_an_expired_lease_does_not_wait_for_another_lease_period(DatabaseConnectionKind route, string work)
     {
         await StartAsync(route);
         Assert.NotNull(await LeaseOf(0, work).TryTakeAsync(TestToken));
@@ -121,7 +121,7 @@ public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncD
     [Theory]
     [MemberData(nameof(Leases))]
     [Trait("Suite", "Full")]
-    public async Task A_lease_that_is_renewed_stays_with_its_process(DatabaseRoute route, string work)
+    public async Task A_lease_that_is_renewed_stays_with_its_process(DatabaseConnectionKind route, string work)
     {
         await StartAsync(route);
         await using HeldLease held = (await LeaseOf(0, work).TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
@@ -145,13 +145,13 @@ public sealed class FrozenHandlerTransactionTests(TestServers servers) : IAsyncD
         await (_pooler?.DisposeAsync() ?? default);
     }
 
-    private async Task StartAsync(DatabaseRoute route)
+    private async Task StartAsync(DatabaseConnectionKind route)
     {
-        DatabaseKind kind = Pooler.KindOf(route);
-        _pooler = await Pooler.StartAsync(route, await NoteContext.CreateAsync(servers, kind));
+        DatabaseKind kind = PgBouncerConnectionFixture.KindOf(route);
+        _pooler = await PgBouncerConnectionFixture.StartAsync(route, await NoteContext.CreateAsync(servers, kind));
         for (int process = 0; process < 2; process++)
         {
-            LockstepClock clock = new(replicas: 1);
+            SharedFakeLeaseClock clock = new(replicas: 1);
             ServiceProvider services = new ServiceCollection()
                 .AddLogging()
                 .AddSingleton<TimeProvider>(clock)

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>A process that freezes just before a commit, while it holds the rows that its successor needs.</summary>
-public sealed class FrozenProcessRowLockTests(TestServers servers)
+public sealed class FrozenProcessRowLockTests(DatabaseServersFixture servers)
 {
     private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(2);
 
@@ -52,7 +52,7 @@ public sealed class FrozenProcessRowLockTests(TestServers servers)
         await using ServiceProvider frozen = StaleLeaderTests.Build(kind, connection, freeze, ShortLease);
         using DatabaseLeaseStore first = new(frozen.GetRequiredService<ApplicationDatabase>());
         using DatabaseLeaseStore second = new(frozen.GetRequiredService<ApplicationDatabase>());
-        LeaseElectionNodes nodes = new(first, second);
+        LeaseElectionTestCluster nodes = new(first, second);
         Voter old = await nodes.ElectAsync();
         Task<CatgaResult<Unit>> late = StaleLeaderTests.WriteAsync(frozen, old, "late");
         await freeze.Pause.Begun;
@@ -109,9 +109,9 @@ public sealed class FrozenProcessRowLockTests(TestServers servers)
     public async Task On_SQLite_the_health_check_names_the_lock_that_a_node_waits_for()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        await using Replicas replicas = await Replicas.StartAsync(DatabaseKind.Sqlite, connection, usesRealTime: true);
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Sqlite, connection, usesRealTime: true);
         IClusterCoordinator leader = await replicas.LeaderAsync();
-        int follower = Replicas.CoordinatorOf(replicas.Nodes[0]) == leader ? 1 : 0;
+        int follower = InProcessReplicaCluster.CoordinatorOf(replicas.Nodes[0]) == leader ? 1 : 0;
         await using NoteContext frozen = NoteContext.Open(DatabaseKind.Sqlite, connection);
 
         await using (IDbContextTransaction writing = await frozen.Database.BeginTransactionAsync(TestToken))

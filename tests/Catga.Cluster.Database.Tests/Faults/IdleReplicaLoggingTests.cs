@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Cluster.Database.Tests.Faults;
 
-public sealed class IdleReplicaLoggingTests(TestServers servers)
+public sealed class IdleReplicaLoggingTests(DatabaseServersFixture servers)
 {
     private const int Renewals = 10;
 
@@ -13,7 +13,7 @@ public sealed class IdleReplicaLoggingTests(TestServers servers)
     public async Task Idle_replicas_write_nothing_to_the_log()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        await using Replicas replicas = await Replicas.StartAsync(DatabaseKind.Sqlite, connection);
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Sqlite, connection);
         await replicas.LeaderAsync();
         replicas.Log.Clear();
         long version = await ReadVersionAsync(connection);

@@ -14,7 +14,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// times of docs/performance.md. <see cref="QuickTakeoverTests"/> checks the rules faster, in one process.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etcd)
+public sealed class LeaderCrashFailoverTests(DatabaseServersFixture servers, EtcdServer etcd)
 {
     /// <summary>The limit for a failover that waits for the lease of ten seconds, but not for a second one.</summary>
     internal static readonly TimeSpan AfterALease = TimeSpan.FromSeconds(16);
@@ -24,40 +24,40 @@ public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etc
     internal static readonly TimeSpan WithoutALease = TimeSpan.FromSeconds(6);
 
     [Fact(Explicit = true)]
-    public Task Commands_and_events_continue_in_a_service_on_PostgreSQL() => KillAsync(Setup.Service, DatabaseRoute.Postgres);
+    public Task Commands_and_events_continue_in_a_service_on_PostgreSQL() => KillAsync(Setup.Service, DatabaseConnectionKind.Postgres);
 
     [Fact(Explicit = true)]
-    public Task Commands_and_events_continue_in_a_service_on_MariaDB() => KillAsync(Setup.Service, DatabaseRoute.MariaDb);
-
-    [Fact(Explicit = true)]
-    [Trait("Suite", "Soak")]
-    public Task Commands_and_events_continue_in_a_service_behind_PgBouncer() => KillAsync(Setup.Service, DatabaseRoute.TransactionPool);
-
-    [Fact(Explicit = true)]
-    public Task Commands_and_events_continue_with_the_individual_calls() => KillAsync(Setup.Database, DatabaseRoute.Postgres);
+    public Task Commands_and_events_continue_in_a_service_on_MariaDB() => KillAsync(Setup.Service, DatabaseConnectionKind.MariaDb);
 
     [Fact(Explicit = true)]
     [Trait("Suite", "Soak")]
-    public Task Commands_and_events_continue_with_Raft() => KillAsync(Setup.Raft, DatabaseRoute.Postgres);
+    public Task Commands_and_events_continue_in_a_service_behind_PgBouncer() => KillAsync(Setup.Service, DatabaseConnectionKind.TransactionPool);
+
+    [Fact(Explicit = true)]
+    public Task Commands_and_events_continue_with_the_individual_calls() => KillAsync(Setup.Database, DatabaseConnectionKind.Postgres);
 
     [Fact(Explicit = true)]
     [Trait("Suite", "Soak")]
-    public Task Commands_and_events_continue_with_etcd() => KillAsync(Setup.Etcd, DatabaseRoute.Postgres);
+    public Task Commands_and_events_continue_with_Raft() => KillAsync(Setup.Raft, DatabaseConnectionKind.Postgres);
 
     [Fact(Explicit = true)]
     [Trait("Suite", "Soak")]
-    public Task Commands_and_events_resume_sooner_with_etcd_and_a_short_lease() => KillAsync(Setup.Etcd, DatabaseRoute.Postgres, ShortLease);
+    public Task Commands_and_events_continue_with_etcd() => KillAsync(Setup.Etcd, DatabaseConnectionKind.Postgres);
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "Soak")]
+    public Task Commands_and_events_resume_sooner_with_etcd_and_a_short_lease() => KillAsync(Setup.Etcd, DatabaseConnectionKind.Postgres, ShortLease);
 
     /// <summary>Kills one leader after the other, and starts it again when the others work.</summary>
-    internal static async Task KillAsync(SaleReplicas replicas, TimeSpan limit, string name)
+    internal static async Task KillAsync(ReplicaProcessCluster replicas, TimeSpan limit, string name)
     {
-        (RoundDurations commands, RoundDurations events, RoundDurations jobs, RoundDurations whole) = (new(), new(), new(), new());
-        for (int round = 0; round < Rounds.Of(brief: 2, extended: 5, soak: 30); round++)
+        (RoundDurationRecorder commands, RoundDurationRecorder events, RoundDurationRecorder jobs, RoundDurationRecorder whole) = (new(), new(), new(), new());
+        for (int round = 0; round < IterationCount.Of(brief: 2, extended: 5, soak: 30); round++)
         {
             await replicas.LeaderAsync();
             await replicas.RunAWhileAsync();
-            LedgerProcess leader = await replicas.LeaderAsync();
-            LedgerProcess[] others = [.. replicas.Nodes.Where(node => node != leader)];
+            LedgerNodeProcess leader = await replicas.LeaderAsync();
+            LedgerNodeProcess[] others = [.. replicas.Nodes.Where(node => node != leader)];
             long? jobToken = await FindJobTokenAsync(replicas);
 
             long killed = Stopwatch.GetTimestamp();
@@ -66,7 +66,7 @@ public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etc
             // One of the two has to forward its command.
             string[] sales = await Task.WhenAll(others.Select(replicas.SellOnAsync));
             commands.AddSince(killed);
-            await SaleReplicas.PublisherAsync(sales[0], others);
+            await ReplicaProcessCluster.PublisherAsync(sales[0], others);
             events.AddSince(killed);
             if (jobToken is not null)
             {
@@ -75,7 +75,7 @@ public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etc
             }
 
             whole.AddSince(killed);
-            await SaleReplicas.ReturnAsync(leader);
+            await ReplicaProcessCluster.ReturnAsync(leader);
         }
 
         TestContext.Current.SendDiagnosticMessage(
@@ -84,13 +84,13 @@ public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etc
     }
 
     /// <summary>Returns the token of the jobs lease; null with the individual calls, whose leader takes none.</summary>
-    private static Task<long?> FindJobTokenAsync(SaleReplicas replicas) => replicas.ReadAsync(
+    private static Task<long?> FindJobTokenAsync(ReplicaProcessCluster replicas) => replicas.ReadAsync(
         database => FenceTable.FindAsync(database, FenceName.Jobs, TestContext.Current.CancellationToken));
 
-    private async Task KillAsync(Setup setup, DatabaseRoute route, TimeSpan? lease = null)
+    private async Task KillAsync(Setup setup, DatabaseConnectionKind route, TimeSpan? lease = null)
     {
-        string direct = SaleReplicas.NewDatabase(servers, route);
-        await using Pooler pooler = await Pooler.StartAsync(route, direct);
+        string direct = ReplicaProcessCluster.NewDatabase(servers, route);
+        await using PgBouncerConnectionFixture pooler = await PgBouncerConnectionFixture.StartAsync(route, direct);
         Dictionary<string, string> settings = new()
         {
             ["Database"] = pooler.Connection,
@@ -99,7 +99,7 @@ public sealed class LeaderCrashFailoverTests(TestServers servers, EtcdServer etc
         };
         if (lease is not null)
             settings["Cluster__Lease"] = $"{lease}";
-        await using SaleReplicas replicas = new(setup, count: 3, direct, settings);
+        await using ReplicaProcessCluster replicas = new(setup, count: 3, direct, settings);
         await replicas.StartAsync();
 
         TimeSpan limit = setup is Setup.Service or Setup.Raft || lease is not null ? WithoutALease : AfterALease;

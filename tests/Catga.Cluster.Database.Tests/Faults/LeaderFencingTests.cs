@@ -18,7 +18,7 @@ using Microsoft.Extensions.Logging;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>Work that ignores its token on a leader that cannot renew its lease simulates a frozen process.</summary>
-public sealed class LeaderFencingTests(TestServers servers) : IDisposable
+public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDisposable
 {
     private static readonly Func<IServiceProvider, Task>[] WaysToCommit =
     [
@@ -55,7 +55,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task The_database_refuses_each_kind_of_commit_after_a_takeover(DatabaseKind kind, Form form)
     {
         string connection = await NoteContext.CreateAsync(servers, kind);
-        await using Replicas replicas = await StartAsync(kind, connection, form);
+        await using InProcessReplicaCluster replicas = await StartAsync(kind, connection, form);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, form);
         foreach (Func<IServiceProvider, Task> commit in WaysToCommit)
@@ -74,7 +74,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task A_service_that_turns_off_automatic_transactions_inserts_its_rows_after_a_takeover()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using Replicas replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService);
+        await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
         await TakeOverAsync(replicas, former);
@@ -95,7 +95,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task A_caller_gets_an_unknown_outcome_instead_of_the_exception_of_a_refused_save()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        await using Replicas replicas = await StartAsync(DatabaseKind.Sqlite, connection, Form.ExecuteIfLeader);
+        await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Sqlite, connection, Form.ExecuteIfLeader);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.ExecuteIfLeader);
         await TakeOverAsync(replicas, former);
@@ -112,7 +112,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task A_service_that_outlasts_a_hand_over_saves_unless_the_warning_is_an_error(bool isError)
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using Replicas replicas = await StartAsync(
+        await using InProcessReplicaCluster replicas = await StartAsync(
             DatabaseKind.Postgres, connection, Form.HostedService, errors: isError ? "CATGA7912" : null);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
@@ -129,7 +129,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task A_service_saves_its_state_at_shutdown_without_a_warning()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        Replicas replicas = await Replicas.StartAsync(
+        InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(
             DatabaseKind.Postgres, connection, more: services => services.AddHostedServiceOnLeader<SavesAtStop>());
         await using (replicas)
         {
@@ -148,7 +148,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task A_service_saves_if_its_own_node_leads_again_after_an_outage()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using Replicas replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService, count: 1);
+        await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService, count: 1);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
         former.Store.IsAway = true;
@@ -166,7 +166,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task Work_that_a_delegate_has_left_running_saves_with_a_warning()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        await using Replicas replicas = await StartAsync(DatabaseKind.Sqlite, connection, Form.ExecuteIfLeader);
+        await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Sqlite, connection, Form.ExecuteIfLeader);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.ExecuteIfLeader);
         former.End();
@@ -193,7 +193,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
             await withoutFences.Database.ExecuteSqlRawAsync(drop, TestToken);
         }
 
-        await using Replicas replicas = await StartAsync(kind, connection, Form.HostedService);
+        await using InProcessReplicaCluster replicas = await StartAsync(kind, connection, Form.HostedService);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
         await former.RunAsync(In(tenants[0], scope => SendAsync(scope, new SaveNote())));
@@ -226,7 +226,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task The_leader_commits_a_read_only_transaction()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using Replicas replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService);
+        await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService);
         using Workers workers = _workers;
         Worker leader = await BeginAsync(replicas, Form.HostedService);
 
@@ -242,7 +242,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
     public async Task A_command_from_a_former_leader_runs_with_a_warning_or_is_refused_if_CATGA7913_is_an_error(bool isError)
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using Replicas replicas = await StartAsync(
+        await using InProcessReplicaCluster replicas = await StartAsync(
             DatabaseKind.Postgres, connection, Form.HostedService, errors: isError ? "CATGA7913" : null);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
@@ -267,7 +267,7 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
         ConcurrentQueue<string> log = [];
         await using TestCluster cluster = await TestCluster.StartAsync(
             services => Add(services, Form.HostedService, isError ? "CATGA7912" : null)
-                .AddLogging(logging => logging.AddProvider(new QueueLogger(log)))
+                .AddLogging(logging => logging.AddProvider(new RecordingLogger(log)))
                 .AddDbContext<NoteContext>(options => NoteContext.Connect(options, DatabaseKind.Sqlite, connection))
                 .AddCatga()
                 .AddCatgaEntityFramework<NoteContext>(),
@@ -316,20 +316,20 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
         return await database.Notes.CountAsync(TestToken);
     }
 
-    private static async Task TakeOverAsync(Replicas replicas, Worker former)
+    private static async Task TakeOverAsync(InProcessReplicaCluster replicas, Worker former)
     {
         former.Store.IsAway = true;
         await replicas.UntilAsync("the other node leads", () => Task.FromResult(
-            replicas.Nodes.Select(Replicas.CoordinatorOf).Any(node => node != former.Cluster && node.IsLeader)));
+            replicas.Nodes.Select(InProcessReplicaCluster.CoordinatorOf).Any(node => node != former.Cluster && node.IsLeader)));
         former.Store.IsAway = false;
         await replicas.LeaderAsync();
     }
 
-    private Task<Replicas> StartAsync(DatabaseKind kind, string connection, Form form, string? errors = null, int count = 2) =>
-        Replicas.StartAsync(kind, connection, count, services => Add(services, form, errors)
+    private Task<InProcessReplicaCluster> StartAsync(DatabaseKind kind, string connection, Form form, string? errors = null, int count = 2) =>
+        InProcessReplicaCluster.StartAsync(kind, connection, count, services => Add(services, form, errors)
             .Configure<RaftClusterConfiguration>(cluster => cluster.HandOverTimeout = TimeSpan.FromMilliseconds(1))
             .AddSingleton(provider => new DatabaseLeaseStore(provider.GetRequiredService<ApplicationDatabase>()))
-            .AddSingleton<ILeaseStore>(provider => new UnreliableStore(provider.GetRequiredService<DatabaseLeaseStore>())));
+            .AddSingleton<ILeaseStore>(provider => new FaultInjectingLeaseStore(provider.GetRequiredService<DatabaseLeaseStore>())));
 
     private IServiceCollection Add(IServiceCollection services, Form form, string? errors)
     {
@@ -344,10 +344,10 @@ public sealed class LeaderFencingTests(TestServers servers) : IDisposable
         };
     }
 
-    private async Task<Worker> BeginAsync(Replicas replicas, Form form)
+    private async Task<Worker> BeginAsync(InProcessReplicaCluster replicas, Form form)
     {
         IClusterCoordinator leader = await replicas.LeaderAsync();
-        IServiceProvider services = replicas.Nodes.Single(node => Replicas.CoordinatorOf(node) == leader).Services;
+        IServiceProvider services = replicas.Nodes.Single(node => InProcessReplicaCluster.CoordinatorOf(node) == leader).Services;
         if (form == Form.HandlerWithoutTransaction)
             _workers.Call = services.GetRequiredService<IMediator>().SendAsync(new WorkOnLeader(), TestToken).AsTask();
         if (form == Form.ExecuteIfLeader)
@@ -412,7 +412,7 @@ internal sealed class Worker(IServiceProvider services, ExecutionContext flow)
 
     public IClusterCoordinator Cluster { get; } = services.GetRequiredService<IClusterCoordinator>();
 
-    public UnreliableStore Store => (UnreliableStore)services.GetRequiredService<ILeaseStore>();
+    public FaultInjectingLeaseStore Store => (FaultInjectingLeaseStore)services.GetRequiredService<ILeaseStore>();
 
     public Task<Func<IServiceProvider, Task>?> Last => _last.Task;
 

@@ -12,7 +12,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// does the same faster, in one process.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class LeaderPauseTests(TestServers servers)
+public sealed class LeaderPauseTests(DatabaseServersFixture servers)
 {
     private const int Clients = 4;
 
@@ -22,12 +22,12 @@ public sealed class LeaderPauseTests(TestServers servers)
     public async Task The_database_refuses_every_transaction_that_was_open_when_another_node_took_over()
     {
         // The rounds mostly wait for leases, so several pairs of replicas can do it at the same time.
-        int pairs = Rounds.Of(brief: 1, extended: 1, soak: 4);
-        int rounds = Rounds.Of(brief: 1, extended: 3, soak: 50);
+        int pairs = IterationCount.Of(brief: 1, extended: 1, soak: 4);
+        int rounds = IterationCount.Of(brief: 1, extended: 3, soak: 50);
         List<Task<int>> work = [];
         for (int pair = 0; pair < pairs; pair++)
         {
-            (LedgerCluster cluster, LedgerContext database) = await StartAsync();
+            (LedgerProcessCluster cluster, LedgerContext database) = await StartAsync();
             work.Add(PauseLeadersAsync(cluster, database, rounds));
         }
 
@@ -38,20 +38,20 @@ public sealed class LeaderPauseTests(TestServers servers)
         Assert.True(refused.Sum() >= pairs * rounds, "Too few leaders were paused in the middle of a transaction.");
     }
 
-    private async Task<(LedgerCluster Cluster, LedgerContext Database)> StartAsync()
+    private async Task<(LedgerProcessCluster Cluster, LedgerContext Database)> StartAsync()
     {
         string connection = $"{servers.Postgres};Database=paused_{Guid.NewGuid():N}";
         LedgerContext database = LedgerContext.Open(connection);
         await database.Database.EnsureCreatedAsync(TestToken);
-        return (await LedgerCluster.StartAsync(2, "database", connection, hasJobs: false), database);
+        return (await LedgerProcessCluster.StartAsync(2, "database", connection, hasJobs: false), database);
     }
 
     /// <summary>Pauses one leader after the other, each until the other node leads.</summary>
     /// <returns>How many transactions were open, and were refused later.</returns>
-    private static async Task<int> PauseLeadersAsync(LedgerCluster cluster, LedgerContext database, int rounds)
+    private static async Task<int> PauseLeadersAsync(LedgerProcessCluster cluster, LedgerContext database, int rounds)
     {
         await using LedgerContext context = database;
-        await using LedgerCluster nodes = cluster;
+        await using LedgerProcessCluster nodes = cluster;
         ConcurrentQueue<string> confirmed = [];
         using CancellationTokenSource finished = new();
         Task[] clients =
@@ -61,7 +61,7 @@ public sealed class LeaderPauseTests(TestServers servers)
         {
             int before = confirmed.Count;
             await Poll.UntilAsync("entries are written", () => confirmed.Count > before + 20);
-            LedgerProcess leader = await cluster.LeaderAsync();
+            LedgerNodeProcess leader = await cluster.LeaderAsync();
 
             leader.Pause();
             DateTime pausedAt = await database.Database
@@ -85,7 +85,7 @@ public sealed class LeaderPauseTests(TestServers servers)
 
     /// <summary>Sends each entry once. If there is no confirmation, the entry may exist or not.</summary>
     private static async Task WriteAsync(
-        int client, LedgerCluster cluster, ConcurrentQueue<string> confirmed, CancellationToken finished)
+        int client, LedgerProcessCluster cluster, ConcurrentQueue<string> confirmed, CancellationToken finished)
     {
         for (int number = 0; !finished.IsCancellationRequested; number++)
         {

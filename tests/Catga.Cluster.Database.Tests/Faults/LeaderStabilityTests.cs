@@ -12,7 +12,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// unchanged term shows that there was no other leader. <see cref="QuickTakeoverTests"/> checks the rules faster.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class LeaderStabilityTests(TestServers servers)
+public sealed class LeaderStabilityTests(DatabaseServersFixture servers)
 {
     [Fact(Explicit = true)]
     public async Task No_leader_changes_while_the_cores_are_busy()
@@ -24,10 +24,10 @@ public sealed class LeaderStabilityTests(TestServers servers)
         ];
         try
         {
-            await Task.WhenAll(((DatabaseRoute[])[DatabaseRoute.Postgres, DatabaseRoute.MariaDb, DatabaseRoute.TransactionPool]).Select(route => StayAsync(
+            await Task.WhenAll(((DatabaseConnectionKind[])[DatabaseConnectionKind.Postgres, DatabaseConnectionKind.MariaDb, DatabaseConnectionKind.TransactionPool]).Select(route => StayAsync(
                 route,
-                SaleReplicas.NewDatabase(servers, route),
-                _ => Poll.LastAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 10, extended: 20, soak: 600))))));
+                ReplicaProcessCluster.NewDatabase(servers, route),
+                _ => Poll.LastAsync(TimeSpan.FromSeconds(IterationCount.Of(brief: 10, extended: 20, soak: 600))))));
         }
         finally
         {
@@ -40,22 +40,22 @@ public sealed class LeaderStabilityTests(TestServers servers)
     }
 
     [Theory(Explicit = true)]
-    [InlineData(DatabaseRoute.Postgres)]
-    [InlineData(DatabaseRoute.MariaDb, Traits = ["Suite", "Soak"])]
-    [InlineData(DatabaseRoute.TransactionPool)]
-    public async Task The_leader_stays_when_the_database_restarts(DatabaseRoute route)
+    [InlineData(DatabaseConnectionKind.Postgres)]
+    [InlineData(DatabaseConnectionKind.MariaDb, Traits = ["Suite", "Soak"])]
+    [InlineData(DatabaseConnectionKind.TransactionPool)]
+    public async Task The_leader_stays_when_the_database_restarts(DatabaseConnectionKind route)
     {
-        _ = SaleReplicas.NewDatabase(servers, route); // It skips the test if the server is not installed.
+        _ = ReplicaProcessCluster.NewDatabase(servers, route); // It skips the test if the server is not installed.
         string folder = Directory.CreateTempSubdirectory("catga-restart-").FullName;
         await using (PostgresServer postgres = new(folder))
         await using (MariaDbServer mariaDb = new(folder))
         {
-            bool isPostgres = route != DatabaseRoute.MariaDb;
+            bool isPostgres = route != DatabaseConnectionKind.MariaDb;
             await (isPostgres ? postgres.StartAsync() : mariaDb.StartAsync());
 
             await StayAsync(route, $"{(isPostgres ? postgres.Connection : mariaDb.Connection)};Database=sales", async replicas =>
             {
-                for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 5); round++)
+                for (int round = 0; round < IterationCount.Of(brief: 1, extended: 1, soak: 5); round++)
                 {
                     await (isPostgres ? postgres.CrashAsync() : mariaDb.StopAsync());
                     await Poll.LastAsync(TimeSpan.FromSeconds(1.5));
@@ -68,10 +68,10 @@ public sealed class LeaderStabilityTests(TestServers servers)
         Directory.Delete(folder, recursive: true);
     }
 
-    private static async Task StayAsync(DatabaseRoute route, string direct, Func<SaleReplicas, Task> trouble)
+    private static async Task StayAsync(DatabaseConnectionKind route, string direct, Func<ReplicaProcessCluster, Task> trouble)
     {
-        await using Pooler pooler = await Pooler.StartAsync(route, direct);
-        await using SaleReplicas replicas = new(Setup.Service, count: 2, direct, new() { ["Database"] = pooler.Connection });
+        await using PgBouncerConnectionFixture pooler = await PgBouncerConnectionFixture.StartAsync(route, direct);
+        await using ReplicaProcessCluster replicas = new(Setup.Service, count: 2, direct, new() { ["Database"] = pooler.Connection });
         await replicas.StartAsync();
         await replicas.RunAWhileAsync();
         long term = await replicas.TermAsync();

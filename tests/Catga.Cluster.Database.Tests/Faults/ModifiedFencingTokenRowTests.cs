@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>The row with the leader's fencing token is deleted or changed while the replicas run.</summary>
-public sealed class ModifiedFencingTokenRowTests(TestServers servers)
+public sealed class ModifiedFencingTokenRowTests(DatabaseServersFixture servers)
 {
     private const string Delete = """DELETE FROM "CatgaFences" """;
     private const string Change = """UPDATE "CatgaFences" SET "Token" = "Token" + 1 WHERE "Resource" = 'leader'""";
@@ -22,9 +22,9 @@ public sealed class ModifiedFencingTokenRowTests(TestServers servers)
     {
         string connection = await NoteContext.CreateAsync(servers, kind);
         await using NoteContext database = NoteContext.Open(kind, connection);
-        await using Replicas replicas = await Replicas.StartAsync(kind, connection);
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(kind, connection);
         long term = (await replicas.LeaderAsync()).Status.Term;
-        int leader = Replicas.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 0 : 1;
+        int leader = InProcessReplicaCluster.CoordinatorOf(replicas.Nodes[0]).IsLeader ? 0 : 1;
         await database.Database.ExecuteSqlRawAsync(
             kind == DatabaseKind.MariaDb ? statement.Replace('"', '`') : statement, TestToken);
 

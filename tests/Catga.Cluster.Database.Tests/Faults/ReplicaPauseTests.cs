@@ -14,7 +14,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 /// other one does its work. <see cref="FrozenProcessRowLockTests"/> and <see cref="FrozenHandlerTransactionTests"/> check the same faster.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class ReplicaPauseTests(TestServers servers)
+public sealed class ReplicaPauseTests(DatabaseServersFixture servers)
 {
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
 
@@ -25,7 +25,7 @@ public sealed class ReplicaPauseTests(TestServers servers)
     [InlineData(Setup.Database, Traits = ["Suite", "Soak"])]
     [InlineData(Setup.Relay)]
     public Task The_other_replica_works_and_no_late_write_commits(Setup setup) =>
-        Task.WhenAll(PauseAsync(setup, DatabaseRoute.Postgres), PauseAsync(setup, DatabaseRoute.MariaDb));
+        Task.WhenAll(PauseAsync(setup, DatabaseConnectionKind.Postgres), PauseAsync(setup, DatabaseConnectionKind.MariaDb));
 
     /// <summary>Pauses one replica after the other.</summary>
     /// <param name="replicas">The replicas.</param>
@@ -34,25 +34,25 @@ public sealed class ReplicaPauseTests(TestServers servers)
     /// <param name="limit">The longest time from a pause until another replica has published a new sale.</param>
     /// <returns>For each pause, how many sales the earlier terms had when the others worked again.</returns>
     internal static async Task<List<(long Term, int Sales)>> PauseAsync(
-        SaleReplicas replicas, int rounds, bool hasLeader, TimeSpan limit, string name)
+        ReplicaProcessCluster replicas, int rounds, bool hasLeader, TimeSpan limit, string name)
     {
-        RoundDurations times = new();
+        RoundDurationRecorder times = new();
         List<(long Term, int Sales)> ended = [];
         for (int round = 0; round < rounds; round++)
         {
             await replicas.RunAWhileAsync();
             long term = hasLeader ? await replicas.TermAsync() : 0;
-            LedgerProcess paused = hasLeader
+            LedgerNodeProcess paused = hasLeader
                 ? await replicas.LeaderAsync()
-                : await SaleReplicas.PublisherAsync(await replicas.SellOnAsync(replicas.Nodes[0]), replicas.Nodes);
-            LedgerProcess[] others = [.. replicas.Nodes.Where(node => node != paused)];
+                : await ReplicaProcessCluster.PublisherAsync(await replicas.SellOnAsync(replicas.Nodes[0]), replicas.Nodes);
+            LedgerNodeProcess[] others = [.. replicas.Nodes.Where(node => node != paused)];
             await Poll.LastAsync(TimeSpan.FromMilliseconds(Random.Shared.Next(1, 50)));
 
             paused.Pause();
             long start = Stopwatch.GetTimestamp();
             if (hasLeader)
                 await replicas.LeaderAsync(except: paused);
-            await SaleReplicas.PublisherAsync(await replicas.SellOnAsync(others[0]), others);
+            await ReplicaProcessCluster.PublisherAsync(await replicas.SellOnAsync(others[0]), others);
             times.AddSince(start);
             ended.Add((term, await CountAsync(replicas, term)));
             paused.Continue();
@@ -63,20 +63,20 @@ public sealed class ReplicaPauseTests(TestServers servers)
         return ended;
     }
 
-    private static Task<int> CountAsync(SaleReplicas replicas, long term) =>
+    private static Task<int> CountAsync(ReplicaProcessCluster replicas, long term) =>
         replicas.ReadAsync(database => database.Sales.CountAsync(sale => sale.Term == term, TestToken));
 
-    private async Task PauseAsync(Setup setup, DatabaseRoute route)
+    private async Task PauseAsync(Setup setup, DatabaseConnectionKind route)
     {
         bool hasLeader = setup != Setup.Relay;
         Dictionary<string, string> leases =
             new() { ["Catga__Database__RelayLease"] = $"{Lease}", ["Cluster__Lease"] = $"{Lease}" };
-        await using SaleReplicas replicas = new(setup, count: 2, SaleReplicas.NewDatabase(servers, route), leases);
+        await using ReplicaProcessCluster replicas = new(setup, count: 2, ReplicaProcessCluster.NewDatabase(servers, route), leases);
         await replicas.StartAsync();
 
         // A replica that had to wait for a second lease would exceed the limit.
         List<(long Term, int Sales)> ended = await PauseAsync(
-            replicas, Rounds.Of(brief: 3, extended: 3, soak: 100), hasLeader, 2 * Lease, $"{setup} on {route}");
+            replicas, IterationCount.Of(brief: 3, extended: 3, soak: 100), hasLeader, 2 * Lease, $"{setup} on {route}");
 
         await replicas.RunAWhileAsync();
         await replicas.JudgeAsync();

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Hosting;
 namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>A leader whose process is paused in a transaction for longer than its lease.</summary>
-public sealed class StaleLeaderTests(TestServers servers)
+public sealed class StaleLeaderTests(DatabaseServersFixture servers)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -30,8 +30,8 @@ public sealed class StaleLeaderTests(TestServers servers)
         await using ServiceProvider services = Build(kind, connection);
         using DatabaseLeaseStore first = new(services.GetRequiredService<ApplicationDatabase>());
         using DatabaseLeaseStore second = new(services.GetRequiredService<ApplicationDatabase>());
-        LeaseElectionNodes nodes = new(first, second);
-        int rounds = Rounds.Of(brief: 5, extended: 20, soak: 200);
+        LeaseElectionTestCluster nodes = new(first, second);
+        int rounds = IterationCount.Of(brief: 5, extended: 20, soak: 200);
 
         for (int round = 0; round < rounds; round++)
         {
@@ -79,7 +79,7 @@ public sealed class StaleLeaderTests(TestServers servers)
         .AddSingleton<ILeaseStore, DatabaseLeaseStore>()
         .AddSingleton<IHostApplicationLifetime, Lifetime>()
         .AddSingleton(new LeaseAcquisitionPolicy(
-            new() { NodeId = "test", Endpoint = "http://test", Machine = "test" }, lease ?? LeaseElectionNodes.Lease))
+            new() { NodeId = "test", Endpoint = "http://test", Machine = "test" }, lease ?? LeaseElectionTestCluster.Lease))
         .AddSingleton<IClusterEngine, LeaseEngine>()
         .BuildServiceProvider();
 

@@ -5,16 +5,16 @@ using Catga.Cluster.Database.Tests.Servers;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Engines;
 using Catga.TestKit.Waiting;
-using static Catga.Cluster.Database.Tests.Keys.KeyedTaskNotes;
+using static Catga.Cluster.Database.Tests.Keys.KeyedTaskRecordReader;
 
 namespace Catga.Cluster.Database.Tests.Keys;
 
 /// <summary>
 /// Keys in real processes with default settings, while nodes fail and are drained. <c>LockExpirySimulationTests</c>,
-/// <c>KeyPlacementTests</c> and <c>OperatorControlTests</c> check the rules faster.
+/// <c>KeyPlacementTests</c> and <c>NodeDrainAndKeyControlTests</c> check the rules faster.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class KeyedTaskAvailabilityTests(TestServers servers, EtcdServer etcd)
+public sealed class KeyedTaskAvailabilityTests(DatabaseServersFixture servers, EtcdServer etcd)
 {
     private const int Keys = 60;
 
@@ -25,10 +25,10 @@ public sealed class KeyedTaskAvailabilityTests(TestServers servers, EtcdServer e
     public async Task No_key_or_lock_of_another_node_stops_when_the_leader_is_killed_or_freezes(Engine engine)
     {
         await using KubernetesServer? server = engine == Engine.Kubernetes ? await KubernetesServer.StartAsync() : null;
-        await using LockingCluster cluster = await StartAsync(engine, server);
+        await using LockTestProcessCluster cluster = await StartAsync(engine, server);
         for (int round = 0; round < 6; round++)
         {
-            (LedgerProcess leader, bool freezes) = (await cluster.LeaderAsync(), round % 2 == 1);
+            (LedgerNodeProcess leader, bool freezes) = (await cluster.LeaderAsync(), round % 2 == 1);
             await cluster.HoldAsync(cluster.Except(leader)[0], $"lock-{round}");
 
             double seconds = await InterruptAsync(cluster, leader, freezes);
@@ -49,14 +49,14 @@ public sealed class KeyedTaskAvailabilityTests(TestServers servers, EtcdServer e
     [InlineData(Engine.PostgreSql)]
     public async Task Draining_a_node_under_load_fails_no_command_and_moves_its_keys_within_five_seconds(Engine engine)
     {
-        await using LockingCluster cluster = await StartAsync(engine);
+        await using LockTestProcessCluster cluster = await StartAsync(engine);
         using CancellationTokenSource finished = new();
         Task<(int Sent, int Failed)>[] clients = [.. cluster.Nodes.Concat(cluster.Nodes).Select(node => SendAsync(node, finished.Token))];
 
         foreach (bool leads in (bool[])[false, true])
         {
-            LedgerProcess leader = await cluster.LeaderAsync();
-            LedgerProcess node = leads ? leader : cluster.Except(leader)[0];
+            LedgerNodeProcess leader = await cluster.LeaderAsync();
+            LedgerNodeProcess node = leads ? leader : cluster.Except(leader)[0];
             long start = Stopwatch.GetTimestamp();
             Assert.True(await node.PostAsync("/drain"));
             await AwaitSpreadAsync(cluster, cluster.Except(node), Keys);
@@ -79,9 +79,9 @@ public sealed class KeyedTaskAvailabilityTests(TestServers servers, EtcdServer e
     [Fact(Explicit = true)]
     public async Task The_keys_return_from_a_third_node_whose_task_always_throws_and_then_stay()
     {
-        await using LockingCluster cluster = await StartAsync(Engine.PostgreSql);
+        await using LockTestProcessCluster cluster = await StartAsync(Engine.PostgreSql);
         await cluster.Nodes[2].TerminateAsync();
-        LedgerProcess[] healthy = [.. cluster.Nodes.Take(2)];
+        LedgerNodeProcess[] healthy = [.. cluster.Nodes.Take(2)];
         await AwaitSpreadAsync(cluster, healthy, Keys);
 
         long joined = Stopwatch.GetTimestamp();
@@ -96,7 +96,7 @@ public sealed class KeyedTaskAvailabilityTests(TestServers servers, EtcdServer e
         Assert.Empty(Since(cluster, returned, "cancelled"));
     }
 
-    private static async Task<(int Sent, int Failed)> SendAsync(LedgerProcess node, CancellationToken cancellationToken)
+    private static async Task<(int Sent, int Failed)> SendAsync(LedgerNodeProcess node, CancellationToken cancellationToken)
     {
         (int sent, int failed) = (0, 0);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
@@ -111,7 +111,7 @@ public sealed class KeyedTaskAvailabilityTests(TestServers servers, EtcdServer e
 
     /// <summary>Ends or freezes a node, checks that only its keys stop, and brings it back.</summary>
     /// <returns>The seconds until all its keys ran on the other nodes.</returns>
-    private static async Task<double> InterruptAsync(LockingCluster cluster, LedgerProcess node, bool freezes)
+    private static async Task<double> InterruptAsync(LockTestProcessCluster cluster, LedgerNodeProcess node, bool freezes)
     {
         long start = Stopwatch.GetTimestamp();
         if (freezes)
@@ -130,15 +130,15 @@ public sealed class KeyedTaskAvailabilityTests(TestServers servers, EtcdServer e
         return seconds;
     }
 
-    private async Task<LockingCluster> StartAsync(Engine engine, KubernetesServer? server = null)
+    private async Task<LockTestProcessCluster> StartAsync(Engine engine, KubernetesServer? server = null)
     {
         string keys = $"Keys={Keys}";
-        LockingCluster cluster = engine switch
+        LockTestProcessCluster cluster = engine switch
         {
-            Engine.Etcd => LockingCluster.WithLeases([keys, $"Etcd={etcd.Address}"], wrapper: []),
-            Engine.Kubernetes => LockingCluster.WithLeases(
+            Engine.Etcd => LockTestProcessCluster.WithLeases([keys, $"Etcd={etcd.Address}"], wrapper: []),
+            Engine.Kubernetes => LockTestProcessCluster.WithLeases(
                 [keys, .. server!.Variables.Select(each => $"{each.Key}={each.Value}")], server.AsInPod),
-            _ => await LockingCluster.CreateAsync(engine, servers, [keys, $"HasStore={engine == Engine.Raft}"]),
+            _ => await LockTestProcessCluster.CreateAsync(engine, servers, [keys, $"HasStore={engine == Engine.Raft}"]),
         };
         try
         {

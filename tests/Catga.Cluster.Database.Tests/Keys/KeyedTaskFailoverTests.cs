@@ -5,23 +5,23 @@ using Catga.Cluster.Database.Tests.Locking;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Versions;
 using Catga.TestKit.Waiting;
-using static Catga.Cluster.Database.Tests.Keys.KeyedTaskNotes;
+using static Catga.Cluster.Database.Tests.Keys.KeyedTaskRecordReader;
 
 namespace Catga.Cluster.Database.Tests.Keys;
 
 /// <summary>
 /// Keyed tasks in real processes. A key counts as running when its first transaction is committed.
-/// <c>KeySimulationTests</c> and <c>KeyedTaskTests</c> check the rules faster.
+/// <c>KeyedTaskSimulationTests</c> and <c>KeyedTaskTests</c> check the rules faster.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class KeyedTaskFailoverTests(TestServers servers)
+public sealed class KeyedTaskFailoverTests(DatabaseServersFixture servers)
 {
     [Fact]
     public async Task A_leader_that_stops_hands_its_keys_over_before_any_lock_could_expire()
     {
-        await using LockingCluster cluster =
-            await LockingCluster.CreateAsync(Engine.Raft, servers, [.. LockingCluster.ShortTimes, "Keys=30"]);
-        LedgerProcess leader = await cluster.StartAsync();
+        await using LockTestProcessCluster cluster =
+            await LockTestProcessCluster.CreateAsync(Engine.Raft, servers, [.. LockTestProcessCluster.ShortTimes, "Keys=30"]);
+        LedgerNodeProcess leader = await cluster.StartAsync();
         await AwaitSpreadAsync(cluster, cluster.Nodes, keys: 30);
 
         long stopped = Stopwatch.GetTimestamp();
@@ -40,14 +40,14 @@ public sealed class KeyedTaskFailoverTests(TestServers servers)
     public async Task Three_hundred_keys_move_only_from_a_node_that_ends_and_to_one_that_joins(Engine engine)
     {
         const int Keys = 300;
-        await using LockingCluster cluster = await CreateAsync(engine, Keys, []);
+        await using LockTestProcessCluster cluster = await CreateAsync(engine, Keys, []);
         await cluster.StartAsync();
         Report($"{engine}: the nodes have {await AwaitSpreadAsync(cluster, cluster.Nodes, Keys)} keys");
 
         foreach ((bool leads, bool isKilled) in ((bool, bool)[])[(false, true), (true, true), (false, false), (true, false)])
         {
-            LedgerProcess leader = await cluster.LeaderAsync();
-            LedgerProcess node = leads ? leader : cluster.Except(leader)[0];
+            LedgerNodeProcess leader = await cluster.LeaderAsync();
+            LedgerNodeProcess node = leads ? leader : cluster.Except(leader)[0];
             long ended = Stopwatch.GetTimestamp();
             await (isKilled ? node.KillAsync() : node.TerminateAsync());
             await AwaitSpreadAsync(cluster, cluster.Except(node), Keys);
@@ -63,7 +63,7 @@ public sealed class KeyedTaskFailoverTests(TestServers servers)
         }
 
         long joined = Stopwatch.GetTimestamp();
-        LedgerProcess fourth = cluster.Join();
+        LedgerNodeProcess fourth = cluster.Join();
         string shares = await AwaitSpreadAsync(cluster, cluster.Nodes, Keys);
 
         Note[] moved = Since(cluster, joined, "began");
@@ -77,8 +77,8 @@ public sealed class KeyedTaskFailoverTests(TestServers servers)
     [InlineData(Engine.PostgreSql)]
     public async Task The_commits_of_a_node_that_was_paused_are_refused(Engine engine)
     {
-        await using LockingCluster cluster = await CreateAsync(engine, keys: 30, [.. LockingCluster.ShortTimes, "CommitsLate=true"]);
-        LedgerProcess paused = cluster.Except(await cluster.StartAsync())[0];
+        await using LockTestProcessCluster cluster = await CreateAsync(engine, keys: 30, [.. LockTestProcessCluster.ShortTimes, "CommitsLate=true"]);
+        LedgerNodeProcess paused = cluster.Except(await cluster.StartAsync())[0];
         await AwaitSpreadAsync(cluster, cluster.Nodes, keys: 30);
 
         long start = Stopwatch.GetTimestamp();
@@ -108,10 +108,10 @@ public sealed class KeyedTaskFailoverTests(TestServers servers)
     public async Task A_node_of_release_afc9352_gets_no_keys_but_grants_them_as_the_leader(Engine engine)
     {
         string clone = Path.GetFullPath("../../../..", await new Release("afc9352").BuildAsync());
-        await using LockingCluster cluster =
-            await LockingCluster.CreateAsync(engine, servers, [.. LockingCluster.ShortTimes, "Keys=300"], clone);
-        LedgerProcess released = cluster.Nodes[0];
-        for (LedgerProcess leader = await cluster.StartAsync(); leader != released; leader = await cluster.LeaderAsync())
+        await using LockTestProcessCluster cluster =
+            await LockTestProcessCluster.CreateAsync(engine, servers, [.. LockTestProcessCluster.ShortTimes, "Keys=300"], clone);
+        LedgerNodeProcess released = cluster.Nodes[0];
+        for (LedgerNodeProcess leader = await cluster.StartAsync(); leader != released; leader = await cluster.LeaderAsync())
         {
             await leader.TerminateAsync();
             await cluster.LeaderAsync(except: leader);
@@ -129,7 +129,7 @@ public sealed class KeyedTaskFailoverTests(TestServers servers)
     private async Task<double> CountIdleRequestsAsync(Engine engine, int keys)
     {
         const int Seconds = 10;
-        await using LockingCluster cluster = await CreateAsync(engine, keys, []);
+        await using LockTestProcessCluster cluster = await CreateAsync(engine, keys, []);
         await cluster.StartAsync();
         await AwaitSpreadAsync(cluster, cluster.Nodes, keys);
 
@@ -151,6 +151,6 @@ public sealed class KeyedTaskFailoverTests(TestServers servers)
         }
     }
 
-    private Task<LockingCluster> CreateAsync(Engine engine, int keys, string[] settings) =>
-        LockingCluster.CreateAsync(engine, servers, [$"Keys={keys}", $"HasStore={engine == Engine.Raft}", .. settings]);
+    private Task<LockTestProcessCluster> CreateAsync(Engine engine, int keys, string[] settings) =>
+        LockTestProcessCluster.CreateAsync(engine, servers, [$"Keys={keys}", $"HasStore={engine == Engine.Raft}", .. settings]);
 }

@@ -14,7 +14,7 @@ namespace Catga.Cluster.Database.Tests.Keys;
 /// <summary>
 /// A killed test node can still reach its database, so its tasks behave like those of a frozen process.
 /// </summary>
-public sealed class KeyedTaskFencingTests(TestServers servers)
+public sealed class KeyedTaskFencingTests(DatabaseServersFixture servers)
 {
     private static readonly Func<IServiceProvider, Task>[] WaysToCommit =
     [

@@ -50,12 +50,12 @@ public sealed class KubernetesContractTests(SharedKubernetes shared) : IClassFix
     public async Task Kubectl_shows_the_leader_and_its_transitions_and_a_manual_label_is_preserved()
     {
         KubernetesServer server = await shared.GetAsync();
-        LeaseElectionNodes nodes = new(Open(server, _cluster), Open(server, _cluster));
+        LeaseElectionTestCluster nodes = new(Open(server, _cluster), Open(server, _cluster));
         Voter next = await nodes.ElectAsync(except: await nodes.ElectAsync());
         long term = next.Leadership!.Value.Term;
 
         await server.KubectlAsync("label", "lease", _cluster, "team=sales");
-        await nodes.PassAsync(LeaseElectionNodes.Lease * 2);
+        await nodes.PassAsync(LeaseElectionTestCluster.Lease * 2);
 
         Assert.Equal(term, next.Leadership?.Term);
         Assert.Equal(
@@ -69,9 +69,9 @@ public sealed class KubernetesContractTests(SharedKubernetes shared) : IClassFix
     public async Task A_lease_of_another_program_with_the_same_name_is_left_unchanged_and_reported()
     {
         KubernetesServer server = await shared.GetAsync();
-        await new LeaseElectionNodes(Open(server, _cluster)).ElectAsync();
+        await new LeaseElectionTestCluster(Open(server, _cluster)).ElectAsync();
         await server.KubectlAsync("label", "lease", _cluster, "catga-cluster-");
-        await using SingleNode node = new(services => services.AddSingleton(server.Configuration).AddKubernetesEngine(_cluster));
+        await using SingleNodeTestHost node = new(services => services.AddSingleton(server.Configuration).AddKubernetesEngine(_cluster));
 
         await node.StartAsync();
 
@@ -83,7 +83,7 @@ public sealed class KubernetesContractTests(SharedKubernetes shared) : IClassFix
     public async Task A_renewal_does_not_bring_back_a_lease_that_was_deleted()
     {
         KubernetesServer server = await shared.GetAsync();
-        Voter leader = await new LeaseElectionNodes(Open(server, _cluster)).ElectAsync();
+        Voter leader = await new LeaseElectionTestCluster(Open(server, _cluster)).ElectAsync();
 
         await server.KubectlAsync("delete", "lease", _cluster);
 

@@ -44,7 +44,7 @@ public sealed class KubernetesRegistrationTests
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(async () =>
         {
-            await using SingleNode node = new(services => services.AddSingleton(nowhere).AddKubernetesEngine("shop"));
+            await using SingleNodeTestHost node = new(services => services.AddSingleton(nowhere).AddKubernetesEngine("shop"));
             await node.StartAsync();
         });
 
@@ -55,7 +55,7 @@ public sealed class KubernetesRegistrationTests
     [Fact]
     public async Task Outside_a_pod_the_startup_error_says_what_is_missing()
     {
-        (int exitCode, string output) = await Command.TryAsync(
+        (int exitCode, string output) = await ExternalCommand.TryAsync(
             "env", "-u", "KUBERNETES_SERVICE_HOST", "-u", "KUBERNETES_SERVICE_PORT", "KUBECONFIG=/dev/null",
             "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "ReplicaNode.dll"),
             "Setup=Kubernetes", "Database=Host=/nowhere", "urls=http://127.0.0.1:1");

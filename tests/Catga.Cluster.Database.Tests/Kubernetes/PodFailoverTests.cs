@@ -15,7 +15,7 @@ namespace Catga.Cluster.Database.Tests.Kubernetes;
 /// other, with increasing tokens.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class PodFailoverTests(TestServers servers)
+public sealed class PodFailoverTests(DatabaseServersFixture servers)
 {
     private const string Problem = "This pod's service account";
 
@@ -36,7 +36,7 @@ public sealed class PodFailoverTests(TestServers servers)
     [Fact(Explicit = true)]
     public Task Commands_and_events_continue_when_leaders_are_paused() => RunAsync(async (_, replicas) =>
     {
-        int rounds = Rounds.Of(brief: 1, extended: 1, soak: 8);
+        int rounds = IterationCount.Of(brief: 1, extended: 1, soak: 8);
         await ReplicaPauseTests.PauseAsync(replicas, rounds, hasLeader: true, LeaderCrashFailoverTests.AfterALease, "Kubernetes");
 
         await replicas.RunAWhileAsync();
@@ -55,7 +55,7 @@ public sealed class PodFailoverTests(TestServers servers)
 
         await server.KillAsync();
         await Poll.LastAsync(TimeSpan.FromMinutes(1));
-        foreach (LedgerProcess node in replicas.Nodes)
+        foreach (LedgerNodeProcess node in replicas.Nodes)
             Assert.Equal(("0", null), (await node.GetAsync("/term"), await node.GetAsync("/health/ready")));
         await server.ContinueAsync();
         long ready = Stopwatch.GetTimestamp();
@@ -86,7 +86,7 @@ public sealed class PodFailoverTests(TestServers servers)
     public Task A_missing_permission_is_logged_once_and_granting_it_needs_no_restart() => RunAsync(
         async (server, replicas) =>
         {
-            foreach (LedgerProcess node in replicas.Nodes)
+            foreach (LedgerNodeProcess node in replicas.Nodes)
             {
                 await Poll.UntilAsync(
                     "the log names the right", async () => (await replicas.ReadLogAsync(node)).Contains(Problem, StringComparison.Ordinal));
@@ -96,7 +96,7 @@ public sealed class PodFailoverTests(TestServers servers)
             await server.AllowAsync("list", "create", "update", "delete");
 
             await replicas.RunAWhileAsync();
-            foreach (LedgerProcess node in replicas.Nodes)
+            foreach (LedgerNodeProcess node in replicas.Nodes)
             {
                 Assert.Contains(
                     "This pod's service account may not update leases in the namespace shops. Bind it to a Role",
@@ -108,15 +108,15 @@ public sealed class PodFailoverTests(TestServers servers)
         server => server.AllowAsync("list", "create", "delete"));
 
     private async Task RunAsync(
-        Func<KubernetesServer, SaleReplicas, Task> test, Func<KubernetesServer, Task>? before = null, TimeSpan? lease = null)
+        Func<KubernetesServer, ReplicaProcessCluster, Task> test, Func<KubernetesServer, Task>? before = null, TimeSpan? lease = null)
     {
         await using KubernetesServer server = await KubernetesServer.StartAsync();
         await (before?.Invoke(server) ?? Task.CompletedTask);
         Dictionary<string, string> settings = new(server.Variables);
         if (lease is not null)
             settings["Cluster__Lease"] = $"{lease}";
-        await using SaleReplicas replicas = new(
-            Setup.Kubernetes, count: 3, SaleReplicas.NewDatabase(servers, DatabaseRoute.Postgres), settings, server.AsInPod);
+        await using ReplicaProcessCluster replicas = new(
+            Setup.Kubernetes, count: 3, ReplicaProcessCluster.NewDatabase(servers, DatabaseConnectionKind.Postgres), settings, server.AsInPod);
         await replicas.StartAsync();
         await test(server, replicas);
     }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Database.Tests.Leases;
 
-public abstract class DatabaseLeaseContract(TestServers servers, DatabaseKind kind) : LeaseContract, IAsyncDisposable
+public abstract class DatabaseLeaseContract(DatabaseServersFixture servers, DatabaseKind kind) : LeaseContract, IAsyncDisposable
 {
     private readonly List<ServiceProvider> _opened = [];
     private string _connection = "";
@@ -34,12 +34,12 @@ public abstract class DatabaseLeaseContract(TestServers servers, DatabaseKind ki
     }
 }
 
-public sealed class PostgresLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.Postgres);
+public sealed class PostgresLeaseTests(DatabaseServersFixture servers) : DatabaseLeaseContract(servers, DatabaseKind.Postgres);
 
 [Trait("Suite", "Combinations")]
-public sealed class SqliteLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.Sqlite);
+public sealed class SqliteLeaseTests(DatabaseServersFixture servers) : DatabaseLeaseContract(servers, DatabaseKind.Sqlite);
 
-public sealed class MariaDbLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.MariaDb);
+public sealed class MariaDbLeaseTests(DatabaseServersFixture servers) : DatabaseLeaseContract(servers, DatabaseKind.MariaDb);
 
 [Trait("Suite", "Combinations")]
-public sealed class SqlServerLeaseTests(TestServers servers) : DatabaseLeaseContract(servers, DatabaseKind.SqlServer);
+public sealed class SqlServerLeaseTests(DatabaseServersFixture servers) : DatabaseLeaseContract(servers, DatabaseKind.SqlServer);

@@ -17,13 +17,13 @@ public abstract class LeaseContract
     [Fact]
     public async Task Another_node_takes_over_after_one_lease_of_silence_and_not_earlier()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         Voter leader = await nodes.ElectAsync();
         Voter other = nodes.Voters.Single(voter => voter != leader);
         await nodes.PassAsync(Minute);
         Assert.NotNull(leader.Leadership);
 
-        await nodes.PassAsync(LeaseElectionNodes.Lease - TimeSpan.FromSeconds(2), except: leader);
+        await nodes.PassAsync(LeaseElectionTestCluster.Lease - TimeSpan.FromSeconds(2), except: leader);
         Assert.Null(other.Leadership);
         await nodes.PassAsync(TimeSpan.FromSeconds(4), except: leader);
 
@@ -35,13 +35,13 @@ public abstract class LeaseContract
     [Fact]
     public async Task The_remaining_node_always_knows_a_leader()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         for (int round = 0; round < 10; round++)
         {
             Voter silent = await nodes.ElectAsync();
             Voter other = nodes.Voters.Single(voter => voter != silent);
             await nodes.PassAsync(TimeSpan.FromSeconds(round + 1));
-            for (int second = 0; second < 2 * LeaseElectionNodes.Lease.TotalSeconds; second++)
+            for (int second = 0; second < 2 * LeaseElectionTestCluster.Lease.TotalSeconds; second++)
             {
                 await nodes.PassAsync(TimeSpan.FromSeconds(1), except: silent);
                 Assert.NotNull(other.Node.Status.LeaderNodeId);
@@ -54,11 +54,11 @@ public abstract class LeaseContract
     [Fact]
     public async Task A_renewal_that_arrives_after_its_sender_has_given_up_changes_nothing()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         Voter leader = await nodes.ElectAsync();
         TaskCompletionSource arrival = leader.Store.DelayNextChange();
         Task<(EngineLeadership, long)?> renewal = leader.Node.ProveAsync(needsVersion: true, TestToken);
-        nodes.Clock.Advance(LeaseElectionNodes.Lease / 2);
+        nodes.Clock.Advance(LeaseElectionTestCluster.Lease / 2);
         await Assert.ThrowsAsync<TimeoutException>(() => renewal);
 
         Voter next = await nodes.ElectAsync(except: leader);
@@ -74,14 +74,14 @@ public abstract class LeaseContract
     [Fact]
     public async Task A_leader_stays_when_the_response_to_a_renewal_is_lost()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         Voter leader = await nodes.ElectAsync();
         EngineLeadership before = leader.Leadership!.Value;
 
         for (int loss = 0; loss < 5; loss++)
         {
             leader.Store.LoseNextAnswer();
-            await nodes.PassAsync(LeaseElectionNodes.Lease);
+            await nodes.PassAsync(LeaseElectionTestCluster.Lease);
         }
 
         Assert.Equal(before, leader.Leadership);
@@ -90,14 +90,14 @@ public abstract class LeaseContract
     [Fact]
     public async Task One_node_leads_after_the_response_to_a_takeover_was_lost()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         foreach (Voter voter in nodes.Voters)
             voter.Store.LoseNextAnswer();
         Voter first = await nodes.ElectAsync();
         Voter other = nodes.Voters.Single(voter => voter != first);
 
         other.Store.LoseNextAnswer();
-        await nodes.PassAsync(LeaseElectionNodes.Lease * 3, except: first);
+        await nodes.PassAsync(LeaseElectionTestCluster.Lease * 3, except: first);
 
         Assert.NotNull(other.Leadership);
         Assert.Null(first.Leadership);
@@ -106,7 +106,7 @@ public abstract class LeaseContract
     [Fact]
     public async Task When_the_store_is_unreachable_for_a_minute_the_leader_steps_down_and_one_node_leads_afterwards()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         Voter leader = await nodes.ElectAsync();
         CancellationToken lost = leader.Leadership!.Value.Lost;
 
@@ -126,7 +126,7 @@ public abstract class LeaseContract
     [Fact]
     public async Task Terms_rise_and_one_node_leads_when_the_store_loses_its_last_changes()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         Voter former = await nodes.ElectAsync();
         ILeaseStore copy = await OpenAsync();
         IReadOnlyList<LeaseRecord> old = await copy.ReadAsync(TestToken);
@@ -150,7 +150,7 @@ public abstract class LeaseContract
     [Fact]
     public async Task No_two_nodes_lead_when_somebody_deletes_the_lease_of_the_leader()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         Voter leader = await nodes.ElectAsync();
         long term = leader.Leadership!.Value.Term;
         ILeaseStore other = await OpenAsync();
@@ -166,7 +166,7 @@ public abstract class LeaseContract
     [Fact]
     public async Task An_idle_node_sends_at_most_one_statement_a_second()
     {
-        LeaseElectionNodes nodes = await StartAsync(2);
+        LeaseElectionTestCluster nodes = await StartAsync(2);
         await nodes.ElectAsync();
         await nodes.PassAsync(TimeSpan.FromSeconds(2));
         int[] before = [.. nodes.Voters.Select(voter => voter.Store.Questions)];
@@ -181,7 +181,7 @@ public abstract class LeaseContract
     [Fact]
     public async Task Each_race_for_a_free_lease_has_one_winner()
     {
-        LeaseElectionNodes nodes = await StartAsync(4);
+        LeaseElectionTestCluster nodes = await StartAsync(4);
         await nodes.PassAsync(TimeSpan.FromSeconds(2));
         for (int race = 0; race < Races; race++)
         {
@@ -198,7 +198,7 @@ public abstract class LeaseContract
     [Fact]
     public async Task A_leader_chooses_its_successor()
     {
-        LeaseElectionNodes nodes = await StartAsync(3);
+        LeaseElectionTestCluster nodes = await StartAsync(3);
         Voter leader = await nodes.ElectAsync();
         await nodes.PassAsync(TimeSpan.FromSeconds(2));
         Voter successor = nodes.Voters.Last(voter => voter != leader);
@@ -212,7 +212,7 @@ public abstract class LeaseContract
     [Fact]
     public async Task A_removed_node_does_not_rejoin_and_a_silent_one_does()
     {
-        LeaseElectionNodes nodes = await StartAsync(3);
+        LeaseElectionTestCluster nodes = await StartAsync(3);
         Voter leader = await nodes.ElectAsync();
         Voter[] others = [.. nodes.Voters.Where(voter => voter != leader)];
         await nodes.PassAsync(TimeSpan.FromSeconds(2));
@@ -233,12 +233,12 @@ public abstract class LeaseContract
     /// <summary>Opens another connection to the store.</summary>
     private protected abstract Task<ILeaseStore> OpenAsync();
 
-    private async Task<LeaseElectionNodes> StartAsync(int nodes)
+    private async Task<LeaseElectionTestCluster> StartAsync(int nodes)
     {
         await CreateAsync();
         List<ILeaseStore> stores = [];
         for (int node = 0; node < nodes; node++)
             stores.Add(await OpenAsync());
-        return new LeaseElectionNodes([.. stores]);
+        return new LeaseElectionTestCluster([.. stores]);
     }
 }

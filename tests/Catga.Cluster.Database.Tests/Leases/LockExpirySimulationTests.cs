@@ -89,7 +89,7 @@ public sealed class LockExpirySimulationTests
 
     private sealed class History : ILockGrant
     {
-        private readonly LeaseElectionNodes _nodes;
+        private readonly LeaseElectionTestCluster _nodes;
         private readonly LockRequest _renewal = new(LockAction.Renew, "lock", Guid.NewGuid(), Token: 1);
         private (long Term, LockTable Locks)? _table;
         private int _steps;

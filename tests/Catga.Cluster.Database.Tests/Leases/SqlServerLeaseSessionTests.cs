@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Database.Tests.Leases;
 
 /// <summary>The leases open their connection without Entity Framework, and so without its interceptors.</summary>
-public sealed class SqlServerLeaseSessionTests(TestServers servers)
+public sealed class SqlServerLeaseSessionTests(DatabaseServersFixture servers)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -4,7 +4,7 @@ namespace Catga.Cluster.Database.Tests.Locking;
 
 /// <summary>Processes that seed their data under a lock before their servers have started.</summary>
 [Trait("Kind", "RealTime")]
-public sealed class LockDuringStartupTests(TestServers servers)
+public sealed class LockDuringStartupTests(DatabaseServersFixture servers)
 {
     [Theory]
     [InlineData(Engine.Raft, "before Run")]
@@ -13,8 +13,8 @@ public sealed class LockDuringStartupTests(TestServers servers)
     [InlineData(Engine.PostgreSql, "in a hosted service", Traits = ["Suite", "Full"])]
     public async Task Each_node_of_a_new_cluster_gets_the_lock_and_then_serves(Engine engine, string where)
     {
-        await using LockingCluster cluster =
-            await LockingCluster.CreateAsync(engine, servers, [$"Seed={where}", .. LockingCluster.ShortTimes]);
+        await using LockTestProcessCluster cluster =
+            await LockTestProcessCluster.CreateAsync(engine, servers, [$"Seed={where}", .. LockTestProcessCluster.ShortTimes]);
 
         await cluster.StartAsync();
 
@@ -25,8 +25,8 @@ public sealed class LockDuringStartupTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task A_node_without_a_majority_gets_no_lock_and_logs_which_members_are_missing()
     {
-        await using LockingCluster cluster =
-            await LockingCluster.CreateAsync(Engine.Raft, servers, ["Seed=before Run", "SeedSeconds=1"]);
+        await using LockTestProcessCluster cluster =
+            await LockTestProcessCluster.CreateAsync(Engine.Raft, servers, ["Seed=before Run", "SeedSeconds=1"]);
 
         cluster.Nodes[0].Start();
 

@@ -11,7 +11,7 @@ namespace Catga.Cluster.Database.Tests.Locking;
 /// faster, in virtual time.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class LockFailoverTests(TestServers servers)
+public sealed class LockFailoverTests(DatabaseServersFixture servers)
 {
     // By default, a lock has at least 3.8 s left when its leader ends. A part of that is needed to reclaim it.
     private const double SecondsLeft = 3;
@@ -23,15 +23,15 @@ public sealed class LockFailoverTests(TestServers servers)
     [InlineData(Engine.PostgreSql, true)]
     public async Task The_followers_keep_their_locks_when_the_leader_ends(Engine engine, bool isKilled)
     {
-        await using LockingCluster cluster = await LockingCluster.CreateAsync(engine, servers, []);
+        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, []);
         await cluster.StartAsync();
         List<double> elections = [];
         int losses = 0;
 
-        for (int round = 0; round < Rounds.Of(brief: 2, extended: 20); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 2, extended: 20); round++)
         {
-            LedgerProcess leader = await cluster.LeaderAsync();
-            LedgerProcess[] followers = cluster.Except(leader);
+            LedgerNodeProcess leader = await cluster.LeaderAsync();
+            LedgerNodeProcess[] followers = cluster.Except(leader);
             await Task.WhenAll(followers.Select((node, index) => cluster.HoldAsync(node, $"{round}-{index}")));
             long ended = Stopwatch.GetTimestamp();
             Task ending = isKilled ? leader.KillAsync() : leader.TerminateAsync();
@@ -63,16 +63,16 @@ public sealed class LockFailoverTests(TestServers servers)
     public async Task Nodes_of_release_afc9352_and_current_nodes_never_hold_a_lock_together(Engine engine, int released)
     {
         string clone = Path.GetFullPath("../../../..", await new Release("afc9352").BuildAsync());
-        await using LockingCluster cluster = await LockingCluster.CreateAsync(
-            engine, servers, LockingCluster.ShortTimes, [.. Enumerable.Repeat(clone, released)]);
+        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(
+            engine, servers, LockTestProcessCluster.ShortTimes, [.. Enumerable.Repeat(clone, released)]);
         await cluster.StartAsync();
-        foreach (LedgerProcess node in cluster.Nodes)
+        foreach (LedgerNodeProcess node in cluster.Nodes)
             Assert.True(await node.PostAsync("/contend"));
 
-        for (int round = 0; round < Rounds.Of(brief: 3, extended: 6, soak: 30); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 3, extended: 6, soak: 30); round++)
         {
             await AwaitNextHolderAsync(cluster);
-            LedgerProcess leader = await cluster.LeaderAsync();
+            LedgerNodeProcess leader = await cluster.LeaderAsync();
             await (round % 2 == 0 ? leader.KillAsync() : leader.TerminateAsync());
             await cluster.LeaderAsync(except: leader);
             leader.Start();
@@ -88,7 +88,7 @@ public sealed class LockFailoverTests(TestServers servers)
             $"{engine}, {released} released: {tokens.Distinct().Count()} holders, one after the other");
     }
 
-    private static Task AwaitNextHolderAsync(LockingCluster cluster)
+    private static Task AwaitNextHolderAsync(LockTestProcessCluster cluster)
     {
         long Newest() => cluster.Find("valid", "shared").Select(note => note.Token).DefaultIfEmpty().Max();
         long before = Newest();

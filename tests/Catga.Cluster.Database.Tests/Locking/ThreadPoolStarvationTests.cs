@@ -6,7 +6,7 @@ namespace Catga.Cluster.Database.Tests.Locking;
 
 /// <summary>Processes whose thread pools are starved.</summary>
 [Trait("Kind", "RealTime")]
-public sealed class ThreadPoolStarvationTests(TestServers servers)
+public sealed class ThreadPoolStarvationTests(DatabaseServersFixture servers)
 {
     [Theory]
     [InlineData(Engine.Raft)]
@@ -14,9 +14,9 @@ public sealed class ThreadPoolStarvationTests(TestServers servers)
     public async Task A_leader_whose_thread_pool_is_starved_keeps_its_leadership_and_all_locks(Engine engine)
     {
         string[] lease = engine == Engine.Raft ? [] : ["Cluster__Lease=00:00:04"];
-        await using LockingCluster cluster =
-            await LockingCluster.CreateAsync(engine, servers, [.. LockingCluster.ShortTimes, .. lease]);
-        LedgerProcess leader = await cluster.StartAsync();
+        await using LockTestProcessCluster cluster =
+            await LockTestProcessCluster.CreateAsync(engine, servers, [.. LockTestProcessCluster.ShortTimes, .. lease]);
+        LedgerNodeProcess leader = await cluster.StartAsync();
         await cluster.HoldAsync(cluster.Except(leader)[0], "far");
         await cluster.HoldAsync(leader = await cluster.LeaderAsync(), "near");
 
@@ -32,10 +32,10 @@ public sealed class ThreadPoolStarvationTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task A_single_node_does_not_log_lost_leadership_at_shutdown_after_its_thread_pool_was_starved()
     {
-        await using LockingCluster cluster = await LockingCluster.CreateAsync(Engine.PostgreSql, servers, []);
-        LedgerProcess node = cluster.Nodes[0];
+        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(Engine.PostgreSql, servers, []);
+        LedgerNodeProcess node = cluster.Nodes[0];
         node.Start();
-        await LedgerCluster.FindLeaderAsync([node], except: null);
+        await LedgerProcessCluster.FindLeaderAsync([node], except: null);
         Assert.True(await node.PostAsync("/freeze/1"));
         await cluster.AwaitAsync("thawed", "pool");
 
@@ -47,8 +47,8 @@ public sealed class ThreadPoolStarvationTests(TestServers servers)
     [Fact(Explicit = true)]
     public async Task A_leader_whose_thread_pool_is_starved_reconnects_to_its_database()
     {
-        await using LockingCluster cluster = await LockingCluster.CreateAsync(Engine.PostgreSql, servers, []);
-        LedgerProcess leader = await cluster.StartAsync();
+        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(Engine.PostgreSql, servers, []);
+        LedgerNodeProcess leader = await cluster.StartAsync();
         await cluster.HoldAsync(leader, "near");
 
         Assert.True(await leader.PostAsync("/freeze/14"));
@@ -66,9 +66,9 @@ public sealed class ThreadPoolStarvationTests(TestServers servers)
     [InlineData(Engine.PostgreSql)]
     public async Task An_import_with_Parallel_ForEach_finishes(Engine engine)
     {
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 5); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 5); round++)
         {
-            await using LockingCluster cluster = await LockingCluster.CreateAsync(engine, servers, ["ImportSeconds=20"]);
+            await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, ["ImportSeconds=20"]);
             await cluster.StartAsync();
 
             await cluster.OrderImportAsync();
@@ -87,10 +87,10 @@ public sealed class ThreadPoolStarvationTests(TestServers servers)
     [InlineData(Engine.PostgreSql)]
     public async Task A_loop_with_Parallel_ForEach_keeps_its_lock(Engine engine)
     {
-        for (int round = 0; round < Rounds.Of(brief: 2, extended: 5); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 2, extended: 5); round++)
         {
-            await using LockingCluster cluster = await LockingCluster.CreateAsync(engine, servers, []);
-            LedgerProcess leader = await cluster.StartAsync();
+            await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, []);
+            LedgerNodeProcess leader = await cluster.StartAsync();
 
             Assert.True(await (round % 2 == 0 ? cluster.Except(leader)[0] : leader).PostAsync("/hold/loop/20"));
             await cluster.AwaitAsync("held", "loop");
@@ -109,8 +109,8 @@ public sealed class ThreadPoolStarvationTests(TestServers servers)
     [InlineData(Engine.PostgreSql)]
     public async Task A_holder_whose_thread_pool_stays_starved_is_notified_before_a_rival_gets_its_lock(Engine engine)
     {
-        await using LockingCluster cluster = await LockingCluster.CreateAsync(engine, servers, []);
-        LedgerProcess[] followers = cluster.Except(await cluster.StartAsync());
+        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, []);
+        LedgerNodeProcess[] followers = cluster.Except(await cluster.StartAsync());
         await cluster.HoldAsync(followers[0], "door");
         Assert.True(await followers[1].PostAsync("/hold/door/0"));
 
@@ -127,8 +127,8 @@ public sealed class ThreadPoolStarvationTests(TestServers servers)
     [InlineData(Engine.PostgreSql)]
     public async Task A_leader_whose_thread_pool_stays_starved_is_replaced(Engine engine)
     {
-        await using LockingCluster cluster = await LockingCluster.CreateAsync(engine, servers, ["ImportSeconds=1"]);
-        LedgerProcess leader = await cluster.StartAsync();
+        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, ["ImportSeconds=1"]);
+        LedgerNodeProcess leader = await cluster.StartAsync();
 
         Assert.True(await leader.PostAsync("/freeze/100"));
         await cluster.AwaitLogAsync(leader, "The thread pool is starved");

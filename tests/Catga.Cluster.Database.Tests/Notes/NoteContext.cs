@@ -11,7 +11,7 @@ public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbConte
 
     public DbSet<Note> Notes => Set<Note>();
 
-    internal static string NewConnection(TestServers servers, DatabaseKind kind) => kind switch
+    internal static string NewConnection(DatabaseServersFixture servers, DatabaseKind kind) => kind switch
     {
         DatabaseKind.Postgres => $"{servers.Postgres};Database=leases_{Guid.NewGuid():N}",
         DatabaseKind.MariaDb => $"{servers.MariaDb};Database=leases_{Guid.NewGuid():N}",
@@ -22,7 +22,7 @@ public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbConte
     internal static void Connect(DbContextOptionsBuilder options, DatabaseKind kind, string connection, bool retries = true) =>
         _ = kind switch
         {
-            DatabaseKind.MariaDb when OracleProvider.IsChosen => options.UseOracleProvider(connection),
+            DatabaseKind.MariaDb when OracleMySqlProvider.IsChosen => options.UseOracleProvider(connection),
             DatabaseKind.Postgres when !retries => options.UseNpgsql(connection),
             DatabaseKind.MariaDb when !retries => options.UseMySql(connection, MariaDb),
             DatabaseKind.Postgres => options.UseNpgsql(connection, server => server.EnableRetryOnFailure()),
@@ -33,7 +33,7 @@ public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbConte
 
     /// <summary>Creates a database with all tables.</summary>
     /// <returns>Its connection string.</returns>
-    internal static async Task<string> CreateAsync(TestServers servers, DatabaseKind kind)
+    internal static async Task<string> CreateAsync(DatabaseServersFixture servers, DatabaseKind kind)
     {
         string connection = NewConnection(servers, kind);
         await using NoteContext context = Open(kind, connection);

@@ -10,7 +10,7 @@ namespace Catga.Cluster.Database.Tests.Outboxes;
 
 /// <summary>A follower gives the leader five seconds of real time to accept its notification.</summary>
 [Trait("Kind", "Elections")]
-public sealed class OutboxLeaderNotificationTests(TestServers servers)
+public sealed class OutboxLeaderNotificationTests(DatabaseServersFixture servers)
 {
     private const int Messages = 3;
 
@@ -22,7 +22,7 @@ public sealed class OutboxLeaderNotificationTests(TestServers servers)
     public async Task The_leader_publishes_the_messages_of_a_follower_without_polling_for_them(DatabaseKind kind)
     {
         string connection = await NoteContext.CreateAsync(servers, kind);
-        await using Replicas replicas = await Replicas.StartAsync(kind, connection, more: AddOutbox);
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(kind, connection, more: AddOutbox);
         string leader = (await replicas.LeaderAsync()).NodeId;
         WebApplication[] nodes = [.. replicas.Nodes.OrderByDescending(node => NameOf(node) == leader)];
         HandledNotices handled = nodes[0].Services.GetRequiredService<HandledNotices>();
@@ -43,7 +43,7 @@ public sealed class OutboxLeaderNotificationTests(TestServers servers)
         .AddSingleton<HandledNotices>()
         .AddOutboxProcessor();
 
-    private static string NameOf(WebApplication node) => Replicas.CoordinatorOf(node).NodeId;
+    private static string NameOf(WebApplication node) => InProcessReplicaCluster.CoordinatorOf(node).NodeId;
 
     private static async Task<CatgaResult<Unit>> SendAsync(WebApplication node, SendNotice command)
     {

@@ -4,16 +4,16 @@ using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.Cluster.Database.Tests.Locking;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Waiting;
-using static Catga.Cluster.Database.Tests.Keys.KeyedTaskNotes;
+using static Catga.Cluster.Database.Tests.Keys.KeyedTaskRecordReader;
 
 namespace Catga.Cluster.Database.Tests.Owners;
 
 /// <summary>
 /// Commands for devices whose WebSockets end on three real processes. The first test is the faster counterpart of the
-/// others, and <see cref="OwnerFencingTests"/> checks the fences without processes.
+/// others, and <see cref="KeyOwnerFencingTests"/> checks the fences without processes.
 /// </summary>
 [Trait("Kind", "RealTime")]
-public sealed class DeviceCommandRoutingTests(TestServers servers)
+public sealed class DeviceCommandRoutingTests(DatabaseServersFixture servers)
 {
     private const string FindHolder = "catga.locks.holder.v1";
     private const string StoreReceipt = "DeviceHub.StoreReceipt";
@@ -26,9 +26,9 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     [Fact]
     public async Task Commands_follow_thirty_devices_when_they_reconnect_and_the_leader_restarts()
     {
-        await using HubCluster cluster = await HubCluster.StartAsync(Engine.Raft, servers);
-        using DeviceFleet fleet = new(cluster);
-        DeviceConnection[] devices = await ConnectAsync(cluster, fleet, count: 30);
+        await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(Engine.Raft, servers);
+        using SimulatedDeviceFleet fleet = new(cluster);
+        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: 30);
 
         await SendFromEveryNodeAsync(cluster, fleet, devices);
         (devices[0], _) = await ReconnectAsync(cluster, fleet, devices[0], hasHangingCommand: true);
@@ -42,9 +42,9 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     [InlineData(Engine.PostgreSql)]
     public async Task Commands_from_every_node_reach_a_thousand_devices_without_asking_the_leader_twice(Engine engine)
     {
-        await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using DeviceFleet fleet = new(cluster);
-        DeviceConnection[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
+        await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(engine, servers);
+        using SimulatedDeviceFleet fleet = new(cluster);
+        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
 
         await SendFromEveryNodeAsync(cluster, fleet, devices);
 
@@ -57,9 +57,9 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     public async Task A_device_that_reconnects_while_its_old_socket_is_open_gets_commands_within_two_seconds(Engine engine)
     {
         const int Reconnects = 50;
-        await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using DeviceFleet fleet = new(cluster);
-        Queue<DeviceConnection> devices = new(await ConnectAsync(cluster, fleet, count: 1_000));
+        await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(engine, servers);
+        using SimulatedDeviceFleet fleet = new(cluster);
+        Queue<DeviceWebSocketClient> devices = new(await ConnectAsync(cluster, fleet, count: 1_000));
 
         foreach (bool hasHangingCommand in (bool[])[false, true])
         {
@@ -81,9 +81,9 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     [InlineData(Engine.PostgreSql)]
     public async Task A_rolling_restart_loses_no_acknowledged_command(Engine engine)
     {
-        await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using DeviceFleet fleet = new(cluster);
-        DeviceConnection[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
+        await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(engine, servers);
+        using SimulatedDeviceFleet fleet = new(cluster);
+        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
 
         await RestartUnderLoadAsync(cluster, fleet, devices, cluster.Nodes);
 
@@ -98,13 +98,13 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     public async Task A_command_takes_effect_once_when_its_owner_is_frozen_or_killed_before_the_commit(
         Engine engine, bool isKilled)
     {
-        await using HubCluster cluster = await HubCluster.StartAsync(engine, servers);
-        using DeviceFleet fleet = new(cluster);
+        await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(engine, servers);
+        using SimulatedDeviceFleet fleet = new(cluster);
         foreach (bool leads in (bool[])[false, true])
         {
-            LedgerProcess leader = await cluster.LeaderAsync();
-            LedgerProcess owner = leads ? leader : cluster.Except(leader)[0];
-            LedgerProcess[] others = cluster.Except(owner);
+            LedgerNodeProcess leader = await cluster.LeaderAsync();
+            LedgerNodeProcess owner = leads ? leader : cluster.Except(leader)[0];
+            LedgerNodeProcess[] others = cluster.Except(owner);
             DeviceCommand command = new($"device-{leads}");
             await fleet.ConnectAsync(command.Device, owner);
             int refusals = await cluster.CountRequestsAsync(StoreReceipt, CatgaErrorCodes.Fenced);
@@ -117,9 +117,9 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
                 await owner.KillAsync();
             else
                 owner.Pause();
-            DeviceConnection moved = await fleet.ConnectAsync(command.Device, others[1]);
+            DeviceWebSocketClient moved = await fleet.ConnectAsync(command.Device, others[1]);
             double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-            Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(command.Device), others[0]));
+            Assert.Equal(SimulatedDeviceFleet.Acknowledged, await fleet.SendAsync(new(command.Device), others[0]));
             Report($"{engine}: {(leads ? "the leader" : "a follower")} is {(isKilled ? "killed" : "frozen")}; "
                 + $"the device is claimed after {seconds:0.00} s; the held command: {await sending}");
             await ResumeAsync(cluster, owner, isKilled);
@@ -129,12 +129,12 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
             Assert.InRange((await fleet.CountReceiptsAsync()).GetValueOrDefault(command.Text), 0, int.Min(repeats, 1));
             if (engine == Engine.Raft && !isKilled)
                 Assert.Equal(refusals + 1, await cluster.CountRequestsAsync(StoreReceipt, CatgaErrorCodes.Fenced));
-            Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(command, owner));
+            Assert.Equal(SimulatedDeviceFleet.Acknowledged, await fleet.SendAsync(command, owner));
             await fleet.VerifyAsync();
         }
     }
 
-    private static async Task ResumeAsync(HubCluster cluster, LedgerProcess owner, bool isKilled)
+    private static async Task ResumeAsync(DeviceHubProcessCluster cluster, LedgerNodeProcess owner, bool isKilled)
     {
         if (isKilled)
             owner.Start();
@@ -145,7 +145,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         await Poll.UntilAsync("the held handler has ended", async () => await owner.GetAsync("/gate") == "0");
     }
 
-    private static async Task SendFromEveryNodeAsync(HubCluster cluster, DeviceFleet fleet, DeviceConnection[] devices)
+    private static async Task SendFromEveryNodeAsync(DeviceHubProcessCluster cluster, SimulatedDeviceFleet fleet, DeviceWebSocketClient[] devices)
     {
         List<int> lookups = [await cluster.CountRequestsAsync(FindHolder)];
         for (int wave = 1; wave <= 2; wave++)
@@ -154,7 +154,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
             await Parallel.ForEachAsync(
                 devices.SelectMany(_ => cluster.Nodes, (device, node) => (device.Device, Node: node)),
                 new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = TestToken },
-                async (each, _) => Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(each.Device), each.Node)));
+                async (each, _) => Assert.Equal(SimulatedDeviceFleet.Acknowledged, await fleet.SendAsync(new(each.Device), each.Node)));
             lookups.Add(await cluster.CountRequestsAsync(FindHolder));
             Report($"Wave {wave}: {devices.Length * cluster.Nodes.Count} commands take "
                 + $"{Stopwatch.GetElapsedTime(start).TotalSeconds:0.0} s and {lookups[^1] - lookups[^2]} lookups at the leader");
@@ -163,28 +163,28 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         Assert.True(lookups[1] > lookups[0], "The lookups are not counted.");
         Assert.Equal(lookups[1], lookups[2]);
         Assert.All(devices, device => Assert.Equal(2 * cluster.Nodes.Count, device.Received.Count));
-        foreach (LedgerProcess node in cluster.Nodes)
+        foreach (LedgerNodeProcess node in cluster.Nodes)
             Assert.Equal("503 catga.no_owner", await fleet.SendAsync(new("offline"), node));
     }
 
-    private async Task<DeviceConnection[]> ConnectAsync(HubCluster cluster, DeviceFleet fleet, int count)
+    private async Task<DeviceWebSocketClient[]> ConnectAsync(DeviceHubProcessCluster cluster, SimulatedDeviceFleet fleet, int count)
     {
         // The first claim waits for the grace period of the new leader.
         await fleet.ConnectAsync("first", cluster.Nodes[0]);
         long start = Stopwatch.GetTimestamp();
-        DeviceConnection[] devices = await Task.WhenAll(
+        DeviceWebSocketClient[] devices = await Task.WhenAll(
             Enumerable.Range(0, count).Select(number => fleet.ConnectAsync($"device-{number}", Choose(cluster.Nodes))));
         Report($"{count} devices connect in {Stopwatch.GetElapsedTime(start).TotalSeconds:0.0} s");
         return devices;
     }
 
     /// <summary>Moves a device to another node, and measures the time until a command arrives there.</summary>
-    private async Task<(DeviceConnection Moved, double Seconds)> ReconnectAsync(
-        HubCluster cluster, DeviceFleet fleet, DeviceConnection old, bool hasHangingCommand)
+    private async Task<(DeviceWebSocketClient Moved, double Seconds)> ReconnectAsync(
+        DeviceHubProcessCluster cluster, SimulatedDeviceFleet fleet, DeviceWebSocketClient old, bool hasHangingCommand)
     {
         // The sender now remembers the old owner.
-        LedgerProcess sender = Choose(cluster.Nodes);
-        Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
+        LedgerNodeProcess sender = Choose(cluster.Nodes);
+        Assert.Equal(SimulatedDeviceFleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
         old.Silence();
         List<Task<string>> commands = [];
         if (hasHangingCommand)
@@ -195,16 +195,16 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         }
 
         long start = Stopwatch.GetTimestamp();
-        DeviceConnection moved = fleet.Open(old.Device, Choose(cluster.Except(old.Node)));
+        DeviceWebSocketClient moved = fleet.Open(old.Device, Choose(cluster.Except(old.Node)));
         Assert.True(await moved.Ready.WaitAsync(TestToken));
-        Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
+        Assert.Equal(SimulatedDeviceFleet.Acknowledged, await fleet.SendAsync(new(old.Device), sender));
 
         await Task.WhenAll([.. commands, old.Closed]).WaitAsync(TimeSpan.FromMinutes(1), TestToken);
         return (moved, Stopwatch.GetElapsedTime(start, moved.Received.First().At).TotalSeconds);
     }
 
     private async Task RestartUnderLoadAsync(
-        HubCluster cluster, DeviceFleet fleet, DeviceConnection[] devices, IReadOnlyList<LedgerProcess> restarted)
+        DeviceHubProcessCluster cluster, SimulatedDeviceFleet fleet, DeviceWebSocketClient[] devices, IReadOnlyList<LedgerNodeProcess> restarted)
     {
         using CancellationTokenSource sending = new(), reconnecting = new();
         ConcurrentQueue<string> outcomes = new();
@@ -219,7 +219,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         })];
         try
         {
-            foreach (LedgerProcess node in restarted)
+            foreach (LedgerNodeProcess node in restarted)
             {
                 int sent = outcomes.Count;
                 await Poll.UntilAsync("commands flow", () => outcomes.Count > sent + devices.Length);
@@ -228,14 +228,14 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
 
             await sending.CancelAsync();
             await Task.WhenAll(senders);
-            Report($"The commands during the restarts: {DeviceFleet.Summarize(outcomes)}");
+            Report($"The commands during the restarts: {SimulatedDeviceFleet.Summarize(outcomes)}");
             await fleet.VerifyAsync();
 
             // A caller repeats a command whose outcome is unknown, and every device is reachable again.
             await Parallel.ForEachAsync(
                 fleet.Unknown.Concat(devices.Select(device => new DeviceCommand(device.Device))),
                 new ParallelOptions { MaxDegreeOfParallelism = Senders, CancellationToken = TestToken },
-                async (command, _) => Assert.Equal(DeviceFleet.Acknowledged, await fleet.SendAsync(command, Choose(cluster.Nodes))));
+                async (command, _) => Assert.Equal(SimulatedDeviceFleet.Acknowledged, await fleet.SendAsync(command, Choose(cluster.Nodes))));
         }
         finally
         {
@@ -244,10 +244,10 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
         }
     }
 
-    private static async Task RestartAsync(HubCluster cluster, LedgerProcess node, DeviceConnection[] devices)
+    private static async Task RestartAsync(DeviceHubProcessCluster cluster, LedgerNodeProcess node, DeviceWebSocketClient[] devices)
     {
         bool leads = node == await cluster.LeaderAsync();
-        DeviceConnection[] before = [.. devices];
+        DeviceWebSocketClient[] before = [.. devices];
         long start = Stopwatch.GetTimestamp();
         await node.TerminateAsync();
         double stopped = Stopwatch.GetElapsedTime(start).TotalSeconds;
@@ -262,7 +262,7 @@ public sealed class DeviceCommandRoutingTests(TestServers servers)
     }
 
     private async Task KeepConnectedAsync(
-        HubCluster cluster, DeviceFleet fleet, DeviceConnection[] devices, int index, CancellationToken cancellationToken)
+        DeviceHubProcessCluster cluster, SimulatedDeviceFleet fleet, DeviceWebSocketClient[] devices, int index, CancellationToken cancellationToken)
     {
         while (true)
         {

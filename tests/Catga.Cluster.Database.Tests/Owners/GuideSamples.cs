@@ -41,7 +41,7 @@ internal static class GuideSamples
     }
 
     /// <summary>Creates a PostgreSQL database with all tables, and returns its connection string.</summary>
-    public static async Task<string> CreateDatabaseAsync(TestServers servers)
+    public static async Task<string> CreateDatabaseAsync(DatabaseServersFixture servers)
     {
         string connection = ShopContext.NewConnection(servers, DatabaseKind.Postgres);
         await using ShopContext database = Open(connection);

@@ -12,7 +12,7 @@ using static Catga.Cluster.Database.Tests.Owners.GuideSamples;
 namespace Catga.Cluster.Database.Tests.Owners;
 
 /// <summary>Clients increment the counters of two tenants through nodes that don't own them, while the keys move.</summary>
-public sealed class StatefulKeyedTaskTests(TestServers servers)
+public sealed class StatefulKeyedTaskTests(DatabaseServersFixture servers)
 {
     private const int ClientsPerTenant = 2;
 
@@ -30,7 +30,7 @@ public sealed class StatefulKeyedTaskTests(TestServers servers)
     public async Task No_acknowledged_increment_is_lost_in_drains_moves_and_a_rolling_restart()
     {
         string connection = await CreateDatabaseAsync(servers);
-        await using Replicas replicas = await Replicas.StartAsync(
+        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(
             DatabaseKind.Postgres,
             connection,
             count: 3,

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Database.Tests.Registration;
 
-public sealed class TestClusterEngineReplacementTests(TestServers servers)
+public sealed class TestClusterEngineReplacementTests(DatabaseServersFixture servers)
 {
     [Fact]
     public async Task TestCluster_replaces_the_database_engine()

@@ -7,7 +7,7 @@ namespace Catga.Cluster.Database.Tests.Servers;
 /// <summary>An etcd with one node, which all tests share.</summary>
 public sealed class EtcdServer : IAsyncLifetime
 {
-    private EtcdMembers? _server;
+    private EtcdTestCluster? _server;
 
     /// <summary>The address. Skips the test if etcd is not installed.</summary>
     public Uri Address
@@ -21,7 +21,7 @@ public sealed class EtcdServer : IAsyncLifetime
     }
 
     public async ValueTask InitializeAsync() =>
-        _server = EtcdMembers.IsInstalled ? await EtcdMembers.StartAsync() : null;
+        _server = EtcdTestCluster.IsInstalled ? await EtcdTestCluster.StartAsync() : null;
 
     public ValueTask DisposeAsync() => _server?.DisposeAsync() ?? default;
 

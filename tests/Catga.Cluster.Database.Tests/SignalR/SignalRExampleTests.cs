@@ -13,12 +13,12 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
 {
     private const int MaxKeys = 6;
 
-    private readonly SignalRCluster _cluster = processes.Cluster;
+    private readonly SignalRProcessCluster _cluster = processes.Cluster;
     private readonly string _tenant = $"{Guid.NewGuid():N}";
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    private LedgerProcess[] Nodes => _cluster.Nodes;
+    private LedgerNodeProcess[] Nodes => _cluster.Nodes;
 
     [Theory]
     [InlineData(WebSockets)]
@@ -28,7 +28,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
         SignalRClient[] doors =
             [await ConnectDeviceAsync("door", Nodes[1], transport), await ConnectDeviceAsync("door", Nodes[2], transport, "other")];
 
-        foreach (LedgerProcess node in Nodes)
+        foreach (LedgerNodeProcess node in Nodes)
         {
             foreach (SignalRClient door in doors)
             {
@@ -49,7 +49,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
         List<SignalRClient> tabs = [];
         foreach (string login in (string[])["acme/ada", "acme/bob", "other/ada"])
         {
-            foreach (LedgerProcess node in Nodes)
+            foreach (LedgerNodeProcess node in Nodes)
             {
                 tabs.Add(await _cluster.ConnectAsync(new("users", login, node, transport)));
                 await tabs[^1].Connection.InvokeAsync("JoinAsync", "staff", TestToken);
@@ -79,7 +79,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
         await Poll.UntilAsync("one client stays away", () => first.StaysAway || second.StaysAway);
         SignalRClient winner = first.StaysAway ? second : first;
         await _cluster.ReachAsync(winner);
-        foreach (LedgerProcess node in Nodes)
+        foreach (LedgerNodeProcess node in Nodes)
             Assert.Equal(winner.ReplyTo($"{_tenant}/ada"), await _cluster.UnlockAsync(node, winner));
     }
 
@@ -107,7 +107,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
     {
         for (int number = 0; number < MaxKeys; number++)
             await ConnectDeviceAsync($"door{number}", Nodes[1], WebSockets);
-        Assert.False(await SignalRCluster.AcceptsConnectionsAsync(Nodes[1]));
+        Assert.False(await SignalRProcessCluster.AcceptsConnectionsAsync(Nodes[1]));
 
         SignalRClient[] refused =
         [
@@ -121,15 +121,15 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
     [Fact]
     public async Task The_devices_of_a_drained_node_reconnect_to_another_one()
     {
-        LedgerProcess leader = await _cluster.LeaderAsync();
-        LedgerProcess drained = Nodes.First(node => node != leader);
+        LedgerNodeProcess leader = await _cluster.LeaderAsync();
+        LedgerNodeProcess drained = Nodes.First(node => node != leader);
         SignalRClient[] devices =
             [await ConnectDeviceAsync("socket", drained, WebSockets), await ConnectDeviceAsync("poller", drained, LongPolling)];
         try
         {
             await _cluster.PostAsync(drained, "/nodes/this/drain");
 
-            Assert.False(await SignalRCluster.AcceptsConnectionsAsync(drained));
+            Assert.False(await SignalRProcessCluster.AcceptsConnectionsAsync(drained));
             await MoveAsync(devices, leader);
         }
         finally
@@ -140,7 +140,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
 
     public ValueTask DisposeAsync() => new(_cluster.DisconnectAllAsync());
 
-    private async Task MoveAsync(SignalRClient[] devices, LedgerProcess target)
+    private async Task MoveAsync(SignalRClient[] devices, LedgerNodeProcess target)
     {
         foreach (SignalRClient device in devices)
             device.Node = target;
@@ -149,7 +149,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
         await Task.WhenAll(devices.Select(_cluster.ReachAsync));
     }
 
-    private async Task<SignalRClient> ConnectDeviceAsync(string name, LedgerProcess node, HttpTransportType transport, string tenant = "")
+    private async Task<SignalRClient> ConnectDeviceAsync(string name, LedgerNodeProcess node, HttpTransportType transport, string tenant = "")
     {
         SignalRClient device = await _cluster.ConnectAsync(new("devices", $"{_tenant}{tenant}/{name}", node, transport));
         await _cluster.ReachAsync(device);
@@ -158,7 +158,7 @@ public sealed class SignalRExampleTests(SignalRExampleTests.Processes processes)
 
     public sealed class Processes : IAsyncLifetime
     {
-        internal SignalRCluster Cluster { get; } = new(database: null, MaxKeys);
+        internal SignalRProcessCluster Cluster { get; } = new(database: null, MaxKeys);
 
         public ValueTask InitializeAsync() => new(Cluster.StartAsync());
 

@@ -3,7 +3,7 @@ using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Http.Connections;
-using static Catga.Cluster.Database.Tests.Keys.KeyedTaskNotes;
+using static Catga.Cluster.Database.Tests.Keys.KeyedTaskRecordReader;
 
 namespace Catga.Cluster.Database.Tests.SignalR;
 
@@ -19,7 +19,7 @@ public sealed class SignalROutageTests
     [Fact]
     public async Task Six_clients_are_back_after_two_nodes_stop_and_the_claims_of_the_third_expire()
     {
-        await using SignalRCluster cluster = new(database: null, Devices);
+        await using SignalRProcessCluster cluster = new(database: null, Devices);
         await ConnectAsync(cluster, count: 6);
 
         await Task.WhenAll(cluster.Nodes[1].TerminateAsync(), cluster.Nodes[2].KillAsync());
@@ -41,7 +41,7 @@ public sealed class SignalROutageTests
         await using (PostgresServer server = new(folder))
         {
             await server.StartAsync();
-            await using SignalRCluster cluster = new($"{server.Connection};Database=devices", Devices);
+            await using SignalRProcessCluster cluster = new($"{server.Connection};Database=devices", Devices);
             await ConnectAsync(cluster, Devices);
 
             await server.CrashAsync();
@@ -60,10 +60,10 @@ public sealed class SignalROutageTests
     [InlineData(true)]
     public async Task All_clients_are_back_after_fifteen_seconds_without_a_quorum(bool isFrozen)
     {
-        await using SignalRCluster cluster = new(database: null, Devices);
+        await using SignalRProcessCluster cluster = new(database: null, Devices);
         await ConnectAsync(cluster, Devices);
-        LedgerProcess leader = await cluster.LeaderAsync();
-        LedgerProcess[] failed = [leader, cluster.Nodes.First(node => node != leader)];
+        LedgerNodeProcess leader = await cluster.LeaderAsync();
+        LedgerNodeProcess[] failed = [leader, cluster.Nodes.First(node => node != leader)];
 
         if (isFrozen)
             Array.ForEach(failed, node => node.Pause());
@@ -79,7 +79,7 @@ public sealed class SignalROutageTests
     private static HttpTransportType TransportOf(int number) =>
         number % 2 == 0 ? HttpTransportType.WebSockets : HttpTransportType.LongPolling;
 
-    private static async Task ConnectAsync(SignalRCluster cluster, int count)
+    private static async Task ConnectAsync(SignalRProcessCluster cluster, int count)
     {
         await cluster.StartAsync();
         for (int number = 0; number < count; number++)
@@ -88,7 +88,7 @@ public sealed class SignalROutageTests
             await cluster.ReachAsync(device);
     }
 
-    private static async Task VerifyAsync(SignalRCluster cluster)
+    private static async Task VerifyAsync(SignalRProcessCluster cluster)
     {
         long start = Stopwatch.GetTimestamp();
         await cluster.LeaderAsync();
@@ -105,13 +105,13 @@ public sealed class SignalROutageTests
             + $"{cluster.Clients.Sum(client => client.Disconnects)} times in all");
         foreach (SignalRClient device in cluster.Clients)
         {
-            foreach (LedgerProcess node in cluster.Nodes)
+            foreach (LedgerNodeProcess node in cluster.Nodes)
                 Assert.Equal(device.ReplyTo("acme/ada"), await cluster.UnlockAsync(node, device));
         }
     }
 
     /// <summary>Connects a second client for some keys, on the same node or another one.</summary>
-    private static async Task SettleAsync(SignalRCluster cluster)
+    private static async Task SettleAsync(SignalRProcessCluster cluster)
     {
         const int Pairs = 24;
         int reconnects = 0;

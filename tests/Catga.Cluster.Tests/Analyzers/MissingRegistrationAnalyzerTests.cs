@@ -18,7 +18,7 @@ public sealed class MissingRegistrationAnalyzerTests
             "CATGA104: 'CountHandler' needs IStoreReader, but the program does not call AddReplicatedStore(). Add this "
             + "call when you register services.",
         ],
-        await ClusterAnalyzerTest.SayAboutAsync("new ServiceCollection().AddCatga();\n" + Handler));
+        await ClusterAnalyzerRunner.SayAboutAsync("new ServiceCollection().AddCatga();\n" + Handler));
 
     [Theory]
     [InlineData("Catga.Store.StoreRegistrationExtensions.AddReplicatedStore(new ServiceCollection().AddCatga());")]
@@ -27,5 +27,5 @@ public sealed class MissingRegistrationAnalyzerTests
     [InlineData("new ServiceCollection();")]
     [InlineData("")]
     public async Task Nothing_is_reported_if_the_store_is_registered_or_the_handler_is_not(string program) =>
-        Assert.Empty(await ClusterAnalyzerTest.SayAboutAsync(program + "\n" + Handler));
+        Assert.Empty(await ClusterAnalyzerRunner.SayAboutAsync(program + "\n" + Handler));
 }

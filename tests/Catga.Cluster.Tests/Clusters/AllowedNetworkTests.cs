@@ -17,8 +17,8 @@ public sealed class AllowedNetworkTests
     [Fact(Timeout = 120_000)]
     public async Task Only_callers_from_allowed_networks_reach_the_endpoints_of_the_nodes()
     {
-        Platform.SkipOnMacOS("macOS has only one IPv4 loopback address.");
-        await using RealCluster cluster = await RealCluster.StartAsync(
+        PlatformSkip.SkipOnMacOS("macOS has only one IPv4 loopback address.");
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(
             3, builder => builder.Configuration["Cluster:AllowedNetworks:0"] = "127.0.0.1/32");
         WebApplication leader = await cluster.LeaderAsync();
         using HttpClient allowed = From("127.0.0.1");
@@ -35,9 +35,9 @@ public sealed class AllowedNetworkTests
     [Fact(Timeout = 120_000)]
     public async Task The_backup_endpoint_checks_the_address_of_the_connection_below_a_path_base_and_in_a_group()
     {
-        Platform.SkipOnMacOS("macOS has only one IPv4 loopback address.");
-        await using RealCluster cluster = new();
-        string[] endpoints = FreePorts.Endpoints(1);
+        PlatformSkip.SkipOnMacOS("macOS has only one IPv4 loopback address.");
+        await using InProcessRaftCluster cluster = new();
+        string[] endpoints = FreePortFinder.Endpoints(1);
         WebApplication node = await cluster.AddAsync(
             endpoints[0],
             endpoints,
@@ -97,5 +97,5 @@ public sealed class AllowedNetworkTests
         return response.StatusCode;
     }
 
-    private static string AddressOf(WebApplication node) => $"http://{RealCluster.CoordinatorOf(node).NodeId}";
+    private static string AddressOf(WebApplication node) => $"http://{InProcessRaftCluster.CoordinatorOf(node).NodeId}";
 }

@@ -11,10 +11,10 @@ public sealed class DrainedRaftNodeTests
     [Fact]
     public async Task A_drained_node_votes_but_leads_only_after_it_is_resumed()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3);
         WebApplication leader = await cluster.LeaderAsync();
         WebApplication[] followers = [.. cluster.Nodes.Where(node => node != leader)];
-        IClusterCoordinator drained = RealCluster.CoordinatorOf(followers[0]);
+        IClusterCoordinator drained = InProcessRaftCluster.CoordinatorOf(followers[0]);
         IClusterControl control = followers[1].Services.GetRequiredService<IClusterControl>();
         ConcurrentQueue<bool> changes = new();
         (await control.DrainNodeAsync(drained.NodeId, TestContext.Current.CancellationToken)).GetValueOrThrow();
@@ -25,7 +25,7 @@ public sealed class DrainedRaftNodeTests
         Assert.Same(followers[1], await cluster.LeaderAsync());
         Assert.DoesNotContain(true, changes);
         (await control.ResumeNodeAsync(drained.NodeId, TestContext.Current.CancellationToken)).GetValueOrThrow();
-        (await RealCluster.CoordinatorOf(followers[1]).HandOverAsync(drained.NodeId, TestContext.Current.CancellationToken))
+        (await InProcessRaftCluster.CoordinatorOf(followers[1]).HandOverAsync(drained.NodeId, TestContext.Current.CancellationToken))
             .GetValueOrThrow();
         await drained.WaitForLeadershipAsync(TestContext.Current.CancellationToken).AsTask()
             .WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);

@@ -32,27 +32,27 @@ public sealed class HttpsTests : IDisposable
     [InlineData(false)]
     public async Task Commands_sent_to_any_node_run_on_the_leader(bool isMutual)
     {
-        await using RealCluster cluster =
-            await RealCluster.StartAsync(Endpoints(), builder => Configure(builder, isMutual, _members));
+        await using InProcessRaftCluster cluster =
+            await InProcessRaftCluster.StartAsync(Endpoints(), builder => Configure(builder, isMutual, _members));
         WebApplication leader = await cluster.LeaderAsync();
 
         foreach (WebApplication node in cluster.Nodes)
         {
-            CatgaResult<string> result = await RealCluster.MediatorOf(node).SendAsync(new PlaceOrder("tea")).InTimeAsync();
+            CatgaResult<string> result = await InProcessRaftCluster.MediatorOf(node).SendAsync(new PlaceOrder("tea")).InTimeAsync();
             Assert.True(result.IsSuccess, $"{result.Error}\n{string.Join('\n', cluster.Log.Lines)}");
         }
 
-        Assert.StartsWith("https://", RealCluster.CoordinatorOf(leader).LeaderEndpoint);
-        Assert.Equal(3, RealCluster.CallLogOf(leader).Lines.Length);
+        Assert.StartsWith("https://", InProcessRaftCluster.CoordinatorOf(leader).LeaderEndpoint);
+        Assert.Equal(3, InProcessRaftCluster.CallLogOf(leader).Lines.Length);
     }
 
     [Fact(Timeout = 120_000)]
     [Trait("Suite", "Full")]
     public async Task With_mutual_TLS_a_node_with_another_certificate_is_rejected_and_the_others_keep_working()
     {
-        await using RealCluster cluster = new();
+        await using InProcessRaftCluster cluster = new();
         string[] endpoints = Endpoints();
-        await using RealCluster members = await RealCluster.StartAsync(
+        await using InProcessRaftCluster members = await InProcessRaftCluster.StartAsync(
             endpoints[..2], builder => Configure(builder, isMutual: true, _members));
         await members.LeaderAsync();
 
@@ -71,9 +71,9 @@ public sealed class HttpsTests : IDisposable
             () => cluster.Log.Lines.Any(line => line.StartsWith("Warning: No connection to ", StringComparison.Ordinal)
                 && line.Contains("it rejected the certificate of this node: it is not trusted (CN=stranger")));
         CatgaResult<string> refused =
-            await RealCluster.MediatorOf(stranger).SendAsync(new PlaceOrder("gin")).InTimeAsync();
+            await InProcessRaftCluster.MediatorOf(stranger).SendAsync(new PlaceOrder("gin")).InTimeAsync();
         CatgaResult<string> taken =
-            await RealCluster.MediatorOf(members.Nodes[0]).SendAsync(new PlaceOrder("tea")).InTimeAsync();
+            await InProcessRaftCluster.MediatorOf(members.Nodes[0]).SendAsync(new PlaceOrder("tea")).InTimeAsync();
 
         Assert.Equal(ClusterErrorCodes.NoLeader, refused.Error?.Code);
         Assert.Equal("ordered tea", taken.Value);
@@ -82,7 +82,7 @@ public sealed class HttpsTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_request_that_is_proxied_to_the_leader_uses_the_certificates_of_the_nodes()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(
             Endpoints(),
             builder =>
             {
@@ -96,7 +96,7 @@ public sealed class HttpsTests : IDisposable
                     $"{node.IsLeader} {context.Request.Headers["X-Forwarded-Host"]}");
             });
         WebApplication leader = await cluster.LeaderAsync();
-        string follower = RealCluster.CoordinatorOf(cluster.Nodes.First(node => node != leader)).NodeId;
+        string follower = InProcessRaftCluster.CoordinatorOf(cluster.Nodes.First(node => node != leader)).NodeId;
         using SocketsHttpHandler handler = new();
         handler.SslOptions.RemoteCertificateValidationCallback = Trusting(_members).ValidateServer;
         using HttpClient http = new(handler);
@@ -109,9 +109,9 @@ public sealed class HttpsTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task An_unsigned_request_gets_401_even_with_a_member_certificate()
     {
-        await using RealCluster cluster =
-            await RealCluster.StartAsync(Endpoints(), builder => Configure(builder, isMutual: true, _members));
-        string leader = RealCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!;
+        await using InProcessRaftCluster cluster =
+            await InProcessRaftCluster.StartAsync(Endpoints(), builder => Configure(builder, isMutual: true, _members));
+        string leader = InProcessRaftCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!;
         PeerTlsOptions trusting = Trusting(_members);
         using SocketsHttpHandler handler = new();
         handler.SslOptions.RemoteCertificateValidationCallback = trusting.ValidateServer;
@@ -152,7 +152,7 @@ public sealed class HttpsTests : IDisposable
     };
 
     private static string[] Endpoints() =>
-        [.. FreePorts.Endpoints(3).Select(endpoint => endpoint.Replace("http:", "https:", StringComparison.Ordinal))];
+        [.. FreePortFinder.Endpoints(3).Select(endpoint => endpoint.Replace("http:", "https:", StringComparison.Ordinal))];
 
     private static X509Certificate2 Issue(string name)
     {

@@ -21,10 +21,10 @@ public sealed class LockContentionTests(ITestOutputHelper output)
 
     private async Task TakeTurnsAsync(int callers)
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3);
         WebApplication leader = await cluster.LeaderAsync();
-        long term = RealCluster.CoordinatorOf(leader).Status.Term;
-        IClusterCoordinator[] nodes = [.. cluster.Nodes.Select(RealCluster.CoordinatorOf)];
+        long term = InProcessRaftCluster.CoordinatorOf(leader).Status.Term;
+        IClusterCoordinator[] nodes = [.. cluster.Nodes.Select(InProcessRaftCluster.CoordinatorOf)];
 
         // A new leader delays its first grant. That delay is not measured.
         await using (await DistributedLock.TryAcquireAsync(nodes[0], "door", TimeSpan.FromMinutes(1)))
@@ -47,7 +47,7 @@ public sealed class LockContentionTests(ITestOutputHelper output)
         output.WriteLine($"{callers} callers: {all.TotalMilliseconds / callers:F2} ms for each");
         Assert.Equal(callers, tokens.Count);
         Assert.Equal(tokens.Order(), tokens);
-        Assert.Equal(term, RealCluster.CoordinatorOf(leader).Status.Term);
-        Assert.True(RealCluster.CoordinatorOf(leader).IsLeader);
+        Assert.Equal(term, InProcessRaftCluster.CoordinatorOf(leader).Status.Term);
+        Assert.True(InProcessRaftCluster.CoordinatorOf(leader).IsLeader);
     }
 }

@@ -12,15 +12,15 @@ public sealed class NodeRestartTests : IDisposable
     [Fact]
     public async Task A_restarted_node_knows_the_leader_when_its_startup_completes()
     {
-        string[] endpoints = FreePorts.Endpoints(3);
-        await using RealCluster cluster = await RealCluster.StartAsync(endpoints, KeepState);
+        string[] endpoints = FreePortFinder.Endpoints(3);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(endpoints, KeepState);
         await cluster.LeaderAsync();
         await cluster.StopAsync(cluster.Nodes[0]);
         await cluster.LeaderAsync();
 
         WebApplication returned = await cluster.AddAsync(endpoints[0], endpoints, KeepState);
 
-        Assert.False(RealCluster.CoordinatorOf(returned).Status.IsStarting);
+        Assert.False(InProcessRaftCluster.CoordinatorOf(returned).Status.IsStarting);
     }
 
     public void Dispose() => TemporaryFolder.Delete(_state);

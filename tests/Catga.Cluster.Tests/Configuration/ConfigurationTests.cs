@@ -175,7 +175,7 @@ public sealed class ConfigurationTests
     [Fact]
     public void Settings_of_the_application_in_the_same_section_are_ignored_with_a_warning()
     {
-        LogLines log = new();
+        LogLineRecorder log = new();
         Dictionary<string, string?> settings = new(Guide)
         {
             ["Cluster:Region"] = "north", ["Cluster:Membership:Colour"] = "blue",

@@ -22,10 +22,10 @@ public sealed class RelativeStatePathTests : IDisposable
     public async Task A_relative_state_path_is_reported_if_the_process_starts_outside_the_content_root(
         bool isRelative, bool startsInContentRoot, bool isReported)
     {
-        using LogLines log = new();
+        using LogLineRecorder log = new();
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new()
         {
-            ContentRootPath = startsInContentRoot ? Directory.GetCurrentDirectory() : Path.Combine(Readme.Repository, "docs"),
+            ContentRootPath = startsInContentRoot ? Directory.GetCurrentDirectory() : Path.Combine(ReadmeCodeBlocks.Repository, "docs"),
         });
         builder.Configuration["Cluster:PersistentStatePath"] = isRelative ? _folder : Path.GetFullPath(_folder);
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");

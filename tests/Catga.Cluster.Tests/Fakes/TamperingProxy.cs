@@ -23,11 +23,11 @@ internal sealed class TamperingProxy : IAsyncDisposable
     internal bool HasChanged { get; private set; }
 
     /// <summary>Starts a proxy, and makes the follower use it as the leader's address.</summary>
-    internal static Task<TamperingProxy> BeforeAsync(TwoNodes nodes)
+    internal static Task<TamperingProxy> BeforeAsync(LeaderFollowerFixture nodes)
     {
         TamperingProxy proxy = new(new Uri(nodes.LeaderEndpoint));
         string endpoint = $"http://127.0.0.1:{((IPEndPoint)proxy._listener.LocalEndpoint).Port}";
-        nodes.Follower.Host.Follows(endpoint, TwoNodes.Term);
+        nodes.Follower.Host.Follows(endpoint, LeaderFollowerFixture.Term);
         return Task.FromResult(proxy);
     }
 

@@ -17,7 +17,7 @@ public sealed class CallerIdentityTests
     [Fact]
     public async Task Two_callers_with_one_id_do_not_get_each_others_replies()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(AddCaller);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(AddCaller);
         PlaceOrder order = new("tea", Guid.NewGuid());
 
         foreach (string name in new[] { "ann", "bob", "ann" })
@@ -32,7 +32,7 @@ public sealed class CallerIdentityTests
     [Fact]
     public async Task The_leader_uses_the_forwarded_caller_name_instead_of_its_local_one()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(AddCaller);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(AddCaller);
         OfLeader.Name = "whoever speaks to the leader";
 
         _ = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea"));
@@ -48,7 +48,7 @@ public sealed class CallerIdentityTests
     [Fact]
     public async Task A_caller_name_that_is_too_long_is_rejected_and_nothing_is_sent()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(AddCaller);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(AddCaller);
         OfFollower.Name = new string('a', 257);
 
         CatgaResult<string> refused = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea"));
@@ -58,7 +58,7 @@ public sealed class CallerIdentityTests
         Assert.Empty(nodes.Leader.CallLog.Lines);
     }
 
-    private static IEnumerable<string> CallersAt(HttpNode node) =>
+    private static IEnumerable<string> CallersAt(HttpNodeWithFakeRaft node) =>
         node.CallLog.Lines.Where(line => line.StartsWith("from", StringComparison.Ordinal));
 
     // The leader is built first.

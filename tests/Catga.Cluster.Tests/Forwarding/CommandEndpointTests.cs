@@ -16,9 +16,9 @@ public sealed class CommandEndpointTests
     public async Task A_command_that_matches_no_message_type_is_not_executed(
         string? message, string body, string code, string sentence)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using RawNodeRequests requests = new(nodes.Leader);
-        ForwardedCommand command = RawNodeRequests.Command(body);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
+        using RawNodeRequestSender requests = new(nodes.Leader);
+        ForwardedCommand command = RawNodeRequestSender.Command(body);
 
         ForwardedCommandResponse answer = await requests.AskOneAsync(command with { Message = message ?? command.Message });
 
@@ -29,8 +29,8 @@ public sealed class CommandEndpointTests
     [Fact]
     public async Task A_body_that_is_not_an_array_of_commands_is_rejected()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using RawNodeRequests requests = new(nodes.Leader);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
+        using RawNodeRequestSender requests = new(nodes.Leader);
         byte[] body = "{}"u8.ToArray();
         string header = requests.Proof.SignRequest(nodes.Leader.Number, body);
 
@@ -45,11 +45,11 @@ public sealed class CommandEndpointTests
     [InlineData(4L)]
     public async Task A_node_that_stores_no_replies_does_not_run_a_command_that_requires_a_stored_reply(long? begunTerm)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using RawNodeRequests requests = new(nodes.Leader);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
+        using RawNodeRequestSender requests = new(nodes.Leader);
 
         ForwardedCommandResponse answer = await requests.AskOneAsync(
-            RawNodeRequests.Command() with { RecordedSince = 7, BegunTerm = begunTerm });
+            RawNodeRequestSender.Command() with { RecordedSince = 7, BegunTerm = begunTerm });
 
         Assert.Equal(ForwardedOutcome.NotRecordable, answer.Outcome);
         Assert.Empty(nodes.Leader.CallLog.Lines);
@@ -58,13 +58,13 @@ public sealed class CommandEndpointTests
     [Fact]
     public async Task A_command_over_the_limit_is_refused_and_the_others_in_its_request_are_not()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(
             builder => builder.Configuration["Cluster:Forwarding:MaxRequestBytes"] = "1024");
-        using RawNodeRequests requests = new(nodes.Leader);
+        using RawNodeRequestSender requests = new(nodes.Leader);
         string large = $$"""{"item":"{{new string('x', 1024)}}"}""";
 
         ForwardedCommandResponse[] answers = await requests
-            .AskAsync(RawNodeRequests.Command(large), RawNodeRequests.Command())
+            .AskAsync(RawNodeRequestSender.Command(large), RawNodeRequestSender.Command())
             .OrderBy(answer => answer.Index)
             .ToArrayAsync();
 
@@ -75,7 +75,7 @@ public sealed class CommandEndpointTests
     [Fact]
     public async Task A_response_over_the_size_limit_is_replaced_by_an_error_that_names_the_limit()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(
             builder => builder.Configuration["Cluster:Forwarding:MaxReplyBytes"] = "1024");
 
         CatgaResult<string> result =
@@ -89,11 +89,11 @@ public sealed class CommandEndpointTests
     [Fact]
     public async Task A_follower_responds_with_the_leader_and_its_term()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         nodes.Leader.Host.Follows("http://node9:5000", term: 8);
-        using RawNodeRequests requests = new(nodes.Leader);
+        using RawNodeRequestSender requests = new(nodes.Leader);
 
-        ForwardedCommandResponse answer = await requests.AskOneAsync(RawNodeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(RawNodeRequestSender.Command());
 
         Assert.Equal(
             (ForwardedOutcome.NotExecuted, ClusterErrorCodes.NotLeader, "http://node9:5000", 8),
@@ -103,11 +103,11 @@ public sealed class CommandEndpointTests
     [Fact]
     public async Task A_node_without_a_leader_responds_that_there_is_none()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         nodes.Leader.Host.Loses();
-        using RawNodeRequests requests = new(nodes.Leader);
+        using RawNodeRequestSender requests = new(nodes.Leader);
 
-        ForwardedCommandResponse answer = await requests.AskOneAsync(RawNodeRequests.Command());
+        ForwardedCommandResponse answer = await requests.AskOneAsync(RawNodeRequestSender.Command());
 
         Assert.Equal((ClusterErrorCodes.NoLeader, true), (answer.Error?.Code, answer.MayRetry));
     }
@@ -117,12 +117,12 @@ public sealed class CommandEndpointTests
     [InlineData(true)]
     public async Task A_slow_command_does_not_hold_up_the_others_in_its_request(bool blocksThread)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
-        using RawNodeRequests requests = new(nodes.Leader);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
+        using RawNodeRequestSender requests = new(nodes.Leader);
         nodes.Leader.Parking.BlocksThread = blocksThread;
         nodes.Leader.Parking.Close();
-        ForwardedCommand slow = RawNodeRequests.Command();
-        ForwardedCommand fast = RawNodeRequests.Command("""{"count":1}""") with { Message = typeof(Restock).FullName! };
+        ForwardedCommand slow = RawNodeRequestSender.Command();
+        ForwardedCommand fast = RawNodeRequestSender.Command("""{"count":1}""") with { Message = typeof(Restock).FullName! };
 
         List<int> order = [];
         await foreach (ForwardedCommandResponse answer in requests.AskAsync(slow, fast, slow with { CommandId = Guid.NewGuid() }))
@@ -138,13 +138,13 @@ public sealed class CommandEndpointTests
     [Fact]
     public void A_request_body_is_readable_JSON()
     {
-        ForwardedCommand command = RawNodeRequests.Command() with { CommandId = Guid.Empty, Caller = "ann" };
+        ForwardedCommand command = RawNodeRequestSender.Command() with { CommandId = Guid.Empty, Caller = "ann" };
 
         string expected =
             "[{'commandId':'00000000-0000-0000-0000-000000000000','message':'Catga.Cluster.Tests.Fakes.PlaceOrder',"
             + "'body':{'item':'tea'},'timeout':'00:00:30','age':'00:00:00','caller':'ann'}]";
         Assert.Equal(
             expected.Replace('\'', '"'),
-            Encoding.UTF8.GetString(RawNodeRequests.Write(command)));
+            Encoding.UTF8.GetString(RawNodeRequestSender.Write(command)));
     }
 }

@@ -12,7 +12,7 @@ public sealed class CustomForwarderTests
     [Fact]
     public async Task A_command_whose_reply_is_lost_is_sent_again_and_runs_once()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         int lost = 0;
 
         CatgaResult<string> result = await SendAsync(nodes, async (_, message, cancellationToken) =>
@@ -31,7 +31,7 @@ public sealed class CustomForwarderTests
     [InlineData(false, ClusterErrorCodes.NoLeader)]
     public async Task The_outcome_is_certain_only_if_the_transport_returns_an_error(bool throws, string code)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(TwoNodes.Impatient);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(LeaderFollowerFixture.Impatient);
 
         CatgaResult<string> result = await SendAsync(nodes, async (_, message, cancellationToken) =>
         {
@@ -47,9 +47,9 @@ public sealed class CustomForwarderTests
     [Fact]
     public async Task A_node_with_another_secret_receives_no_command()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(TwoNodes.Impatient);
-        await using HttpNode stranger = await HttpNode.StartAsync(
-            FreePorts.Endpoints(1)[0], builder => builder.Configuration["Cluster:Secret"] = "another secret of letters");
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(LeaderFollowerFixture.Impatient);
+        await using HttpNodeWithFakeRaft stranger = await HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0], builder => builder.Configuration["Cluster:Secret"] = "another secret of letters");
         bool hasSeenCommand = false;
 
         CatgaResult<string> result = await SendAsync(nodes, async (_, message, cancellationToken) =>
@@ -67,7 +67,7 @@ public sealed class CustomForwarderTests
     [Fact]
     public async Task A_changed_repeated_or_malformed_message_is_rejected()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         IForwardingProtocol leader = ProtocolOf(nodes.Leader);
         List<ReadOnlyMemory<byte>> replies = [await leader.ReceiveAsync("nonsense"u8.ToArray(), TestToken)];
 
@@ -90,7 +90,7 @@ public sealed class CustomForwarderTests
     [Fact]
     public async Task A_tampered_reply_is_rejected()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(TwoNodes.Impatient);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(LeaderFollowerFixture.Impatient);
 
         CatgaResult<string> result = await SendAsync(nodes, async (_, message, cancellationToken) =>
         {
@@ -105,9 +105,9 @@ public sealed class CustomForwarderTests
 
     private static bool HasCommand(ReadOnlyMemory<byte> message) => message.Span.IndexOf("tea"u8) >= 0;
 
-    private static IForwardingProtocol ProtocolOf(HttpNode node) => node.Services.GetRequiredService<IForwardingProtocol>();
+    private static IForwardingProtocol ProtocolOf(HttpNodeWithFakeRaft node) => node.Services.GetRequiredService<IForwardingProtocol>();
 
-    private static Task<CatgaResult<string>> SendAsync(TwoNodes nodes, ForwardingCall transport) =>
+    private static Task<CatgaResult<string>> SendAsync(LeaderFollowerFixture nodes, ForwardingCall transport) =>
         ProtocolOf(nodes.Follower)
             .SendAsync<PlaceOrder, string>(new("tea"), nodes.LeaderEndpoint, context: null, transport, TestToken)
             .InTimeAsync();

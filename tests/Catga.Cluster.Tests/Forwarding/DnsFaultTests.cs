@@ -16,7 +16,7 @@ public sealed class DnsFaultTests
     private const string Name = "leader.test";
 
     private readonly FakeTimeProvider _clock = new();
-    private readonly string _address = FreePorts.Endpoints(1)[0];
+    private readonly string _address = FreePortFinder.Endpoints(1)[0];
     private readonly Resolver _dns;
 
     public DnsFaultTests() => _dns = new Resolver(_clock);
@@ -57,7 +57,7 @@ public sealed class DnsFaultTests
         using SocketsHttpHandler handler = new() { UseProxy = false, ConnectCallback = connector.OpenStreamAsync, ConnectTimeout = TimeSpan.FromMilliseconds(1) };
         using HttpClient http = new(handler);
 
-        NodeFailure? failure = await new NodeConnection($"http://{Name}", http, new RequestSigner(HttpNode.Secret), null).PingAsync(Token);
+        NodeFailure? failure = await new NodeConnection($"http://{Name}", http, new RequestSigner(HttpNodeWithFakeRaft.Secret), null).PingAsync(Token);
 
         Assert.Contains(reason, failure?.Reason);
     }
@@ -67,7 +67,7 @@ public sealed class DnsFaultTests
     [InlineData(false)]
     public async Task A_node_is_reached_at_its_last_address_if_DNS_is_silent_or_fails(bool isSilent)
     {
-        await using HttpNode node = await StartAsync(Name, HttpNode.Secret);
+        await using HttpNodeWithFakeRaft node = await StartAsync(Name, HttpNodeWithFakeRaft.Secret);
         NodeConnector connector = CreateConnector(node);
         await GetAsync(connector);
         _dns.Answer = isSilent ? Silence : Failure;
@@ -82,7 +82,7 @@ public sealed class DnsFaultTests
     [Fact]
     public async Task A_node_is_reached_at_the_address_from_which_it_has_called_if_DNS_is_stale()
     {
-        await using HttpNode node = await StartAsync(Name, HttpNode.Secret);
+        await using HttpNodeWithFakeRaft node = await StartAsync(Name, HttpNodeWithFakeRaft.Secret);
         NodeConnector connector = CreateConnector(node);
         _dns.Answer = Task.FromResult<IPAddress[]>([IPAddress.IPv6Loopback]);
 
@@ -92,11 +92,11 @@ public sealed class DnsFaultTests
     }
 
     [Theory]
-    [InlineData("follower.test", HttpNode.Secret)]
+    [InlineData("follower.test", HttpNodeWithFakeRaft.Secret)]
     [InlineData(Name, "the secret of another cluster")]
     public async Task No_request_goes_to_a_remembered_address_that_another_node_has_taken(string name, string secret)
     {
-        await using HttpNode other = await StartAsync(name, secret);
+        await using HttpNodeWithFakeRaft other = await StartAsync(name, secret);
         NodeConnector connector = CreateConnector(other);
         connector.RememberCaller(Endpoint, IPAddress.Loopback);
         _dns.Answer = Failure;
@@ -106,14 +106,14 @@ public sealed class DnsFaultTests
         Assert.Contains($"The DNS lookup of {Name} failed", failure.Message);
     }
 
-    private Task<HttpNode> StartAsync(string name, string secret) => HttpNode.StartAsync(_address, builder =>
+    private Task<HttpNodeWithFakeRaft> StartAsync(string name, string secret) => HttpNodeWithFakeRaft.StartAsync(_address, builder =>
     {
         builder.Configuration["Cluster:LocalNodeEndpoint"] = $"http://{name}:{Endpoint.Port}";
         builder.Configuration["Cluster:Secret"] = secret;
     });
 
-    private NodeConnector CreateConnector(HttpNode node) => new(
-        _dns, new NodeAddressVerifier(new RequestSigner(HttpNode.Secret), node.Services.GetRequiredService<PeerCertificates>()), _clock);
+    private NodeConnector CreateConnector(HttpNodeWithFakeRaft node) => new(
+        _dns, new NodeAddressVerifier(new RequestSigner(HttpNodeWithFakeRaft.Secret), node.Services.GetRequiredService<PeerCertificates>()), _clock);
 
     private async Task<HttpStatusCode> GetAsync(NodeConnector connector)
     {

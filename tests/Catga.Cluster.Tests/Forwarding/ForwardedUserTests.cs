@@ -15,7 +15,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task Only_the_name_the_id_the_roles_and_the_listed_claims_are_forwarded()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(
             builder => builder.Configuration["Cluster:Forwarding:UserClaims:0"] = "tenant");
 
         CatgaResult<string> result = await SendAsync(nodes.Follower, Ann());
@@ -26,7 +26,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task The_user_id_from_ASP_NET_Core_Identity_is_forwarded()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         ClaimsIdentity ann = new([new(ClaimTypes.NameIdentifier, "7"), new(ClaimTypes.Name, "ann")], "cookies");
 
         CatgaResult<string> result = await SendAsync(nodes.Follower, new ClaimsPrincipal(ann));
@@ -37,7 +37,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task Two_users_at_the_same_moment_are_not_mixed_up()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         string[] names = [.. Enumerable.Range(0, 100).Select(number => $"ann{number}")];
 
         CatgaResult<string>[] results =
@@ -49,7 +49,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task The_user_is_not_read_through_the_cache_of_the_context_because_several_commands_may_do_so_at_once()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         HttpContext context = Substitute.For<HttpContext>();
         context.User.Returns(_ => throw new InvalidOperationException("Another thread has just filled the cache."));
         context.Features.Returns(new FeatureCollection());
@@ -64,7 +64,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task Without_an_authenticated_user_the_leader_sees_an_anonymous_one()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
         Assert.Equal("nobody", (await SendAsync(nodes.Follower, new ClaimsPrincipal(new ClaimsIdentity()))).Value);
         Assert.Equal("nobody", (await nodes.Follower.Mediator.SendAsync(new WhoAmI())).Value);
@@ -73,7 +73,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task An_application_can_turn_off_forwarding_of_the_user()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(
             builder => builder.Configuration["Cluster:Forwarding:SendsUser"] = "false");
 
         Assert.Equal("nobody", (await SendAsync(nodes.Follower, Ann())).Value);
@@ -82,7 +82,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task A_user_with_hundreds_of_roles_is_the_same_on_every_node()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         ClaimsIdentity ann = new("cookies");
         ann.AddClaims(Enumerable.Range(0, 500).Select(number => new Claim(ClaimTypes.Role, $"buyer of shop {number}")));
 
@@ -94,7 +94,7 @@ public sealed class ForwardedUserTests
     [Fact]
     public async Task A_user_with_too_many_roles_is_refused_and_nothing_is_sent()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
         CatgaResult<string> result = await SendAsync(nodes.Follower, Ann(new string('a', 300_000)));
 
@@ -109,7 +109,7 @@ public sealed class ForwardedUserTests
         ],
         "cookies", "name", "role"));
 
-    private static async Task<CatgaResult<string>> SendAsync(HttpNode node, ClaimsPrincipal user)
+    private static async Task<CatgaResult<string>> SendAsync(HttpNodeWithFakeRaft node, ClaimsPrincipal user)
     {
         IHttpContextAccessor http = node.Services.GetRequiredService<IHttpContextAccessor>();
         DefaultHttpContext context = new() { User = user };

@@ -12,7 +12,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_command_sent_to_a_follower_runs_on_the_leader_and_returns_its_result()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         Guid id = Guid.NewGuid();
 
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea", id));
@@ -25,7 +25,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task An_error_from_the_handler_is_returned_unchanged()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("nothing"));
 
@@ -35,7 +35,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task An_exception_from_a_handler_is_logged_on_the_leader_and_its_message_is_not_returned()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("bomb"));
 
@@ -47,7 +47,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_registered_exception_type_is_rethrown_to_the_caller()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(builder => builder.Services
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder => builder.Services
             .AddForwardedException<InvalidOperationException, string>(
                 thrown => thrown.Message, message => new InvalidOperationException(message)));
 
@@ -61,7 +61,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_repeated_id_gets_the_recorded_response()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         PlaceOrder order = new("tea", Guid.NewGuid());
 
         CatgaResult<string> first = await nodes.Follower.Mediator.SendAsync(order);
@@ -77,7 +77,7 @@ public sealed class ForwardingTests
     [InlineData("tea", 0)]
     public async Task The_leader_warns_when_it_returns_a_recorded_exception_for_a_resend(string item, int warnings)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         PlaceOrder order = new(item, Guid.NewGuid());
         CatgaResult<string> first = await nodes.Follower.Mediator.SendAsync(order);
         Assert.DoesNotContain(nodes.Leader.Log.Lines, IsWarning);
@@ -94,7 +94,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task The_same_id_for_another_command_is_refused()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         Guid id = Guid.NewGuid();
         _ = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea", id));
 
@@ -108,7 +108,7 @@ public sealed class ForwardingTests
     public async Task A_command_is_resent_without_requiring_a_stored_reply_if_the_leader_cannot_store_one()
     {
         int nodesBuilt = 0;
-        await using TwoNodes nodes = await TwoNodes.StartAsync(builder =>
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder =>
         {
             // The follower is built second, and runs a newer version of the program.
             if (++nodesBuilt == 2)
@@ -131,7 +131,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_repeat_of_a_running_command_joins_it()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         PlaceOrder order = new("tea", Guid.NewGuid());
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> first = nodes.Follower.Mediator.SendAsync(order).AsTask();
@@ -148,7 +148,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_retry_after_an_attempt_timeout_joins_the_running_command()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(
             builder => builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.200");
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
@@ -164,7 +164,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_retry_joins_the_running_command_even_during_a_hand_over()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(builder =>
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder =>
         {
             builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.200";
             builder.Configuration["Cluster:Forwarding:MaxRetries"] = "100";
@@ -178,7 +178,7 @@ public sealed class ForwardingTests
         nodes.Leader.Host.Transferring = () =>
         {
             nodes.Leader.Host.Loses();
-            return new(RefusalReason.Busy, null, new(TwoNodes.Term));
+            return new(RefusalReason.Busy, null, new(LeaderFollowerFixture.Term));
         };
         Task<CatgaResult<Unit>> handingOver = nodes.Leader.Services.GetRequiredService<IClusterCoordinator>()
             .HandOverAsync(cancellationToken: TestContext.Current.CancellationToken).AsTask();
@@ -196,7 +196,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_leader_that_is_deposed_while_the_handler_runs_leaves_the_outcome_unknown()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await nodes.Leader.Parking.Arrived.InTimeAsync();
@@ -210,8 +210,8 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_follower_does_not_forward_a_forwarded_command_again()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(TwoNodes.Impatient);
-        nodes.Leader.Host.Follows("http://127.0.0.1:9", term: TwoNodes.Term);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(LeaderFollowerFixture.Impatient);
+        nodes.Leader.Host.Follows("http://127.0.0.1:9", term: LeaderFollowerFixture.Term);
 
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
 
@@ -222,7 +222,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_command_for_an_unreachable_leader_is_reported_as_not_executed()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(TwoNodes.Impatient);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(LeaderFollowerFixture.Impatient);
         await nodes.Leader.DisposeAsync();
 
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
@@ -234,7 +234,7 @@ public sealed class ForwardingTests
     [Trait("Kind", "RealTime")]
     public async Task The_deadline_is_forwarded_and_cancels_the_handler()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(builder =>
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder =>
         {
             builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:00.500";
             builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.500";
@@ -250,7 +250,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task A_command_over_the_limit_is_not_sent()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(
             builder => builder.Configuration["Cluster:Forwarding:MaxRequestBytes"] = "1024");
 
         CatgaResult<string> result =

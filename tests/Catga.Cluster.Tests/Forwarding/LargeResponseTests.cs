@@ -8,7 +8,7 @@ public sealed class LargeResponseTests
     public async Task A_forwarded_response_of_16_megabytes_arrives_complete()
     {
         const int Letters = 16_000_000;
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
         CatgaResult<string> catalog = await nodes.Follower.Mediator.SendAsync(new PrintCatalog(Letters));
 

@@ -25,8 +25,8 @@ public sealed class LostResponseTests
     [InlineData(Successor.FormerLeader)]
     public async Task A_command_that_completes_between_two_attempts_during_a_hand_over_returns_its_result(Successor successor)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(RetryOnlyOnNewLeader);
-        await using HttpNode third = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0]);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(RetryOnlyOnNewLeader);
+        await using HttpNodeWithFakeRaft third = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0]);
         await using TamperingProxy proxy = await TamperingProxy.BeforeAsync(nodes);
         Task<CatgaResult<string>> sending = await LoseAnswerAsync(nodes, proxy, new PlaceOrder("tea"));
 
@@ -40,7 +40,7 @@ public sealed class LostResponseTests
     [Fact]
     public async Task A_node_that_stops_after_a_hand_over_waits_for_a_sender_that_is_between_two_attempts()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(RetryOnlyOnNewLeader);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(RetryOnlyOnNewLeader);
         await using TamperingProxy proxy = await TamperingProxy.BeforeAsync(nodes);
         Task<CatgaResult<string>> sending = await LoseAnswerAsync(nodes, proxy, new PlaceOrder("tea"));
         await Poll.UntilAsync(
@@ -50,7 +50,7 @@ public sealed class LostResponseTests
         using CancellationTokenSource shutdown = new();
 
         Task stopping = nodes.Leader.StopAsync(shutdown.Token);
-        nodes.Follower.Host.Leads(TwoNodes.Term + 1);
+        nodes.Follower.Host.Leads(LeaderFollowerFixture.Term + 1);
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
         Assert.False(stopping.IsCompleted);
@@ -63,8 +63,8 @@ public sealed class LostResponseTests
     [InlineData(Successor.ThirdNode)]
     public async Task The_error_after_a_leader_crash_names_the_broken_connection(Successor successor)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(RetryOnlyOnNewLeader);
-        await using HttpNode third = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0]);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(RetryOnlyOnNewLeader);
+        await using HttpNodeWithFakeRaft third = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0]);
         Task<CatgaResult<string>> sending;
         await using (TamperingProxy proxy = await TamperingProxy.BeforeAsync(nodes))
             sending = await LoseAnswerAsync(nodes, proxy, new PlaceOrder("tea"));
@@ -85,12 +85,12 @@ public sealed class LostResponseTests
     [InlineData(Successor.ThirdNode)]
     public async Task A_repeatable_command_runs_again_on_the_next_leader(Successor successor)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(RetryOnlyOnNewLeader);
-        await using HttpNode third = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0]);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(RetryOnlyOnNewLeader);
+        await using HttpNodeWithFakeRaft third = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0]);
         await using TamperingProxy proxy = await TamperingProxy.BeforeAsync(nodes);
         Task<CatgaResult<string>> sending = await LoseAnswerAsync(nodes, proxy, new AskName());
 
-        HttpNode next = Elect(successor, nodes, third);
+        HttpNodeWithFakeRaft next = Elect(successor, nodes, third);
 
         Assert.Equal(CoordinatorOf(next).NodeId, (await sending.InTimeAsync()).Value);
         nodes.Leader.Parking.Open();
@@ -101,14 +101,14 @@ public sealed class LostResponseTests
     [InlineData(false)]
     public async Task A_repeatable_command_runs_again_if_its_leader_is_deposed(bool isSentOnLeader)
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending =
             (isSentOnLeader ? nodes.Leader : nodes.Follower).Mediator.SendAsync(new AskName(), TestToken).AsTask();
         await nodes.Leader.Parking.Arrived.InTimeAsync();
 
-        nodes.Leader.Host.Follows(nodes.Follower.Endpoint, TwoNodes.Term + 1);
-        nodes.Follower.Host.Leads(TwoNodes.Term + 1);
+        nodes.Leader.Host.Follows(nodes.Follower.Endpoint, LeaderFollowerFixture.Term + 1);
+        nodes.Follower.Host.Leads(LeaderFollowerFixture.Term + 1);
 
         Assert.Equal(CoordinatorOf(nodes.Follower).NodeId, (await sending.InTimeAsync()).Value);
     }
@@ -120,12 +120,12 @@ public sealed class LostResponseTests
         builder.Configuration["Cluster:HandOverTimeout"] = "00:01:00";
     }
 
-    private static IClusterCoordinator CoordinatorOf(HttpNode node) =>
+    private static IClusterCoordinator CoordinatorOf(HttpNodeWithFakeRaft node) =>
         node.Services.GetRequiredService<IClusterCoordinator>();
 
     /// <summary>Sends a command, and breaks the connection while its handler waits.</summary>
     private static async Task<Task<CatgaResult<string>>> LoseAnswerAsync<TCommand>(
-        TwoNodes nodes, TamperingProxy proxy, TCommand command)
+        LeaderFollowerFixture nodes, TamperingProxy proxy, TCommand command)
         where TCommand : IRequest<string>
     {
         nodes.Leader.Parking.Close();
@@ -138,30 +138,30 @@ public sealed class LostResponseTests
     }
 
     /// <summary>Lets the waiting handler finish during a hand-over.</summary>
-    private static async Task HandOverAsync(HttpNode leader)
+    private static async Task HandOverAsync(HttpNodeWithFakeRaft leader)
     {
         // A successful transfer would make the fake follow a node that does not exist.
         leader.Host.Transferring = () =>
         {
             leader.Host.Loses();
-            return new(RefusalReason.Busy, null, new(TwoNodes.Term));
+            return new(RefusalReason.Busy, null, new(LeaderFollowerFixture.Term));
         };
         Task<CatgaResult<Unit>> handingOver = CoordinatorOf(leader).HandOverAsync(cancellationToken: TestToken).AsTask();
         leader.Parking.Open();
         _ = await handingOver.InTimeAsync();
     }
 
-    private static HttpNode Elect(Successor successor, TwoNodes nodes, HttpNode third)
+    private static HttpNodeWithFakeRaft Elect(Successor successor, LeaderFollowerFixture nodes, HttpNodeWithFakeRaft third)
     {
-        HttpNode next = successor switch
+        HttpNodeWithFakeRaft next = successor switch
         {
             Successor.Sender => nodes.Follower,
             Successor.ThirdNode => third,
             _ => nodes.Leader,
         };
-        next.Host.Leads(TwoNodes.Term + 1);
+        next.Host.Leads(LeaderFollowerFixture.Term + 1);
         if (next != nodes.Follower)
-            nodes.Follower.Host.Follows(next.Endpoint, TwoNodes.Term + 1);
+            nodes.Follower.Host.Follows(next.Endpoint, LeaderFollowerFixture.Term + 1);
         return next;
     }
 

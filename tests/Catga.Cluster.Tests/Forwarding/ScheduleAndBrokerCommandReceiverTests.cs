@@ -10,7 +10,7 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
     [Fact]
     public async Task A_command_that_is_submitted_on_several_nodes_runs_once_on_the_leader()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         CommandContext context = Context(Guid.NewGuid());
 
         CatgaResult<string>[] answers =
@@ -27,7 +27,7 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
     [Fact]
     public async Task A_behavior_that_replaces_the_cancellation_token_does_not_make_it_another_command()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(builder => builder.Services
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder => builder.Services
             .AddPipelineBehavior<PlaceOrder, string, OwnToken>(BehaviorOrder.Forward - 1));
         CommandContext context = Context(Guid.NewGuid());
 
@@ -40,7 +40,7 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
     [Fact]
     public async Task A_command_that_needs_no_leader_runs_on_the_node_that_got_it()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
         CatgaResult<string> answer = await ReceiveAsync(nodes.Follower, new WhereFrom(), Context(Guid.NewGuid()));
 
@@ -54,7 +54,7 @@ public sealed class ScheduleAndBrokerCommandReceiverTests
     };
 
     private static Task<CatgaResult<string>> ReceiveAsync(
-        HttpNode node, ICommand<string> command, CommandContext context) =>
+        HttpNodeWithFakeRaft node, ICommand<string> command, CommandContext context) =>
         node.Services.GetRequiredService<ICommandReceiver>()
             .ReceiveAsync(command, context, TestContext.Current.CancellationToken).AsTask().InTimeAsync();
 

@@ -16,10 +16,10 @@ public sealed class SecondarySecretTests
     [Fact]
     public async Task Nodes_that_accept_each_others_secret_elect_a_leader()
     {
-        string[] secrets = [HttpNode.Secret, NewSecret];
+        string[] secrets = [HttpNodeWithFakeRaft.Secret, NewSecret];
         int number = 0;
 
-        await using RealCluster cluster = await RealCluster.StartAsync(2, builder =>
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(2, builder =>
         {
             builder.Configuration["Cluster:Secret"] = secrets[number];
             builder.Configuration["Cluster:SecondarySecret"] = secrets[1 - number++];
@@ -31,8 +31,8 @@ public sealed class SecondarySecretTests
     [Fact]
     public async Task A_node_that_has_only_the_secondary_secret_of_the_leader_forwards_a_command()
     {
-        await using HttpNode leader = await StartAsync(HttpNode.Secret);
-        await using HttpNode follower = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0]);
+        await using HttpNodeWithFakeRaft leader = await StartAsync(HttpNodeWithFakeRaft.Secret);
+        await using HttpNodeWithFakeRaft follower = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0]);
         leader.Host.Leads(term: 1);
         follower.Host.Follows(leader.Endpoint, term: 1);
 
@@ -42,14 +42,14 @@ public sealed class SecondarySecretTests
     }
 
     [Theory]
-    [InlineData(HttpNode.Secret, HttpNode.Secret, true)]
-    [InlineData(HttpNode.Secret, "a third secret of many letters", false)]
-    [InlineData(null, HttpNode.Secret, false)]
+    [InlineData(HttpNodeWithFakeRaft.Secret, HttpNodeWithFakeRaft.Secret, true)]
+    [InlineData(HttpNodeWithFakeRaft.Secret, "a third secret of many letters", false)]
+    [InlineData(null, HttpNodeWithFakeRaft.Secret, false)]
     [InlineData("", "", false)]
     [InlineData("none", "none", false)]
     public async Task The_endpoints_for_commands_and_backups_accept_only_a_configured_secret(string? secondary, string used, bool isAccepted)
     {
-        await using HttpNode node = await StartAsync(secondary);
+        await using HttpNodeWithFakeRaft node = await StartAsync(secondary);
         using HttpClient http = new();
         RequestSigner caller = new(used);
 
@@ -72,8 +72,8 @@ public sealed class SecondarySecretTests
         Assert.Empty(RaftClusterConfiguration.FromConfiguration(settings).UnknownSettings);
     }
 
-    private static Task<HttpNode> StartAsync(string? secondary) => HttpNode.StartAsync(
-        FreePorts.Endpoints(1)[0],
+    private static Task<HttpNodeWithFakeRaft> StartAsync(string? secondary) => HttpNodeWithFakeRaft.StartAsync(
+        FreePortFinder.Endpoints(1)[0],
         builder => builder.Services.AddSingleton(Substitute.For<IReplicatedStore>())
             .PostConfigure<RaftClusterConfiguration>(options => (options.Secret, options.SecondarySecret) = (NewSecret, secondary)),
         app => app.MapStoreBackup());

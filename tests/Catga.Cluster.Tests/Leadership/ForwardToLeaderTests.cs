@@ -12,7 +12,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_follower_forwards_the_command_to_the_leader_and_returns_its_result()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Follows(FakeRaftHost.There, term: 3);
         node.Forwarder.Answering = _ => CatgaError.NotFound("tea");
 
@@ -26,7 +26,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_forwarder_needs_only_the_overload_without_a_context()
     {
-        await using Node node = new(services => services.AddSingleton<IClusterForwarder, AddressForwarder>());
+        await using NodeWithFakeRaft node = new(services => services.AddSingleton<IClusterForwarder, AddressForwarder>());
         node.Host.Follows(FakeRaftHost.There, term: 3);
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new PlaceOrder("tea"));
@@ -38,7 +38,7 @@ public sealed class ForwardToLeaderTests
     public async Task A_command_keeps_its_own_id_and_one_without_an_id_gets_a_new_one()
     {
         Guid id = Guid.NewGuid();
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Follows(FakeRaftHost.There, term: 3);
 
         _ = await node.Mediator.SendAsync(new PlaceOrder("tea", id));
@@ -51,7 +51,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task AddForwardToLeaderBehavior_has_the_same_effect_as_the_attribute()
     {
-        await using Node node = new(services => services.AddForwardToLeaderBehavior<Greet, string>());
+        await using NodeWithFakeRaft node = new(services => services.AddForwardToLeaderBehavior<Greet, string>());
         node.Host.Follows(FakeRaftHost.There, term: 3);
 
         _ = await node.Mediator.SendAsync(new Greet("Ada"));
@@ -63,7 +63,7 @@ public sealed class ForwardToLeaderTests
     public async Task The_leader_runs_the_command_locally()
     {
         Guid id = Guid.NewGuid();
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Leads(term: 9);
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new PlaceOrder("tea", id));
@@ -76,7 +76,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_command_waits_while_no_leader_is_known()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         Task<CatgaResult<string>> sending = node.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await Poll.UntilAsync("someone who waits", () => node.Clock.ActiveTimers == 1);
 
@@ -89,7 +89,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_command_fails_when_its_timeout_expires_without_a_leader()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         Task<CatgaResult<string>> sending = node.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await Poll.UntilAsync("someone who waits", () => node.Clock.ActiveTimers == 1);
 
@@ -102,7 +102,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task During_a_hand_over_a_new_command_waits_and_goes_to_the_next_leader()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Leads(term: 3);
         IDisposable running = node.Coordinator.Status.LeadershipTerm!.DelayHandOver();
         Task handingOver = node.Coordinator.HandOverAsync().AsTask();
@@ -121,7 +121,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task During_a_hand_over_a_running_command_can_still_send_others()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Leads(term: 3);
         LeadershipTerm leadershipTerm = node.Coordinator.Status.LeadershipTerm!;
         IDisposable running = leadershipTerm.DelayHandOver();
@@ -138,7 +138,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task Commands_beyond_MaxWaitingForLeader_are_rejected_immediately()
     {
-        await using Node node = new(services => services.AddCatgaCluster(
+        await using NodeWithFakeRaft node = new(services => services.AddCatgaCluster(
             options => options.Forwarding.MaxWaitingForLeader = 1));
         Task<CatgaResult<string>> waiting = node.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await Poll.UntilAsync("someone who waits", () => node.Clock.ActiveTimers == 1);
@@ -152,7 +152,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task An_exception_from_the_forwarder_gives_an_unknown_outcome_and_is_not_retried()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Follows(FakeRaftHost.There, term: 3);
         node.Forwarder.Answering = _ => throw new IOException("The line is dead.");
 
@@ -166,7 +166,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_node_that_is_elected_while_it_forwards_runs_the_command_if_no_other_node_ran_it()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Follows(FakeRaftHost.There, term: 3);
         node.Forwarder.Answering = _ =>
         {
@@ -182,7 +182,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_not_leader_error_that_may_come_from_a_handler_does_not_run_the_command_again()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Follows(FakeRaftHost.There, term: 3);
         node.Forwarder.Answering = _ =>
         {
@@ -199,7 +199,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_command_that_a_former_leader_has_not_committed_is_run_by_the_next_leader()
     {
-        await using Node node = new(services =>
+        await using NodeWithFakeRaft node = new(services =>
             services.AddPipelineBehavior<PlaceOrder, string, UncommittedTransaction>(BehaviorOrder.Transaction));
         node.Parking.Close();
         node.Host.Leads(term: 3);
@@ -216,7 +216,7 @@ public sealed class ForwardToLeaderTests
     [Fact]
     public async Task A_handler_with_both_attributes_runs_once_under_one_id()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Leads(term: 9);
 
         CatgaResult<Unit> result = await node.Mediator.SendAsync(new Restock(3));

@@ -10,7 +10,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task A_follower_rejects_the_command_with_the_documented_message()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Follows("http://leader:5000", term: 3);
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new CloseShop("night"));
@@ -23,7 +23,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task Registering_the_behavior_has_the_same_effect_as_the_attribute()
     {
-        await using Node node = new(services => services.AddLeaderOnlyBehavior<Greet, string>());
+        await using NodeWithFakeRaft node = new(services => services.AddLeaderOnlyBehavior<Greet, string>());
         node.Host.Follows(FakeRaftHost.There, term: 3);
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new Greet("Ada"));
@@ -34,7 +34,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task Without_a_leader_the_error_says_that_there_is_none()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new CloseShop("night"));
 
@@ -44,7 +44,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task The_leader_runs_the_handler_which_reads_its_term_as_fencing_token()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Leads(term: 7);
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new CloseShop("night"));
@@ -56,7 +56,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task An_expired_lease_rejects_the_command_even_before_its_timer_fires()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Leads(term: 7);
         node.Host.LeaseHolds = false;
 
@@ -69,7 +69,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task A_handler_is_cancelled_when_leadership_ends_and_its_caller_gets_an_unknown_outcome()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Parking.Close();
         node.Host.Leads(term: 7);
         Task<CatgaResult<string>> sending = node.Mediator.SendAsync(new CloseShop("night")).AsTask();
@@ -83,7 +83,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task A_slightly_late_lease_renewal_cancels_no_work_because_no_other_node_has_led()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Parking.Close();
         node.Host.Leads(term: 7);
         Task<CatgaResult<string>> sending = node.Mediator.SendAsync(new CloseShop("night")).AsTask();
@@ -101,7 +101,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task A_lease_that_is_not_renewed_promptly_cancels_the_work()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Parking.Close();
         node.Host.Leads(term: 7);
         Task<CatgaResult<string>> sending = node.Mediator.SendAsync(new CloseShop("night")).AsTask();
@@ -116,7 +116,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task The_outcome_is_unknown_if_the_handler_returns_after_leadership_has_ended()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Parking.Close();
         node.Parking.HeedsCancellation = false;
         node.Host.Leads(term: 7);
@@ -132,7 +132,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task Cancellation_by_the_caller_is_still_thrown_as_an_exception()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using CancellationTokenSource caller = new();
         node.Parking.Close();
         node.Host.Leads(term: 7);
@@ -147,7 +147,7 @@ public sealed class LeaderOnlyTests
     [Fact]
     public async Task A_cluster_that_lost_its_state_returns_the_state_lost_error()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.Enters(ClusterPhase.StateLost);
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new CloseShop("night"));

@@ -9,7 +9,7 @@ public sealed class LeaderShutdownTests
     [Fact]
     public async Task A_leader_stops_although_its_engine_throws_during_the_hand_over()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         node.Host.HasMembers(FakeRaftHost.MemberAt(FakeRaftHost.Here), FakeRaftHost.MemberAt(FakeRaftHost.There));
         node.Host.Leads(term: 3);
         node.Host.Transferring = () => throw new IOException("The other node has gone.");

@@ -24,7 +24,7 @@ public sealed class OutboxProcessorTests
     [Fact]
     public async Task A_leader_that_the_outbox_refuses_reports_it_and_tries_again()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         AnswerAsTheDatabaseDoes();
         OutboxRelay relay = new(
             _store, Substitute.For<IMessageBus>(), Options.Create(new OutboxRelayOptions()), node.Clock);
@@ -50,10 +50,10 @@ public sealed class OutboxProcessorTests
         await processor.StopAsync(CancellationToken.None);
     }
 
-    private static bool HasLogged(Node node, string beginning) =>
+    private static bool HasLogged(NodeWithFakeRaft node, string beginning) =>
         node.Log.Lines.Any(line => line.StartsWith(beginning, StringComparison.Ordinal));
 
-    private static Task<HealthCheckResult> CheckAsync(Node node) =>
+    private static Task<HealthCheckResult> CheckAsync(NodeWithFakeRaft node) =>
         ActivatorUtilities.CreateInstance<ClusterHealthCheck>(node.Services).CheckHealthAsync(new HealthCheckContext());
 
     private void AnswerAsTheDatabaseDoes()

@@ -14,12 +14,12 @@ public sealed class SingletonTaskEarlyExitTests
     [Fact]
     public async Task A_metric_reports_the_returned_task_until_the_leadership_ends()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using EndedTasks ended = ActivatorUtilities.CreateInstance<EndedTasks>(node.Services);
         await ended.StartAsync(CancellationToken.None);
         using Poller task = await StartAsync(node, AfterReturn.Report, "measured poller");
         await Poll.UntilAsync("the task has returned", () => Logs(node, "has returned"));
-        using Measurements gauge = new(ClusterTelemetry.EndedTask);
+        using MetricMeasurementRecorder gauge = new(ClusterTelemetry.EndedTask);
 
         gauge.Observe();
         node.Host.Loses();
@@ -31,7 +31,7 @@ public sealed class SingletonTaskEarlyExitTests
     [Fact]
     public async Task A_task_with_the_Restart_option_starts_again_after_it_returns()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using Poller task = await StartAsync(node, AfterReturn.Restart);
 
         await Poll.AdvanceUntilAsync(node.Clock.Advance, TimeSpan.FromSeconds(1), () => task.Starts >= 3);
@@ -42,7 +42,7 @@ public sealed class SingletonTaskEarlyExitTests
     [Fact]
     public async Task A_task_that_has_finished_is_not_reported()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using Poller task = await StartAsync(node, AfterReturn.Finish);
         await Poll.UntilAsync("the task starts", () => task.Starts == 1);
         LeadershipTerm term = node.Coordinator.Status.LeadershipTerm!;
@@ -53,9 +53,9 @@ public sealed class SingletonTaskEarlyExitTests
         Assert.False(Logs(node, "has returned"));
     }
 
-    private static bool Logs(Node node, string text) => node.Log.Lines.Any(line => line.Contains(text));
+    private static bool Logs(NodeWithFakeRaft node, string text) => node.Log.Lines.Any(line => line.Contains(text));
 
-    private static async Task<Poller> StartAsync(Node node, AfterReturn afterReturn, string name = "poller")
+    private static async Task<Poller> StartAsync(NodeWithFakeRaft node, AfterReturn afterReturn, string name = "poller")
     {
         Poller task = new(node, afterReturn, name);
         await task.StartAsync(CancellationToken.None);
@@ -63,7 +63,7 @@ public sealed class SingletonTaskEarlyExitTests
         return task;
     }
 
-    private sealed class Poller(Node node, AfterReturn afterReturn, string name) : SingletonTaskRunner(
+    private sealed class Poller(NodeWithFakeRaft node, AfterReturn afterReturn, string name) : SingletonTaskRunner(
         node.Coordinator, node.Services.GetRequiredService<ILogger<Poller>>(), clock: node.Clock)
     {
         private int _starts;

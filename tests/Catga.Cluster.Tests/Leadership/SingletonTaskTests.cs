@@ -12,7 +12,7 @@ public sealed class SingletonTaskTests
     [Fact]
     public async Task A_task_runs_while_its_node_leads_and_knows_its_term()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using Watch watch = new(node);
         await watch.StartAsync(CancellationToken.None);
         Assert.Empty(watch.Lines);
@@ -28,7 +28,7 @@ public sealed class SingletonTaskTests
     [Fact]
     public async Task A_task_restarts_in_the_next_leadership_term_but_only_after_its_previous_run_has_ended()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         TaskCompletionSource ending = new();
         using Watch watch = new(node) { Ending = ending.Task };
         await watch.StartAsync(CancellationToken.None);
@@ -49,7 +49,7 @@ public sealed class SingletonTaskTests
     [Fact]
     public async Task A_hand_over_waits_for_the_task()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         TaskCompletionSource ending = new();
         using Watch watch = new(node) { Ending = ending.Task };
         await watch.StartAsync(CancellationToken.None);
@@ -69,7 +69,7 @@ public sealed class SingletonTaskTests
     [Fact]
     public async Task A_task_that_throws_restarts_with_an_increasing_backoff()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using Watch watch = new(node) { Failures = 2 };
         await watch.StartAsync(CancellationToken.None);
         node.Host.Leads(term: 4);
@@ -88,7 +88,7 @@ public sealed class SingletonTaskTests
     [Fact]
     public async Task A_task_that_returns_logs_a_warning_that_says_when_it_starts_again()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using Errand errand = new(node, node.Services.GetRequiredService<ILogger<Errand>>());
         await errand.StartAsync(CancellationToken.None);
 
@@ -104,7 +104,7 @@ public sealed class SingletonTaskTests
     [Fact]
     public async Task A_task_that_ignores_its_cancellation_is_reported()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         TaskCompletionSource ending = new();
         using Watch watch = new(node, node.Services.GetRequiredService<ILogger<Watch>>()) { Ending = ending.Task };
         await watch.StartAsync(CancellationToken.None);
@@ -125,7 +125,7 @@ public sealed class SingletonTaskTests
     [Fact]
     public async Task Shutdown_stops_the_task()
     {
-        await using Node node = new();
+        await using NodeWithFakeRaft node = new();
         using Watch watch = new(node);
         await watch.StartAsync(CancellationToken.None);
         node.Host.Leads(term: 4);
@@ -136,14 +136,14 @@ public sealed class SingletonTaskTests
         Assert.Contains("stop 4", watch.Lines);
     }
 
-    private sealed class Errand(Node node, ILogger logger) : SingletonTaskRunner(node.Coordinator, logger)
+    private sealed class Errand(NodeWithFakeRaft node, ILogger logger) : SingletonTaskRunner(node.Coordinator, logger)
     {
         protected override string TaskName => "Errand";
 
         protected override Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
-    private sealed class Watch(Node node, ILogger? logger = null)
+    private sealed class Watch(NodeWithFakeRaft node, ILogger? logger = null)
         : SingletonTaskRunner(node.Coordinator, logger ?? NullLogger.Instance, TimeSpan.FromSeconds(1), node.Clock)
     {
         private readonly ConcurrentQueue<string> _lines = new();

@@ -13,7 +13,7 @@ public sealed class AllowedPortTests
 {
     private static readonly string[] Paths = ["/.catga/commands", "/.catga/raft", "/.CATGA/backup", "/shop/.catga/backup"];
 
-    private readonly string[] _endpoints = FreePorts.Endpoints(2);
+    private readonly string[] _endpoints = FreePortFinder.Endpoints(2);
 
     private Uri Internal => new(_endpoints[0]);
 
@@ -22,7 +22,7 @@ public sealed class AllowedPortTests
     [Fact]
     public async Task The_node_endpoints_respond_only_on_the_allowed_port_regardless_of_the_headers()
     {
-        await using RealCluster cluster = new();
+        await using InProcessRaftCluster cluster = new();
         await StartAsync(cluster, "Cluster:AllowedPort", Internal.Port);
 
         foreach (string path in Paths)
@@ -38,7 +38,7 @@ public sealed class AllowedPortTests
     [Fact]
     public async Task A_similar_setting_of_the_application_restricts_nothing()
     {
-        await using RealCluster cluster = new();
+        await using InProcessRaftCluster cluster = new();
 
         await StartAsync(cluster, "Cluster:AllowedPorts", Internal.Port);
 
@@ -48,7 +48,7 @@ public sealed class AllowedPortTests
     [Fact]
     public async Task Startup_fails_if_the_other_nodes_would_use_another_port()
     {
-        await using RealCluster cluster = new();
+        await using InProcessRaftCluster cluster = new();
 
         InvalidOperationException failure = await Assert.ThrowsAsync<InvalidOperationException>(
             () => StartAsync(cluster, "Cluster:AllowedPort", Public.Port));
@@ -59,7 +59,7 @@ public sealed class AllowedPortTests
     [Fact]
     public async Task Startup_fails_if_the_number_is_not_a_port()
     {
-        await using RealCluster cluster = new();
+        await using InProcessRaftCluster cluster = new();
 
         OptionsValidationException failure = await Assert.ThrowsAsync<OptionsValidationException>(
             () => StartAsync(cluster, "Cluster:AllowedPort", 0));
@@ -78,7 +78,7 @@ public sealed class AllowedPortTests
         return response.StatusCode;
     }
 
-    private Task<WebApplication> StartAsync(RealCluster cluster, string setting, int port) => cluster.AddAsync(
+    private Task<WebApplication> StartAsync(InProcessRaftCluster cluster, string setting, int port) => cluster.AddAsync(
         _endpoints[0],
         _endpoints[..1],
         builder =>

@@ -13,7 +13,7 @@ public sealed class DistributedLockTests : IAsyncDisposable
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeToLive = new LockOptions().TimeToLive;
 
-    private readonly Node _node = new(services => services
+    private readonly NodeWithFakeRaft _node = new(services => services
         .AddSingleton<Requests>()
         .AddPipelineBehavior<LockRequest, LockReply, RequestCounter>()
         .PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.MaxConcurrentRequests = 2));

@@ -10,7 +10,7 @@ public sealed class LockReclaimTests : IAsyncDisposable
 {
     private static readonly TimeSpan TimeToLive = new LockOptions().TimeToLive;
 
-    private readonly Node _node = new();
+    private readonly NodeWithFakeRaft _node = new();
     private readonly LockRequest _renewal = new(LockAction.Renew, "door", Guid.NewGuid(), Node: "far", Token: 7);
 
     public LockReclaimTests()

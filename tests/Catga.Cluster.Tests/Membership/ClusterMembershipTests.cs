@@ -14,8 +14,8 @@ public sealed class ClusterMembershipTests
     [Fact]
     public async Task A_follower_adds_and_removes_members_and_every_node_sees_the_changes()
     {
-        string[] endpoints = FreePorts.Endpoints(4);
-        await using RealCluster cluster = await RealCluster.StartAsync(endpoints[..3]);
+        string[] endpoints = FreePortFinder.Endpoints(4);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(endpoints[..3]);
         WebApplication leader = await cluster.LeaderAsync();
         IClusterMembership membership = MembershipOf(cluster.Nodes.First(node => node != leader));
         await using IAsyncEnumerator<IReadOnlyList<ClusterMember>> changes = membership.WatchAsync().GetAsyncEnumerator();
@@ -24,7 +24,7 @@ public sealed class ClusterMembershipTests
         WebApplication fourth = await cluster.AddAsync(endpoints[3], endpoints);
         Check(await membership.AddAsync(endpoints[3]).InTimeAsync());
         await SeesAsync(changes, members => members.Any(member => member is { Role: MemberRole.Voter } && member.Endpoint == endpoints[3]));
-        string leaderName = RealCluster.CoordinatorOf(leader).NodeId;
+        string leaderName = InProcessRaftCluster.CoordinatorOf(leader).NodeId;
         Check(await membership.RemoveAsync(leaderName).InTimeAsync());
 
         await SeesAsync(changes, members => members.All(member => member.NodeId != leaderName));
@@ -36,8 +36,8 @@ public sealed class ClusterMembershipTests
     [Fact]
     public async Task An_observer_joins_automatically_is_ready_and_shows_its_metadata_to_external_programs()
     {
-        string[] endpoints = FreePorts.Endpoints(2);
-        await using RealCluster cluster = await RealCluster.StartAsync(endpoints[..1]);
+        string[] endpoints = FreePortFinder.Endpoints(2);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(endpoints[..1]);
         await cluster.LeaderAsync();
 
         await cluster.AddAsync(endpoints[1], endpoints[..1], builder =>

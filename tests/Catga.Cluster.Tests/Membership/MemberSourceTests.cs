@@ -11,7 +11,7 @@ public sealed class MemberSourceTests
     [Fact]
     public async Task The_records_of_a_dns_service_are_the_addresses_of_the_members()
     {
-        using DnsServer server = DnsServer.Start();
+        using FakeSrvDnsServer server = FakeSrvDnsServer.Start();
         DnsMembers source = new(new LookupClient(server.Endpoint), Service, "https");
         server.Publish([5001, 50002]);
 
@@ -23,7 +23,7 @@ public sealed class MemberSourceTests
     [Fact]
     public async Task A_dns_server_that_fails_gives_no_list()
     {
-        using DnsServer server = DnsServer.Start();
+        using FakeSrvDnsServer server = FakeSrvDnsServer.Start();
         DnsMembers source = new(new LookupClient(server.Endpoint), Service, "http");
 
         InvalidOperationException failure = await Assert.ThrowsAsync<InvalidOperationException>(

@@ -14,7 +14,7 @@ public sealed class MembershipQuorumCheckTests
     [Fact]
     public async Task A_change_succeeds_although_a_member_responds_late()
     {
-        await using Node node = Lead();
+        await using NodeWithFakeRaft node = Lead();
         node.Host.ChangingMembers = () => RefusalReason.WouldLoseQuorum;
         Task<CatgaError?> change = RemoveThirdAsync(node);
         await Poll.UntilAsync("the change waits for the late answer", () => node.Clock.ActiveTimers == 1);
@@ -28,7 +28,7 @@ public sealed class MembershipQuorumCheckTests
     [Fact]
     public async Task The_error_for_a_rejected_change_names_the_member_that_does_not_respond()
     {
-        await using Node node = Lead();
+        await using NodeWithFakeRaft node = Lead();
         node.Host.ChangingMembers = () => RefusalReason.WouldLoseQuorum;
         Task<CatgaError?> change = RemoveThirdAsync(node);
         await Poll.UntilAsync("the change waits for the late answer", () => node.Clock.ActiveTimers == 1);
@@ -40,15 +40,15 @@ public sealed class MembershipQuorumCheckTests
         Assert.Contains("These members are not responding: http://node1:5000.", (await change.InTimeAsync())?.Message);
     }
 
-    private static Node Lead()
+    private static NodeWithFakeRaft Lead()
     {
-        Node node = new();
+        NodeWithFakeRaft node = new();
         node.Host.HasMembers(
             FakeRaftHost.MemberAt(FakeRaftHost.Here), FakeRaftHost.MemberAt(FakeRaftHost.There), FakeRaftHost.MemberAt(Third));
         node.Host.Leads(term: 4);
         return node;
     }
 
-    private static Task<CatgaError?> RemoveThirdAsync(Node node) => node.Services.GetRequiredService<IClusterEngine>()
+    private static Task<CatgaError?> RemoveThirdAsync(NodeWithFakeRaft node) => node.Services.GetRequiredService<IClusterEngine>()
         .ChangeMemberAsync(MemberChange.Remove, "node2:5000", CancellationToken.None).AsTask();
 }

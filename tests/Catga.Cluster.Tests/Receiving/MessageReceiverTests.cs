@@ -25,7 +25,7 @@ public sealed class MessageReceiverTests
     [Fact]
     public async Task A_command_that_arrives_at_two_nodes_runs_once_on_the_leader()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(builder => builder.Services.AddMessageReceiver());
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder => builder.Services.AddMessageReceiver());
         MessageEnvelope envelope = Envelope("billing.paid", """{"orderId":7}""");
 
         CatgaResult<Unit>[] results =
@@ -41,7 +41,7 @@ public sealed class MessageReceiverTests
     [Fact]
     public async Task A_node_that_remembers_a_failure_still_runs_the_next_attempt()
     {
-        await using TwoNodes nodes = await TwoNodes.StartAsync(builder => builder.Services.AddMessageReceiver());
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder => builder.Services.AddMessageReceiver());
         MessageEnvelope envelope = Envelope("billing.paid", $$"""{"orderId":{{MarkPaidHandler.Unpaid}}}""");
 
         CatgaResult<Unit> first = await ReceiveAsync(nodes.Leader.Services, envelope);

@@ -26,12 +26,12 @@ public sealed class LeaderProxyTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task Any_node_returns_the_response_of_the_leader_with_its_status_headers_and_cookies()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3, Configure, Map);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3, Configure, Map);
         WebApplication leader = await cluster.LeaderAsync();
 
         foreach (WebApplication node in cluster.Nodes)
         {
-            string address = RealCluster.CoordinatorOf(node).NodeId;
+            string address = InProcessRaftCluster.CoordinatorOf(node).NodeId;
             using HttpRequestMessage request = new(HttpMethod.Post, $"http://{address}/orders/tea%20pot?size=large")
             {
                 Content = new StringContent("2"),
@@ -42,7 +42,7 @@ public sealed class LeaderProxyTests : IDisposable
             Assert.Equal(HttpStatusCode.UnprocessableEntity, response.StatusCode);
             Assert.Equal(["last=2; path=/"], response.Headers.GetValues("Set-Cookie"));
             Assert.Equal(
-                $"{RealCluster.CoordinatorOf(leader).NodeId}: ann with Bearer token orders 2 tea pot, ?size=large",
+                $"{InProcessRaftCluster.CoordinatorOf(leader).NodeId}: ann with Bearer token orders 2 tea pot, ?size=large",
                 await response.Content.ReadAsStringAsync(TestToken));
         }
     }
@@ -52,8 +52,8 @@ public sealed class LeaderProxyTests : IDisposable
     {
         using TcpListener frozen = new(IPAddress.Loopback, 0);
         frozen.Start();
-        await using HttpNode follower = await HttpNode.StartAsync(
-            FreePorts.Endpoints(1)[0],
+        await using HttpNodeWithFakeRaft follower = await HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0],
             builder =>
             {
                 Configure(builder);
@@ -70,14 +70,14 @@ public sealed class LeaderProxyTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_response_arrives_while_the_leader_still_writes_it()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3, Configure, Map);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3, Configure, Map);
         WebApplication leader = await cluster.LeaderAsync();
         WebApplication follower = cluster.Nodes.First(node => node != leader);
         Parking parking = leader.Services.GetRequiredService<Parking>();
         parking.Close();
 
         using HttpResponseMessage response = await _http.GetAsync(
-            $"http://{RealCluster.CoordinatorOf(follower).NodeId}/orders/lines",
+            $"http://{InProcessRaftCluster.CoordinatorOf(follower).NodeId}/orders/lines",
             HttpCompletionOption.ResponseHeadersRead,
             TestToken);
         using StreamReader lines = new(await response.Content.ReadAsStreamAsync(TestToken));
@@ -94,10 +94,10 @@ public sealed class LeaderProxyTests : IDisposable
     public async Task Middleware_before_the_proxy_gives_the_same_response_on_both_nodes(
         string path, string? prefix, string expected)
     {
-        await using HttpNode leader = await StartLeaderAsync();
-        await using HttpNode follower = await StartFollowerAsync(leader);
+        await using HttpNodeWithFakeRaft leader = await StartLeaderAsync();
+        await using HttpNodeWithFakeRaft follower = await StartFollowerAsync(leader);
 
-        foreach (HttpNode node in (HttpNode[])[leader, follower])
+        foreach (HttpNodeWithFakeRaft node in (HttpNodeWithFakeRaft[])[leader, follower])
         {
             using HttpRequestMessage request = new(HttpMethod.Get, node.Endpoint + path);
             if (prefix is not null)
@@ -112,8 +112,8 @@ public sealed class LeaderProxyTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_form_that_was_read_before_the_proxy_arrives_if_it_is_buffered_and_is_reported_otherwise()
     {
-        await using HttpNode leader = await StartLeaderAsync();
-        await using HttpNode follower = await StartFollowerAsync(leader);
+        await using HttpNodeWithFakeRaft leader = await StartLeaderAsync();
+        await using HttpNodeWithFakeRaft follower = await StartFollowerAsync(leader);
         using FormUrlEncodedContent form = new([new("item", "tea")]);
 
         using HttpResponseMessage buffered =
@@ -127,8 +127,8 @@ public sealed class LeaderProxyTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_WebSocket_does_not_keep_a_follower_from_stopping()
     {
-        await using HttpNode leader = await StartLeaderAsync();
-        await using HttpNode follower = await StartFollowerAsync(leader);
+        await using HttpNodeWithFakeRaft leader = await StartLeaderAsync();
+        await using HttpNodeWithFakeRaft follower = await StartFollowerAsync(leader);
         using ClientWebSocket socket = new();
         await socket.ConnectAsync(
             new UriBuilder($"{follower.Endpoint}/orders/socket") { Scheme = "ws" }.Uri, TestToken);
@@ -143,9 +143,9 @@ public sealed class LeaderProxyTests : IDisposable
     [Fact]
     public async Task Two_nodes_that_disagree_about_the_leader_do_not_proxy_a_request_in_a_loop()
     {
-        string[] endpoints = FreePorts.Endpoints(2);
-        await using HttpNode one = await HttpNode.StartAsync(endpoints[0], Configure, Map);
-        await using HttpNode other = await HttpNode.StartAsync(endpoints[1], Configure, Map);
+        string[] endpoints = FreePortFinder.Endpoints(2);
+        await using HttpNodeWithFakeRaft one = await HttpNodeWithFakeRaft.StartAsync(endpoints[0], Configure, Map);
+        await using HttpNodeWithFakeRaft other = await HttpNodeWithFakeRaft.StartAsync(endpoints[1], Configure, Map);
         one.Host.Follows(endpoints[1], term: 1);
         other.Host.Follows(endpoints[0], term: 1);
 
@@ -155,8 +155,8 @@ public sealed class LeaderProxyTests : IDisposable
     [Fact]
     public async Task A_request_for_an_unreachable_leader_is_reported_as_not_executed()
     {
-        string[] endpoints = FreePorts.Endpoints(2);
-        await using HttpNode node = await HttpNode.StartAsync(endpoints[0], Configure, Map);
+        string[] endpoints = FreePortFinder.Endpoints(2);
+        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(endpoints[0], Configure, Map);
 
         await IsRefusedAsync(node);
         node.Host.Follows(endpoints[1], term: 1);
@@ -167,12 +167,12 @@ public sealed class LeaderProxyTests : IDisposable
     public async Task An_application_without_YARP_does_not_start()
     {
         InvalidOperationException failure = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => HttpNode.StartAsync(FreePorts.Endpoints(1)[0], map: Map));
+            () => HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0], map: Map));
 
         Assert.Contains("AddHttpForwarder", failure.Message);
     }
 
-    private async Task IsRefusedAsync(HttpNode node)
+    private async Task IsRefusedAsync(HttpNodeWithFakeRaft node)
     {
         using HttpResponseMessage response =
             await _http.PostAsync($"{node.Endpoint}/orders/tea", new StringContent("2"), TestToken);
@@ -182,17 +182,17 @@ public sealed class LeaderProxyTests : IDisposable
         Assert.Contains(ClusterErrorCodes.NoLeader, await response.Content.ReadAsStringAsync(TestToken));
     }
 
-    private static async Task<HttpNode> StartLeaderAsync()
+    private static async Task<HttpNodeWithFakeRaft> StartLeaderAsync()
     {
-        HttpNode leader = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0], Configure, MapBehindMiddleware);
+        HttpNodeWithFakeRaft leader = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0], Configure, MapBehindMiddleware);
         leader.Host.Leads(term: 1);
         return leader;
     }
 
-    private static async Task<HttpNode> StartFollowerAsync(HttpNode leader)
+    private static async Task<HttpNodeWithFakeRaft> StartFollowerAsync(HttpNodeWithFakeRaft leader)
     {
-        HttpNode follower = await HttpNode.StartAsync(
-            FreePorts.Endpoints(1)[0],
+        HttpNodeWithFakeRaft follower = await HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0],
             builder => Configure(builder.Services.Configure<HostOptions>(
                 host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan)),
             MapBehindMiddleware);

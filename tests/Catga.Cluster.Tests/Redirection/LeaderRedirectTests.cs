@@ -22,27 +22,27 @@ public sealed class LeaderRedirectTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_client_that_follows_redirects_writes_through_any_node()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3, map: Map);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3, map: Map);
         WebApplication leader = await cluster.LeaderAsync();
 
         foreach (WebApplication node in cluster.Nodes)
         {
-            string url = $"http://{RealCluster.CoordinatorOf(node).NodeId}/orders/tea?size=large";
-            Assert.Equal($"{RealCluster.CoordinatorOf(leader).NodeId} has taken 2 large tea", await PostAndFollowAsync(url, "2"));
+            string url = $"http://{InProcessRaftCluster.CoordinatorOf(node).NodeId}/orders/tea?size=large";
+            Assert.Equal($"{InProcessRaftCluster.CoordinatorOf(leader).NodeId} has taken 2 large tea", await PostAndFollowAsync(url, "2"));
         }
 
-        Assert.Equal(3, RealCluster.CallLogOf(leader).Lines.Length);
+        Assert.Equal(3, InProcessRaftCluster.CallLogOf(leader).Lines.Length);
     }
 
     [Fact(Timeout = 120_000)]
     [Trait("Suite", "Full")]
     public async Task Without_a_leader_the_response_is_503_and_says_when_to_retry()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3, map: Map);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3, map: Map);
         await cluster.LeaderAsync();
         await cluster.CrashAsync(cluster.Nodes[2]);
         await cluster.CrashAsync(cluster.Nodes[1]);
-        IClusterCoordinator last = RealCluster.CoordinatorOf(cluster.Nodes[0]);
+        IClusterCoordinator last = InProcessRaftCluster.CoordinatorOf(cluster.Nodes[0]);
         await Poll.UntilAsync("the end of the leadership", () => last.LeaderEndpoint is null);
 
         using HttpResponseMessage response =
@@ -53,7 +53,7 @@ public sealed class LeaderRedirectTests : IDisposable
         Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
         JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>(TestToken);
         Assert.Equal(ClusterErrorCodes.NoLeader, problem.GetProperty("code").GetString());
-        Assert.Empty(RealCluster.CallLogOf(cluster.Nodes[0]).Lines);
+        Assert.Empty(InProcessRaftCluster.CallLogOf(cluster.Nodes[0]).Lines);
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class LeaderRedirectTests : IDisposable
     [InlineData("/orders", "/orders/50%2520off/a%2541/tea%2Fpot?code=50%2520")]
     public async Task Behind_a_proxy_the_client_is_sent_to_the_public_address(string path, string requested)
     {
-        await using HttpNode follower = await FollowerAsync(app => app.UseLeaderRedirect(path, options =>
+        await using HttpNodeWithFakeRaft follower = await FollowerAsync(app => app.UseLeaderRedirect(path, options =>
             options.PublicAddress = leader => $"https://{new Uri(leader.Endpoint).Host}.example.com:8443/"));
 
         using HttpResponseMessage response = await _http.GetAsync(follower.Endpoint + requested, TestToken);
@@ -74,7 +74,7 @@ public sealed class LeaderRedirectTests : IDisposable
     [Fact]
     public async Task An_application_can_customize_the_response_and_other_paths_are_not_redirected()
     {
-        await using HttpNode follower = await FollowerAsync(app =>
+        await using HttpNodeWithFakeRaft follower = await FollowerAsync(app =>
         {
             app.UseLeaderRedirect("/orders", options => options.Answer = (context, url) =>
             {
@@ -103,9 +103,9 @@ public sealed class LeaderRedirectTests : IDisposable
         });
     }
 
-    private static async Task<HttpNode> FollowerAsync(Action<WebApplication> map)
+    private static async Task<HttpNodeWithFakeRaft> FollowerAsync(Action<WebApplication> map)
     {
-        HttpNode follower = await HttpNode.StartAsync(FreePorts.Endpoints(1)[0], map: map);
+        HttpNodeWithFakeRaft follower = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0], map: map);
         follower.Host.Follows(FakeRaftHost.There, term: 1);
         return follower;
     }

@@ -19,7 +19,7 @@ public sealed class ClockSkewTests
     public async Task A_leader_whose_clock_is_two_days_ahead_removes_no_idempotency_key()
     {
         bool isFirst = true;
-        await using RealCluster cluster = await RealCluster.StartAsync(3, builder =>
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3, builder =>
         {
             if (isFirst)
                 builder.Services.AddSingleton<TimeProvider>(new SkewedClock { Skew = TwoDays });
@@ -42,16 +42,16 @@ public sealed class ClockSkewTests
     }
 
     /// <summary>Makes a node the leader and sends a command to it.</summary>
-    private static async Task<string> SendAsync(RealCluster cluster, WebApplication node, Buy command)
+    private static async Task<string> SendAsync(InProcessRaftCluster cluster, WebApplication node, Buy command)
     {
         WebApplication leader = await cluster.LeaderAsync();
         if (leader != node)
         {
-            string name = RealCluster.CoordinatorOf(node).NodeId;
-            Assert.Null((await RealCluster.CoordinatorOf(leader).HandOverAsync(name, TestToken).InTimeAsync()).Error);
+            string name = InProcessRaftCluster.CoordinatorOf(node).NodeId;
+            Assert.Null((await InProcessRaftCluster.CoordinatorOf(leader).HandOverAsync(name, TestToken).InTimeAsync()).Error);
             Assert.Same(node, await cluster.LeaderAsync());
         }
 
-        return (await RealCluster.MediatorOf(node).SendAsync(command, TestToken).InTimeAsync()).Value;
+        return (await InProcessRaftCluster.MediatorOf(node).SendAsync(command, TestToken).InTimeAsync()).Value;
     }
 }

@@ -137,12 +137,12 @@ public sealed class ConflictRetryPriorityTests : IDisposable
     [Fact]
     public async Task A_nested_command_does_not_wait_for_its_sender_and_a_warning_explains_the_conflict()
     {
-        using LogLines log = new();
+        using LogLineRecorder log = new();
         using TestStore store = new(
             new TurnClock(_clock), EnableTurns, more: services => services.AddShop().AddLogging(logging => logging.AddProvider(log)));
-        Buy outer = new(Guid.NewGuid(), "tea") { Then = _ => Shop.Buy(store, new(Guid.NewGuid(), "tea"), TestStore.TestToken) };
+        Buy outer = new(Guid.NewGuid(), "tea") { Then = _ => StoreTestApplication.Buy(store, new(Guid.NewGuid(), "tea"), TestStore.TestToken) };
 
-        CatgaResult<string> result = await Shop.Buy(store, outer, TestStore.TestToken).InTimeAsync();
+        CatgaResult<string> result = await StoreTestApplication.Buy(store, outer, TestStore.TestToken).InTimeAsync();
 
         Assert.Equal(CatgaErrorCodes.Conflict, result.Error?.Code);
         Assert.Single(log.Lines, line => line.Contains("CATGA7431: The handler of Buy", StringComparison.Ordinal));

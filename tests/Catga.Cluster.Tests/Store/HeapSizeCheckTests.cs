@@ -15,7 +15,7 @@ public sealed class HeapSizeCheckTests
         double heap = (double)GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / Mebibyte;
         long store = (long)Math.Round(((heap / 0.75) - 1024) / 2) + surplus;
 
-        await using RealCluster cluster = await RealCluster.StartAsync(1, builder =>
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(1, builder =>
         {
             builder.Services.AddReplicatedStore();
             builder.Configuration["Catga:Store:MaxStoreBytes"] = $"{store * Mebibyte}";

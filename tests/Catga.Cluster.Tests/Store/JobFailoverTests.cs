@@ -22,7 +22,7 @@ public sealed class JobFailoverTests
     [InlineData(20_000, 2)]
     public async Task A_command_that_was_committed_before_its_leader_failed_takes_effect_once(int size, int starts)
     {
-        await using RealCluster cluster = await StartAsync();
+        await using InProcessRaftCluster cluster = await StartAsync();
         WebApplication leader = await cluster.LeaderAsync();
         Parking parking = leader.Services.GetRequiredService<Parking>();
         parking.HeedsCancellation = false;
@@ -45,7 +45,7 @@ public sealed class JobFailoverTests
     [Trait("Suite", "Full")]
     public async Task Every_run_of_a_job_takes_effect_once_while_the_leader_changes_repeatedly()
     {
-        await using RealCluster cluster = await StartAsync(
+        await using InProcessRaftCluster cluster = await StartAsync(
             services => services.AddSchedule(new Sell("tea"), every: TimeSpan.FromSeconds(1), "sale"));
         for (int change = 1; change <= 3; change++)
         {
@@ -72,7 +72,7 @@ public sealed class JobFailoverTests
     private static async Task<IReadOnlyList<JobRun>> HistoryAsync(WebApplication node, string job) =>
         (await JobsOf(node).ReadRunsAsync(job, max: 1_000, TestToken)) is { IsSuccess: true } read ? read.Value : [];
 
-    private static async Task<int> SalesAsync(RealCluster cluster) =>
+    private static async Task<int> SalesAsync(InProcessRaftCluster cluster) =>
         int.Parse(await ReadAsync(await cluster.LeaderAsync(), "tea") ?? "0", CultureInfo.InvariantCulture);
 
     private static async Task<string?> ReadAsync(WebApplication node, string key)
@@ -82,8 +82,8 @@ public sealed class JobFailoverTests
         return reader.IsSuccess && reader.Value.TryGet(key, out string? value) ? value : null;
     }
 
-    private static Task<RealCluster> StartAsync(Action<IServiceCollection>? configure = null) =>
-        RealCluster.StartAsync(3, builder =>
+    private static Task<InProcessRaftCluster> StartAsync(Action<IServiceCollection>? configure = null) =>
+        InProcessRaftCluster.StartAsync(3, builder =>
         {
             builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:30";
             builder.Services

@@ -44,7 +44,7 @@ public sealed class KeyContentionTests : IDisposable
 
     private async Task RunAsync(int rounds, Action<IServiceCollection> configure)
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3, builder =>
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3, builder =>
         {
             StoreClusterTests.Configure(builder);
             configure(builder.Services);
@@ -57,7 +57,7 @@ public sealed class KeyContentionTests : IDisposable
         long start = Stopwatch.GetTimestamp();
 
         Task calls = Task.WhenAll(Enumerable.Range(0, Callers).Select(caller => cluster.Nodes[caller % 3]).Select(node =>
-            CallAsync(RealCluster.MediatorOf(node), node == leader ? RealCluster.MediatorOf(survivor) : null, rounds)));
+            CallAsync(InProcessRaftCluster.MediatorOf(node), node == leader ? InProcessRaftCluster.MediatorOf(survivor) : null, rounds)));
         await Poll.UntilAsync(() => _replies.Count >= Callers * rounds / 2);
         _killing.SetResult();
         await cluster.CrashAsync(leader);

@@ -5,7 +5,7 @@ namespace Catga.Cluster.Tests.Store;
 /// <summary>When a query with [LeaseRead] has to ask a quorum.</summary>
 public sealed class LeaseReadTests : IDisposable
 {
-    private readonly TestStore _store = Shop.Open();
+    private readonly TestStore _store = StoreTestApplication.Open();
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -14,7 +14,7 @@ public sealed class LeaseReadTests : IDisposable
     [Fact]
     public async Task A_leader_with_a_valid_lease_asks_no_other_node()
     {
-        await Shop.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
+        await StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
         long before = _store.Log.ReadIndexes;
 
         CatgaResult<string> read = await PeekAsync();
@@ -26,7 +26,7 @@ public sealed class LeaseReadTests : IDisposable
     [Fact]
     public async Task A_leader_with_an_expired_lease_asks_a_quorum()
     {
-        await Shop.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
+        await StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
         long before = _store.Log.ReadIndexes;
         _store.Log.HoldsLease = false;
 

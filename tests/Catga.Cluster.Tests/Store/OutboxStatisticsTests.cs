@@ -26,9 +26,9 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task Waiting_and_claimed_messages_are_pending_and_the_age_is_that_of_the_first()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await Outbox.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
         _store.Clock.Advance(TimeSpan.FromSeconds(30));
-        await Outbox.AppendAsync([OutboxMessages.New("b")], TestToken);
+        await Outbox.AppendAsync([OutboxTestMessageFactory.New("b")], TestToken);
         await Outbox.ClaimAsync(Token, 1, TestToken);
         _store.Clock.Advance(TimeSpan.FromSeconds(12));
 
@@ -40,7 +40,7 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task A_published_message_counts_once_even_if_it_is_completed_twice()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await Outbox.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
         Guid id = (await Outbox.ClaimAsync(Token, 1, TestToken)).Value[0].Id;
 
         await Outbox.CompleteAsync(Token, [id], TestToken);
@@ -52,7 +52,7 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task A_dead_letter_counts_until_it_is_replayed()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await Outbox.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
         Guid id = (await Outbox.ClaimAsync(Token, 1, TestToken)).Value[0].Id;
         await Outbox.FailAsync(Token, [new OutboxFailure(id, "No.", RetryAfter: null)], TestToken);
 
@@ -68,7 +68,7 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task The_statistics_are_the_same_after_a_snapshot_was_loaded()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b")], TestToken);
+        await Outbox.AppendAsync([OutboxTestMessageFactory.New("a"), OutboxTestMessageFactory.New("b")], TestToken);
         Guid id = (await Outbox.ClaimAsync(Token, 1, TestToken)).Value[0].Id;
         await Outbox.CompleteAsync(Token, [id], TestToken);
         OutboxStatistics before = await ReadAsync();
@@ -82,7 +82,7 @@ public sealed class OutboxStatisticsTests : IDisposable
     [Fact]
     public async Task A_follower_returns_its_own_statistics()
     {
-        await Outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await Outbox.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
         _store.Log.StepDown();
         IOutboxStatistics statistics = _store.Get<IOutboxStatistics>();
 

@@ -18,7 +18,7 @@ public sealed class StoreClusterTests
     [Fact(Timeout = 120_000)]
     public async Task A_command_to_any_node_is_committed_once_visible_on_every_node_and_published_by_the_leader()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(3, Configure);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3, Configure);
         WebApplication leader = await cluster.LeaderAsync();
         WebApplication follower = cluster.Nodes.First(node => node != leader);
         Buy command = new(Guid.NewGuid(), "tea");
@@ -31,13 +31,13 @@ public sealed class StoreClusterTests
         Assert.Equal("sold 1", repeat.Value);
         Assert.Equal("sold 2", other.Value);
         foreach (WebApplication node in cluster.Nodes)
-            Assert.Equal("2", (await RealCluster.MediatorOf(node).SendAsync(new Look("tea"), TestToken).InTimeAsync()).Value);
+            Assert.Equal("2", (await InProcessRaftCluster.MediatorOf(node).SendAsync(new Look("tea"), TestToken).InTimeAsync()).Value);
         Listener heard = leader.Services.GetRequiredService<Listener>();
         await Poll.UntilAsync("two notifications on the leader", () => heard.Times.Count == 2);
     }
 
     private static Task<CatgaResult<string>> Send(WebApplication node, Buy command) =>
-        RealCluster.MediatorOf(node).SendAsync(command, TestToken).InTimeAsync();
+        InProcessRaftCluster.MediatorOf(node).SendAsync(command, TestToken).InTimeAsync();
 
     internal static void Configure(WebApplicationBuilder builder) => builder.Services
         .AddReplicatedStore()

@@ -16,9 +16,9 @@ public sealed class StoreGaugesTests
         using TestStore store = new();
         StoreGauges gauges = store.Services.GetServices<IHostedService>().OfType<StoreGauges>().Single();
         await gauges.StartAsync(TestStore.TestToken);
-        using Measurements pending = new(ClusterTelemetry.OutboxPending);
+        using MetricMeasurementRecorder pending = new(ClusterTelemetry.OutboxPending);
         await store.Get<IOutboxStore>().AppendAsync(
-            [OutboxMessages.New("one"), OutboxMessages.New("two")], TestStore.TestToken);
+            [OutboxTestMessageFactory.New("one"), OutboxTestMessageFactory.New("two")], TestStore.TestToken);
 
         pending.Observe();
         await gauges.StopAsync(TestStore.TestToken);
@@ -38,7 +38,7 @@ public sealed class StoreGaugesTests
         using TestStore store = new(configure: options => options.MaxStoreBytes = 1024 * 1024);
         StoreGauges gauges = store.Services.GetServices<IHostedService>().OfType<StoreGauges>().Single();
         await gauges.StartAsync(TestStore.TestToken);
-        using Measurements utilization = new(ClusterTelemetry.StoreUtilization);
+        using MetricMeasurementRecorder utilization = new(ClusterTelemetry.StoreUtilization);
         await store.Transact(transaction => transaction.Put("half", new string('x', 512 * 1024 - 2)));
 
         utilization.Observe();

@@ -8,7 +8,7 @@ using Catga.Tests.Inbox;
 
 namespace Catga.Cluster.Tests.Store;
 
-public sealed class StoreInboxTests() : InboxStoreContract(new TestStore().Get<IInboxStore>())
+public sealed class StoreInboxTests() : InboxStoreContractTests(new TestStore().Get<IInboxStore>())
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -4,7 +4,7 @@ using Catga.Store;
 
 namespace Catga.Cluster.Tests.Store;
 
-public sealed class StoreJobTests : JobStoreContract, IDisposable
+public sealed class StoreJobTests : JobStoreContractTests, IDisposable
 {
     private readonly TestStore _store = new();
 

@@ -5,7 +5,7 @@ using Catga.Tests.Outbox;
 
 namespace Catga.Cluster.Tests.Store;
 
-public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestStore(clock).Get<StoreOutbox>())
+public sealed class StoreOutboxTests() : OutboxStoreContractTests(clock => new TestStore(clock).Get<StoreOutbox>())
 {
     private static readonly FencingToken Token = new(1);
 
@@ -32,9 +32,9 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     {
         using TestStore store = new(configure: options => options.OutboxCapacity = 2);
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await outbox.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
 
-        CatgaResult<Unit> refusal = await outbox.AppendAsync([OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
+        CatgaResult<Unit> refusal = await outbox.AppendAsync([OutboxTestMessageFactory.New("b"), OutboxTestMessageFactory.New("c")], TestToken);
 
         Assert.Equal(CatgaErrorCodes.Unavailable, refusal.Error?.Code);
         Assert.Contains("StoreOptions.OutboxCapacity allows 2", refusal.Error?.Message);
@@ -46,7 +46,7 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     {
         using TestStore store = new(configure: options => options.DeadLetterCapacity = 2);
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
+        await outbox.AppendAsync([OutboxTestMessageFactory.New("a"), OutboxTestMessageFactory.New("b"), OutboxTestMessageFactory.New("c")], TestToken);
         IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, TestToken)).Value;
 
         await outbox.FailAsync(
@@ -60,7 +60,7 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
     {
         using TestStore store = new();
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await outbox.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
         store.Log.StepDown();
 
         CatgaResult<IReadOnlyList<OutboxMessage>> claim = await outbox.ClaimAsync(Token, 10, TestToken);
@@ -74,13 +74,13 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
         const int Count = 3_000;
         using TestStore store = new();
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        EnqueuedMessage[] all = [.. Enumerable.Range(0, Count).Select(i => OutboxMessages.New($"{i}", "key"))];
+        EnqueuedMessage[] all = [.. Enumerable.Range(0, Count).Select(i => OutboxTestMessageFactory.New($"{i}", "key"))];
         foreach (EnqueuedMessage[] part in all.Chunk(500))
             await outbox.AppendAsync(part, TestToken);
         OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
         await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromMinutes(1))], TestToken);
         await outbox.ClaimAsync(Token, 100, TestToken);
-        await outbox.AppendAsync([OutboxMessages.New("last", "key")], TestToken);
+        await outbox.AppendAsync([OutboxTestMessageFactory.New("last", "key")], TestToken);
         store.Clock.Advance(TimeSpan.FromMinutes(1));
 
         List<string> published = [];
@@ -99,7 +99,7 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
         SkewedClock clock = new();
         using TestStore store = new(clock);
         StoreOutbox outbox = store.Get<StoreOutbox>();
-        await outbox.AppendAsync([OutboxMessages.New("later", delay: TimeSpan.FromMinutes(1))], TestToken);
+        await outbox.AppendAsync([OutboxTestMessageFactory.New("later", delay: TimeSpan.FromMinutes(1))], TestToken);
 
         clock.Skew = TimeSpan.FromHours(1);
 
@@ -130,7 +130,7 @@ public sealed class StoreOutboxTests() : OutboxStoreContract(clock => new TestSt
 
         for (int count = 0; count < 300; count++)
         {
-            Assert.Null((await outbox.AppendAsync([OutboxMessages.New("mail")], TestToken)).Error);
+            Assert.Null((await outbox.AppendAsync([OutboxTestMessageFactory.New("mail")], TestToken)).Error);
             OutboxMessage claimed = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
             await outbox.FailAsync(Token, [new(claimed.Id, stored, TimeSpan.FromHours(1))], TestToken);
         }

@@ -15,7 +15,7 @@ public sealed class StoreStateMachineTests
     public void The_same_log_produces_the_same_bytes_even_if_a_node_loads_a_snapshot_in_between(int seed)
     {
         Random random = new(seed);
-        RandomCommands commands = new(seed);
+        RandomStoreCommandGenerator commands = new(seed);
         StoreStateMachine one = new StoreStateMachine();
         StoreStateMachine other = new StoreStateMachine();
         HashSet<string> answers = [];
@@ -42,7 +42,7 @@ public sealed class StoreStateMachineTests
     [Fact]
     public void A_snapshot_does_not_change_if_entries_are_applied_before_it_is_written()
     {
-        RandomCommands commands = new(5);
+        RandomStoreCommandGenerator commands = new(5);
         StoreStateMachine machine = new StoreStateMachine();
         long index = 0;
         for (; index < 2_000; index++)
@@ -61,7 +61,7 @@ public sealed class StoreStateMachineTests
     [Fact]
     public void A_newer_snapshot_replaces_an_old_state_and_shares_the_records_that_are_the_same()
     {
-        RandomCommands commands = new(7);
+        RandomStoreCommandGenerator commands = new(7);
         StoreStateMachine machine = new StoreStateMachine();
         StoreStateMachine behind = new StoreStateMachine();
         for (int index = 1; index <= 5_000; index++)
@@ -85,7 +85,7 @@ public sealed class StoreStateMachineTests
     {
         StoreStateMachine machine = new StoreStateMachine();
         byte[] empty = TestStore.SnapshotOf(machine);
-        machine.Apply(new LogIndex(1), new RandomCommands(1).Next());
+        machine.Apply(new LogIndex(1), new RandomStoreCommandGenerator(1).Next());
 
         machine.Restore(Stream.Null);
 
@@ -116,7 +116,7 @@ public sealed class StoreStateMachineTests
     public void Damaged_entries_are_refused_with_the_right_exception_and_change_nothing()
     {
         Random random = new(17);
-        RandomCommands commands = new(17);
+        RandomStoreCommandGenerator commands = new(17);
         StoreStateMachine machine = new StoreStateMachine();
         int refused = 0;
         for (int index = 1; index <= 20_000; index++)
@@ -143,7 +143,7 @@ public sealed class StoreStateMachineTests
     [Fact]
     public void An_incomplete_snapshot_is_refused()
     {
-        RandomCommands commands = new(3);
+        RandomStoreCommandGenerator commands = new(3);
         StoreStateMachine machine = new StoreStateMachine();
         for (int index = 1; index <= 500; index++)
             machine.Apply(new LogIndex(index), commands.Next());

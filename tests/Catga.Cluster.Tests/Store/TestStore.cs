@@ -13,7 +13,7 @@ internal sealed class TestStore : IDisposable
     internal TestStore(
         TimeProvider? clock = null, Action<StoreOptions>? configure = null, Action<IServiceCollection>? more = null)
     {
-        Log = new FakeLog(Machine);
+        Log = new FakeReplicatedLog(Machine);
         ServiceCollection services = [];
         services.AddSingleton(clock ?? Clock).AddSingleton(Machine).AddSingleton<IRaftHost>(Log);
         services.AddReplicatedStore().Configure(configure ?? (_ => { }));
@@ -25,7 +25,7 @@ internal sealed class TestStore : IDisposable
 
     internal StoreStateMachine Machine { get; } = new StoreStateMachine();
 
-    internal FakeLog Log { get; }
+    internal FakeReplicatedLog Log { get; }
 
     internal ServiceProvider Services { get; }
 

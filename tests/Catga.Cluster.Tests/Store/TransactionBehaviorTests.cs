@@ -7,7 +7,7 @@ namespace Catga.Cluster.Tests.Store;
 
 public sealed class TransactionBehaviorTests : IDisposable
 {
-    private readonly TestStore _store = Shop.Open();
+    private readonly TestStore _store = StoreTestApplication.Open();
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -16,20 +16,20 @@ public sealed class TransactionBehaviorTests : IDisposable
     [Fact]
     public async Task The_changes_the_messages_and_the_recorded_reply_are_one_entry_of_the_log()
     {
-        CatgaResult<string> reply = await Shop.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
+        CatgaResult<string> reply = await StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
 
         Assert.Equal("sold 1", reply.Value);
         Assert.Single(_store.Log.Commands);
-        Assert.Equal(typeof(Bought).FullName, Assert.Single(await Shop.Told(_store)));
+        Assert.Equal(typeof(Bought).FullName, Assert.Single(await StoreTestApplication.Told(_store)));
     }
 
     [Fact]
     public async Task A_repeat_gets_the_recorded_reply_and_changes_nothing()
     {
         Buy command = new(Guid.NewGuid(), "tea");
-        await Shop.Buy(_store, command);
+        await StoreTestApplication.Buy(_store, command);
 
-        CatgaResult<string> repeat = await Shop.Buy(_store, command);
+        CatgaResult<string> repeat = await StoreTestApplication.Buy(_store, command);
 
         Assert.Equal("sold 1", repeat.Value);
         Assert.Single(_store.Log.Commands);
@@ -39,9 +39,9 @@ public sealed class TransactionBehaviorTests : IDisposable
     public async Task The_same_id_with_different_content_is_refused()
     {
         Guid id = Guid.NewGuid();
-        await Shop.Buy(_store, new Buy(id, "tea"));
+        await StoreTestApplication.Buy(_store, new Buy(id, "tea"));
 
-        CatgaResult<string> other = await Shop.Buy(_store, new Buy(id, "coffee"));
+        CatgaResult<string> other = await StoreTestApplication.Buy(_store, new Buy(id, "coffee"));
 
         Assert.Equal(ClusterErrorCodes.IdReused, other.Error?.Code);
         Assert.Single(_store.Log.Commands);
@@ -59,8 +59,8 @@ public sealed class TransactionBehaviorTests : IDisposable
                 return "first";
             },
         };
-        Task<CatgaResult<string>> first = Shop.Buy(_store, command);
-        Task<CatgaResult<string>> repeat = Shop.Buy(_store, command);
+        Task<CatgaResult<string>> first = StoreTestApplication.Buy(_store, command);
+        Task<CatgaResult<string>> repeat = StoreTestApplication.Buy(_store, command);
 
         gate.SetResult();
 
@@ -82,14 +82,14 @@ public sealed class TransactionBehaviorTests : IDisposable
             },
         };
 
-        CatgaResult<string> first = await Shop.Buy(_store, command);
-        CatgaResult<string> repeat = await Shop.Buy(_store, command);
+        CatgaResult<string> first = await StoreTestApplication.Buy(_store, command);
+        CatgaResult<string> repeat = await StoreTestApplication.Buy(_store, command);
 
         Assert.Equal("Sold out.", first.Error?.Message);
         Assert.Equal("Sold out.", repeat.Error?.Message);
         Assert.Equal(1, runs);
         Assert.Equal("0", (await _store.Get<IMediator>().SendAsync(new Glance("tea"), TestToken)).Value);
-        Assert.Empty(await Shop.Told(_store));
+        Assert.Empty(await StoreTestApplication.Told(_store));
     }
 
     [Fact]
@@ -98,10 +98,10 @@ public sealed class TransactionBehaviorTests : IDisposable
         Guid id = Guid.NewGuid();
 
         await Assert.ThrowsAsync<TimeoutException>(
-            () => Shop.Buy(_store, new Buy(id, "tea") { Then = _ => throw new TimeoutException() }));
+            () => StoreTestApplication.Buy(_store, new Buy(id, "tea") { Then = _ => throw new TimeoutException() }));
 
         Assert.Empty(_store.Log.Commands);
-        Assert.Equal("sold 1", (await Shop.Buy(_store, new Buy(id, "tea"))).Value);
+        Assert.Equal("sold 1", (await StoreTestApplication.Buy(_store, new Buy(id, "tea"))).Value);
     }
 
     [Fact]
@@ -118,11 +118,11 @@ public sealed class TransactionBehaviorTests : IDisposable
             },
         };
 
-        CatgaResult<string> reply = await Shop.Buy(_store, command);
+        CatgaResult<string> reply = await StoreTestApplication.Buy(_store, command);
 
         Assert.Equal("sold 42", reply.Value);
         Assert.Equal(2, runs);
-        Assert.Single(await Shop.Told(_store));
+        Assert.Single(await StoreTestApplication.Told(_store));
     }
 
     [Fact]
@@ -139,11 +139,11 @@ public sealed class TransactionBehaviorTests : IDisposable
             },
         };
 
-        CatgaResult<string> refusal = await Shop.Buy(_store, command);
+        CatgaResult<string> refusal = await StoreTestApplication.Buy(_store, command);
 
         Assert.Equal(CatgaErrorCodes.Conflict, refusal.Error?.Code);
-        Assert.Empty(await Shop.Told(_store));
-        Assert.Equal("sold 9", (await Shop.Buy(_store, new Buy(id, "tea"))).Value);
+        Assert.Empty(await StoreTestApplication.Told(_store));
+        Assert.Equal("sold 9", (await StoreTestApplication.Buy(_store, new Buy(id, "tea"))).Value);
     }
 
     [Fact]
@@ -151,10 +151,10 @@ public sealed class TransactionBehaviorTests : IDisposable
     {
         Buy command = new(Guid.NewGuid(), "tea");
         _store.Log.LosesAnswers = true;
-        CatgaResult<string> unknown = await Shop.Buy(_store, command);
+        CatgaResult<string> unknown = await StoreTestApplication.Buy(_store, command);
         _store.Log.LosesAnswers = false;
 
-        CatgaResult<string> repeat = await Shop.Buy(_store, command);
+        CatgaResult<string> repeat = await StoreTestApplication.Buy(_store, command);
 
         Assert.Equal("catga.outcome_unknown", unknown.Error?.Code);
         Assert.Equal("sold 1", repeat.Value);
@@ -166,8 +166,8 @@ public sealed class TransactionBehaviorTests : IDisposable
     {
         // The entry of the other leader is written to the log while the handler of this node runs.
         Guid id = Guid.NewGuid();
-        using TestStore other = Shop.Open();
-        await Shop.Buy(other, new Buy(id, "tea"));
+        using TestStore other = StoreTestApplication.Open();
+        await StoreTestApplication.Buy(other, new Buy(id, "tea"));
         byte[] entry = Assert.Single(other.Log.Commands);
         bool came = false;
         _store.Log.Before = _ =>
@@ -178,11 +178,11 @@ public sealed class TransactionBehaviorTests : IDisposable
             return ValueTask.FromResult<Refusal?>(null);
         };
 
-        CatgaResult<string> reply = await Shop.Buy(_store, new Buy(id, "tea"));
+        CatgaResult<string> reply = await StoreTestApplication.Buy(_store, new Buy(id, "tea"));
 
         Assert.Equal("sold 1", reply.Value);
         Assert.Equal("1", (await _store.Get<IMediator>().SendAsync(new Look("tea"), TestToken)).Value);
-        Assert.Single(await Shop.Told(_store));
+        Assert.Single(await StoreTestApplication.Told(_store));
     }
 
     [Fact]
@@ -190,10 +190,10 @@ public sealed class TransactionBehaviorTests : IDisposable
     {
         Buy command = new(Guid.NewGuid(), "tea");
         _store.Log.Before = _ => ValueTask.FromResult<Refusal?>(new(RefusalReason.Busy, null, new Term(1)));
-        CatgaResult<string> refused = await Shop.Buy(_store, command);
+        CatgaResult<string> refused = await StoreTestApplication.Buy(_store, command);
         _store.Log.Before = _ => ValueTask.FromResult<Refusal?>(null);
 
-        CatgaResult<string> again = await Shop.Buy(_store, command);
+        CatgaResult<string> again = await StoreTestApplication.Buy(_store, command);
 
         Assert.Equal(CatgaErrorCodes.Unavailable, refused.Error?.Code);
         Assert.Equal("sold 1", again.Value);
@@ -211,18 +211,18 @@ public sealed class TransactionBehaviorTests : IDisposable
         };
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => Shop.Buy(_store, new Buy(Guid.NewGuid(), "tea"), stop.Token));
+            () => StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea"), stop.Token));
 
         Assert.Empty(_store.Log.Commands);
-        Assert.Empty(await Shop.Told(_store));
+        Assert.Empty(await StoreTestApplication.Told(_store));
     }
 
     [Fact]
     public async Task A_reply_that_is_too_large_undoes_the_transaction()
     {
-        using TestStore store = Shop.Open(options => options.MaxReplyBytes = 100);
+        using TestStore store = StoreTestApplication.Open(options => options.MaxReplyBytes = 100);
 
-        CatgaResult<string> refused = await Shop.Buy(
+        CatgaResult<string> refused = await StoreTestApplication.Buy(
             store, new Buy(Guid.NewGuid(), "tea") { Then = _ => Task.FromResult<CatgaResult<string>>(new string('x', 200)) });
 
         Assert.Equal("catga.too_large", refused.Error?.Code);
@@ -233,7 +233,7 @@ public sealed class TransactionBehaviorTests : IDisposable
     [Fact]
     public async Task The_attribute_of_a_query_decides_whether_a_quorum_is_asked()
     {
-        await Shop.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
+        await StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea"));
         IMediator mediator = _store.Get<IMediator>();
         long before = _store.Log.ReadIndexes;
 

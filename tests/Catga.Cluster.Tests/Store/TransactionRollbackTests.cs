@@ -12,7 +12,7 @@ namespace Catga.Cluster.Tests.Store;
 /// </summary>
 public sealed class TransactionRollbackTests : IDisposable
 {
-    private readonly TestStore _store = Shop.Open(options => options.MaxTransactionBytes = 20_000);
+    private readonly TestStore _store = StoreTestApplication.Open(options => options.MaxTransactionBytes = 20_000);
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -95,7 +95,7 @@ public sealed class TransactionRollbackTests : IDisposable
         Assert.Equal(CatgaErrorCodes.Conflict, refused.Error?.Code);
         Assert.Contains("'tea'", refused.Error?.Message);
         Assert.Equal(other, await SoldAsync());
-        Assert.Empty(await Shop.Told(_store));
+        Assert.Empty(await StoreTestApplication.Told(_store));
     }
 
     [Fact]
@@ -152,14 +152,14 @@ public sealed class TransactionRollbackTests : IDisposable
 
     private Task<CatgaResult<string>> BuyAsync(
         Func<IStoreTransaction, Task<CatgaResult<string>>> then, CancellationToken cancellationToken = default) =>
-        Shop.Buy(_store, new Buy(Guid.NewGuid(), "tea") { Then = then }, cancellationToken);
+        StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea") { Then = then }, cancellationToken);
 
     private async Task NothingIsLeftAsync()
     {
         _store.Log.Before = _ => ValueTask.FromResult<Refusal?>(null);
         Assert.Empty(_store.Log.Commands);
         Assert.Equal(0, await SoldAsync());
-        Assert.Empty(await Shop.Told(_store));
+        Assert.Empty(await StoreTestApplication.Told(_store));
     }
 
     private async Task<int> SoldAsync() =>

@@ -14,8 +14,8 @@ public sealed class ClusterTelemetryTests
     [InlineData("bomb", "failed")]
     public async Task A_forwarded_command_is_measured_with_its_outcome(string item, string outcome)
     {
-        using Measurements measured = new(ClusterTelemetry.ForwardDuration);
-        await using TwoNodes nodes = await TwoNodes.StartAsync();
+        using MetricMeasurementRecorder measured = new(ClusterTelemetry.ForwardDuration);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
         _ = await nodes.Follower.Mediator.SendAsync(new Weigh(item));
 
@@ -26,9 +26,9 @@ public sealed class ClusterTelemetryTests
     [Fact]
     public async Task A_forwarded_command_that_reached_no_node_is_measured_as_not_executed()
     {
-        using Measurements measured = new(ClusterTelemetry.ForwardDuration);
-        await using TwoNodes nodes = await TwoNodes.StartAsync(TwoNodes.Impatient);
-        nodes.Leader.Host.Follows("http://127.0.0.1:9", TwoNodes.Term);
+        using MetricMeasurementRecorder measured = new(ClusterTelemetry.ForwardDuration);
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(LeaderFollowerFixture.Impatient);
+        nodes.Leader.Host.Follows("http://127.0.0.1:9", LeaderFollowerFixture.Term);
 
         _ = await nodes.Follower.Mediator.SendAsync(new Weigh("tea")).InTimeAsync();
 
@@ -39,7 +39,7 @@ public sealed class ClusterTelemetryTests
     public void A_leader_is_counted_once_in_its_term()
     {
         const string Node = "measured:5000";
-        using Measurements measured = new(ClusterTelemetry.LeaderChanges);
+        using MetricMeasurementRecorder measured = new(ClusterTelemetry.LeaderChanges);
         using FakeRaftHost host = new($"http://{Node}");
         EmbeddedRaft engine = new(host, TimeProvider.System);
         LeaderChanges changes = new();

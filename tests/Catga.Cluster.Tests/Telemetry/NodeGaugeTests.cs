@@ -13,13 +13,13 @@ namespace Catga.Cluster.Tests.Telemetry;
 
 public sealed class NodeGaugeTests
 {
-    private readonly string _endpoint = FreePorts.Endpoints(1)[0];
+    private readonly string _endpoint = FreePortFinder.Endpoints(1)[0];
     private readonly FakeTimeProvider _clock = new();
 
     [Fact]
     public async Task The_time_without_a_leader_counts_from_the_loss_and_ends_with_the_next_leader()
     {
-        await using HttpNode node = await HttpNode.StartAsync(_endpoint, UseClock);
+        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(_endpoint, UseClock);
         node.Host.Leads(term: 1);
         _clock.Advance(TimeSpan.FromSeconds(30));
 
@@ -37,7 +37,7 @@ public sealed class NodeGaugeTests
     {
         const int Megabyte = 1 << 20;
         DirectoryInfo state = Directory.CreateTempSubdirectory("catga-state-");
-        await using (RealCluster cluster = await RealCluster.StartAsync(
+        await using (InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(
             [_endpoint], builder => builder.Configuration["Cluster:PersistentStatePath"] = state.FullName))
         {
             await cluster.LeaderAsync();
@@ -62,12 +62,12 @@ public sealed class NodeGaugeTests
     [InlineData("client")]
     public async Task A_certificate_is_measured_and_causes_a_warning_only_in_its_last_week(string usage)
     {
-        using NodeCertificates expiring = new();
-        using NodeCertificates other = new();
+        using NodeCertificateFixture expiring = new();
+        using NodeCertificateFixture other = new();
         _clock.Advance(TimeProvider.System.GetUtcNow() - _clock.GetUtcNow());
         expiring.Renew(daysUntilEnd: 8);
         other.Renew(daysUntilEnd: 8);
-        await using HttpNode node = await HttpNode.StartAsync(_endpoint.Replace("http:", "https:"), builder =>
+        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(_endpoint.Replace("http:", "https:"), builder =>
         {
             UseClock(builder);
             CertificateFile server = (usage == "server" ? expiring : other).Open();
@@ -97,7 +97,7 @@ public sealed class NodeGaugeTests
 
     private double? Read(string gauge, string moreTags = "")
     {
-        using Measurements measured = new(gauge);
+        using MetricMeasurementRecorder measured = new(gauge);
         measured.Observe();
         string tags = $"{ClusterTelemetry.Node}={new Uri(_endpoint).Authority}{moreTags}";
         return measured.Taken.Where(each => each.Tags == tags).Select(each => (double?)each.Value).SingleOrDefault();

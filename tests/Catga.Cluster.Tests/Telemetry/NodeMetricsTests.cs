@@ -15,13 +15,13 @@ public sealed class NodeMetricsTests
     [Fact(Timeout = 120_000)]
     public async Task A_cluster_measures_its_elections_the_replies_of_its_members_and_its_log()
     {
-        using Measurements elections = new(RaftTelemetry.Elections);
-        using Measurements replies = new(RaftTelemetry.ResponseTime);
-        using Measurements log = new(RaftTelemetry.LogSize);
-        await using RealCluster cluster = await RealCluster.StartAsync(3);
+        using MetricMeasurementRecorder elections = new(RaftTelemetry.Elections);
+        using MetricMeasurementRecorder replies = new(RaftTelemetry.ResponseTime);
+        using MetricMeasurementRecorder log = new(RaftTelemetry.LogSize);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(3);
         WebApplication leader = await cluster.LeaderAsync();
-        string name = RealCluster.CoordinatorOf(leader).NodeId;
-        string[] followers = [.. cluster.Nodes.Where(node => node != leader).Select(node => RealCluster.CoordinatorOf(node).NodeId)];
+        string name = InProcessRaftCluster.CoordinatorOf(leader).NodeId;
+        string[] followers = [.. cluster.Nodes.Where(node => node != leader).Select(node => InProcessRaftCluster.CoordinatorOf(node).NodeId)];
 
         await Poll.UntilAsync(
             "a reply of each follower",
@@ -38,7 +38,7 @@ public sealed class NodeMetricsTests
     {
         const string Node = "late:5000";
         MemberId leader = new(new NodeId("leader"), new Incarnation(1));
-        using Measurements late = new(RaftTelemetry.LateHeartbeats);
+        using MetricMeasurementRecorder late = new(RaftTelemetry.LateHeartbeats);
         FakeTimeProvider clock = new();
         using NodeMetrics metrics = new(new NodeId(Node), TimeSpan.FromMilliseconds(50), clock);
 

@@ -66,7 +66,7 @@ public sealed class HostedServiceOnLeaderTests
     [InlineData("transient", false)]
     public async Task A_service_that_is_also_a_singleton_is_reported_at_startup(string registration, bool isReported)
     {
-        using LogLines log = new();
+        using LogLineRecorder log = new();
 
         await using TestCluster cluster = await StartAsync(services => (registration switch
         {

@@ -12,8 +12,8 @@ namespace Catga.Cluster.Tests.Testing;
 /// <summary>Checks what a test can rely on when <c>SpreadKeysAsync</c> has returned.</summary>
 public sealed class KeyAssignmentWaiterTests : IDisposable
 {
-    private readonly Feeds _feeds = new() { Keys = ["nyse"] };
-    private readonly LogLines _log = new();
+    private readonly RecordingKeySource _feeds = new() { Keys = ["nyse"] };
+    private readonly LogLineRecorder _log = new();
 
     public void Dispose() => _log.Dispose();
 
@@ -44,7 +44,7 @@ public sealed class KeyAssignmentWaiterTests : IDisposable
         {
             services.AddReplicatedStore().Configure<KeyedTaskOptions>(options => options.RetryDelay = TimeSpan.FromDays(1));
             if (created++ > 0)
-                services.AddSingletonTasks<Reader, Feeds>();
+                services.AddSingletonTasks<Reader, RecordingKeySource>();
         });
         TestNode leader = cluster.Leader;
 
@@ -63,7 +63,7 @@ public sealed class KeyAssignmentWaiterTests : IDisposable
         await using TestCluster cluster = await StartAsync(services => services
             .AddSingleton<IKeyFences>(new RefusingFences(refusals: 1))
             .Configure<KeyedTaskOptions>(options => options.RetryDelay = TimeSpan.FromMilliseconds(200))
-            .AddSingletonTasks<Reader, Feeds>());
+            .AddSingletonTasks<Reader, RecordingKeySource>());
 
         await cluster.SpreadKeysAsync<Reader>();
 
@@ -75,7 +75,7 @@ public sealed class KeyAssignmentWaiterTests : IDisposable
     {
         await using TestCluster cluster = await StartAsync(services => services
             .AddSingleton<IKeyFences>(new RefusingFences(refusals: int.MaxValue))
-            .AddSingletonTasks<Reader, Feeds>());
+            .AddSingletonTasks<Reader, RecordingKeySource>());
         await cluster.RunUntilAsync(() => _log.Lines.Any(line => line.Contains("acquired keys", StringComparison.Ordinal)));
 
         TimeoutException waiting = await Assert.ThrowsAsync<TimeoutException>(
@@ -88,7 +88,7 @@ public sealed class KeyAssignmentWaiterTests : IDisposable
     public async Task The_result_waits_until_the_task_of_a_killed_node_has_ended()
     {
         await using TestCluster cluster = await StartAsync(
-            services => services.AddSingletonTasks<SlowToEnd>(["nyse"]).AddSingletonTasks<Reader, Feeds>());
+            services => services.AddSingletonTasks<SlowToEnd>(["nyse"]).AddSingletonTasks<Reader, RecordingKeySource>());
         cluster.Kill((await cluster.SpreadKeysAsync<SlowToEnd>())["nyse"]);
 
         // The same passes move the keys of both tasks, so afterwards only the task of the killed node is left to wait
@@ -126,7 +126,7 @@ public sealed class KeyAssignmentWaiterTests : IDisposable
         public Task RemoveAsync(KeyFence fence, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
-    private sealed class SlowToEnd(Feeds feeds) : IKeyedTask
+    private sealed class SlowToEnd(RecordingKeySource feeds) : IKeyedTask
     {
         public async Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken)
         {

@@ -11,7 +11,7 @@ namespace Catga.Cluster.Tests.Testing;
 /// <summary>Keys run on the nodes that can run them, and all tasks together are balanced.</summary>
 public sealed class KeyPlacementTests
 {
-    private readonly Feeds _feeds = new();
+    private readonly RecordingKeySource _feeds = new();
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -10,8 +10,8 @@ namespace Catga.Cluster.Tests.Testing;
 
 public sealed class KeyedTaskTests : IDisposable
 {
-    private readonly Feeds _feeds = new();
-    private readonly LogLines _log = new();
+    private readonly RecordingKeySource _feeds = new();
+    private readonly LogLineRecorder _log = new();
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -285,7 +285,7 @@ public sealed class KeyedTaskTests : IDisposable
         _feeds.Keys = keys;
         return TestCluster.StartAsync(
             services => services
-                .AddSingletonTasks<Reader, Feeds>()
+                .AddSingletonTasks<Reader, RecordingKeySource>()
                 .AddCatga()
                 .AddReplicatedStore()
                 .AddSingleton(_feeds)

@@ -16,7 +16,7 @@ public sealed partial class TestingGuideCoverageTests
         Assert.All(samples, sample => Assert.Contains(LineStart.Replace(sample, "    "), tests, StringComparison.Ordinal));
     }
 
-    private static string Read(string path) => File.ReadAllText(Path.Combine(Readme.Repository, path));
+    private static string Read(string path) => File.ReadAllText(Path.Combine(ReadmeCodeBlocks.Repository, path));
 
     [GeneratedRegex(@"^```cs\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Sample { get; }

@@ -16,15 +16,15 @@ public sealed class RandomValueRoundTripTests
     private const int ValuesOfEach = 3;
 
     [Theory]
-    [InlineData(1, Library.Catga)]
-    [InlineData(2, Library.Catga)]
-    [InlineData(1, Library.Mediator)]
+    [InlineData(1, MediatorLibrary.Catga)]
+    [InlineData(2, MediatorLibrary.Catga)]
+    [InlineData(1, MediatorLibrary.Mediator)]
     [Trait("Suite", "Full")]
-    public async Task A_value_reaches_the_leader_from_another_node_and_comes_back(int seed, Library library)
+    public async Task A_value_reaches_the_leader_from_another_node_and_comes_back(int seed, MediatorLibrary library)
     {
-        SampleValues samples = new(seed);
-        ValueRoundTrip[] roundTrips = Choose(samples, out Type[] types);
-        await using RealCluster cluster = await RealCluster.StartAsync(2, builder => Register(builder.Services, roundTrips, library));
+        RandomValueGenerator samples = new(seed);
+        JsonRoundTripRunner[] roundTrips = Choose(samples, out Type[] types);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(2, builder => Register(builder.Services, roundTrips, library));
         WebApplication leader = await cluster.LeaderAsync();
         IServiceProvider follower = cluster.Nodes.First(node => node != leader).Services;
         Arrival arrival = leader.Services.GetRequiredService<Arrival>();
@@ -32,7 +32,7 @@ public sealed class RandomValueRoundTripTests
         await CheckAsync(seed, samples, types, async (index, value) =>
         {
             object? answer = await roundTrips[index].ForwardAsync(follower, library, value);
-            Assert.True(DeepEquality.Is(value, arrival.Value), $"Seed {seed}: the leader got another {types[index]}.");
+            Assert.True(DeepValueComparer.Is(value, arrival.Value), $"Seed {seed}: the leader got another {types[index]}.");
             return answer;
         });
         await CheckAsync(seed, samples, types, async (index, value) =>
@@ -47,10 +47,10 @@ public sealed class RandomValueRoundTripTests
     [Trait("Suite", "Full")]
     public async Task A_value_is_read_from_the_replicated_store_as_it_was_written(int seed)
     {
-        SampleValues samples = new(seed);
-        ValueRoundTrip[] roundTrips = Choose(samples, out Type[] types);
-        await using RealCluster cluster =
-            await RealCluster.StartAsync(1, builder => builder.Services.AddReplicatedStore());
+        RandomValueGenerator samples = new(seed);
+        JsonRoundTripRunner[] roundTrips = Choose(samples, out Type[] types);
+        await using InProcessRaftCluster cluster =
+            await InProcessRaftCluster.StartAsync(1, builder => builder.Services.AddReplicatedStore());
         WebApplication leader = await cluster.LeaderAsync();
 
         await CheckAsync(
@@ -62,10 +62,10 @@ public sealed class RandomValueRoundTripTests
     [Trait("Suite", "Full")]
     public async Task The_in_memory_outbox_and_inbox_preserve_or_reject_values_like_the_other_stores(int seed)
     {
-        SampleValues samples = new(seed);
-        ValueRoundTrip[] roundTrips = Choose(samples, out Type[] types);
+        RandomValueGenerator samples = new(seed);
+        JsonRoundTripRunner[] roundTrips = Choose(samples, out Type[] types);
         ServiceCollection services = [];
-        Register(services.AddLogging().AddInMemoryOutbox().AddInMemoryInbox(), roundTrips, Library.Catga);
+        Register(services.AddLogging().AddInMemoryOutbox().AddInMemoryInbox(), roundTrips, MediatorLibrary.Catga);
         await using ServiceProvider node = services.BuildServiceProvider();
 
         await CheckAsync(seed, samples, types, async (index, value) =>
@@ -76,21 +76,21 @@ public sealed class RandomValueRoundTripTests
         await CheckAsync(seed, samples, types, (index, value) => roundTrips[index].RepeatAsync(node, value));
     }
 
-    private static ValueRoundTrip[] Choose(SampleValues samples, out Type[] types)
+    private static JsonRoundTripRunner[] Choose(RandomValueGenerator samples, out Type[] types)
     {
         types = [.. Enumerable.Range(0, Types * 2).Select(_ => samples.NextType()).Distinct().Take(Types)];
-        return [.. types.Select(ValueRoundTrip.Of)];
+        return [.. types.Select(JsonRoundTripRunner.Of)];
     }
 
-    private static void Register(IServiceCollection services, ValueRoundTrip[] roundTrips, Library library)
+    private static void Register(IServiceCollection services, JsonRoundTripRunner[] roundTrips, MediatorLibrary library)
     {
         services.AddSingleton<Arrival>();
-        foreach (ValueRoundTrip roundTrip in roundTrips)
+        foreach (JsonRoundTripRunner roundTrip in roundTrips)
             roundTrip.Register(services, library);
     }
 
     private static async Task CheckAsync(
-        int seed, SampleValues samples, Type[] types, Func<int, object?, Task<object?>> carryAsync)
+        int seed, RandomValueGenerator samples, Type[] types, Func<int, object?, Task<object?>> carryAsync)
     {
         for (int number = 0; number < types.Length * ValuesOfEach; number++)
         {
@@ -101,7 +101,7 @@ public sealed class RandomValueRoundTripTests
             {
                 object? arrived = await carryAsync(index, value);
                 Assert.False(samples.MustBeRefused, $"{what}: it should be refused.");
-                Assert.True(DeepEquality.Is(value, arrived), $"{what}: {value} arrived as {arrived}.");
+                Assert.True(DeepValueComparer.Is(value, arrived), $"{what}: {value} arrived as {arrived}.");
             }
             catch (Exception refusal)
                 when (refusal is RefusedException or InvalidOperationException or NotSupportedException)

@@ -4,32 +4,32 @@ using Catga.TestKit.Versions;
 namespace Catga.Compatibility.Tests.Differential;
 
 /// <summary>Compares the outcomes of generated applications on a release and on today's build.</summary>
-public sealed class DifferentialTests(Servers servers) : IClassFixture<Servers>
+public sealed class DifferentialTests(SharedServersFixture servers) : IClassFixture<SharedServersFixture>
 {
     [Theory]
-    [InlineData(Build.Sqlite)]
-    [InlineData(Build.Postgres)]
+    [InlineData(ScenarioRunner.Sqlite)]
+    [InlineData(ScenarioRunner.Postgres)]
     public Task Each_difference_from_the_previous_release_is_an_intended_change(string provider) =>
         AssertOnlyIntendedChangesAsync(provider);
 
     // The test above is the counterpart of this one in the CI suite.
     [Theory(Explicit = true)]
-    [InlineData(Build.Sqlite)]
-    [InlineData(Build.Postgres)]
+    [InlineData(ScenarioRunner.Sqlite)]
+    [InlineData(ScenarioRunner.Postgres)]
     public Task Without_the_undo_of_failed_attempts_each_difference_is_an_intended_change(string provider) =>
         AssertOnlyIntendedChangesAsync(provider, "Catga:UndoesFailedAttempts=false");
 
     private async Task AssertOnlyIntendedChangesAsync(string provider, params string[] settings)
     {
-        await using Build previous = new(await Libraries.BuildAsync(Release.Previous), servers, provider, settings);
-        await using Build today = new(Libraries.Today, servers, provider, settings);
+        await using ScenarioRunner previous = new(await CatgaAssemblies.BuildAsync(Release.Previous), servers, provider, settings);
+        await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider, settings);
 
-        int[] failed = await Seeds.FindViolationsAsync(provider, scenario => CompareAsync(scenario, previous, today));
+        int[] failed = await SeedRunner.FindViolationsAsync(provider, scenario => CompareAsync(scenario, previous, today));
 
         Assert.True(failed.Length == 0, $"These seeds have unintended differences: {string.Join(", ", failed)}.");
     }
 
-    private static async Task<Verdict> CompareAsync(Scenario scenario, Build release, Build today)
+    private static async Task<ScenarioCheckResult> CompareAsync(Scenario scenario, ScenarioRunner release, ScenarioRunner today)
     {
         Outcome actual = await today.RunAsync(scenario);
         Outcome predicted = await release.RunAsync(scenario with { EmulatesChanges = true });
@@ -39,10 +39,10 @@ public sealed class DifferentialTests(Servers servers) : IClassFixture<Servers>
         Outcome released = await release.RunAsync(scenario);
         return new("Unintended difference", string.Join(
             '\n',
-            ScenarioText.Of($"Release with these changes: {predicted.EmulatedChanges}", predicted, actual),
-            ScenarioText.Of("Today's build", actual, predicted),
+            ScenarioFormatter.Of($"Release with these changes: {predicted.EmulatedChanges}", predicted, actual),
+            ScenarioFormatter.Of("Today's build", actual, predicted),
             released.Matches(actual) ? "The unchanged release gives today's outcome."
             : released.Matches(predicted) ? "The unchanged release gives the first outcome."
-            : ScenarioText.Of("Unchanged release", released, actual)));
+            : ScenarioFormatter.Of("Unchanged release", released, actual)));
     }
 }

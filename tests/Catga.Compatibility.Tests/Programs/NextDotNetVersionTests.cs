@@ -12,12 +12,12 @@ namespace Catga.Compatibility.Tests.Programs;
 /// <summary>The packages allow the next major versions of .NET, Entity Framework Core and Npgsql.</summary>
 public sealed class NextDotNetVersionTests
 {
-    private const string Program = $"*.{nameof(ProgramTests.A_program_passes_when_it_is_compiled_again)}";
+    private const string Program = $"*.{nameof(SampleProgramCompatibilityTests.A_program_passes_when_it_is_compiled_again)}";
 
     [Fact]
     public async Task A_rollback_restores_a_graph_of_entities_on_version_11_and_no_used_member_is_missing()
     {
-        using NextVersion next = await NextVersion.CreateAsync();
+        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
         next.RemoveMember("Npgsql", "get_Multiplexing");
 
         string[] passed = await next.PassAsync(
@@ -32,7 +32,7 @@ public sealed class NextDotNetVersionTests
     [Fact(Explicit = true)]
     public async Task The_programs_about_contexts_and_health_pass_on_version_11()
     {
-        using NextVersion next = await NextVersion.CreateAsync();
+        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
 
         string[] passed = await next.PassAsync(["-method", Program], programs: "Contexts/,/Break,/Health");
 
@@ -43,7 +43,7 @@ public sealed class NextDotNetVersionTests
     [Trait("Suite", "Full")]
     public async Task A_version_that_lacks_a_method_of_the_change_tracker_stops_startup()
     {
-        using NextVersion next = await NextVersion.CreateAsync();
+        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
         next.RemoveMember("Microsoft.EntityFrameworkCore", "SetTemporaryValue");
 
         Exception? refusal = await Record.ExceptionAsync(() => next.PassAsync(
@@ -64,7 +64,7 @@ public sealed class NextDotNetVersionTests
     {
         string[] files = Array.FindAll(
             Directory.GetFiles(AppContext.BaseDirectory, "Catga*.dll"),
-            file => Libraries.IsOfCatga(Path.GetFileNameWithoutExtension(file)));
+            file => CatgaAssemblies.IsOfCatga(Path.GetFileNameWithoutExtension(file)));
 
         Assert.Contains(files, file => file.EndsWith("Catga.EntityFrameworkCore.dll", StringComparison.Ordinal));
         Assert.Empty(files.SelectMany(FindMissing));

@@ -23,7 +23,7 @@ internal sealed record SampleProgram(string Name)
     private static readonly MetadataReference[] Platform =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            .Where(file => !Libraries.IsOfCatga(Path.GetFileNameWithoutExtension(file)))
+            .Where(file => !CatgaAssemblies.IsOfCatga(Path.GetFileNameWithoutExtension(file)))
             .Where(file => !Hidden.Contains(Path.GetFileNameWithoutExtension(file), StringComparer.Ordinal))
             .Select(file => MetadataReference.CreateFromFile(file)),
     ];
@@ -54,11 +54,11 @@ internal sealed record SampleProgram(string Name)
     }
 
     /// <summary>Compiles the program with the libraries and the source generator of one version.</summary>
-    internal byte[] Compile(Libraries libraries) => Compile(
+    internal byte[] Compile(CatgaAssemblies libraries) => Compile(
         libraries, [PathOf(Name), .. Comments("// Uses: ").Select(PathOf)], OutputKind.ConsoleApplication, Package);
 
     /// <summary>Compiles source files with the libraries and the source generator of one version.</summary>
-    internal static byte[] Compile(Libraries libraries, string[] files, OutputKind kind, string? package = null)
+    internal static byte[] Compile(CatgaAssemblies libraries, string[] files, OutputKind kind, string? package = null)
     {
         // A load context can load each assembly name only once.
         var source = CSharpCompilation.Create(
@@ -67,7 +67,7 @@ internal sealed record SampleProgram(string Name)
             [.. Platform, .. libraries.ReferencesOf(package)],
             new(kind, nullableContextOptions: NullableContextOptions.Enable));
         CSharpGeneratorDriver
-            .Create([libraries.CreateGenerator()], parseOptions: Language, optionsProvider: new BuildProperties())
+            .Create([libraries.CreateGenerator()], parseOptions: Language, optionsProvider: new StubAnalyzerConfigOptionsProvider())
             .RunGeneratorsAndUpdateCompilation(source, out Compilation complete, out _);
 
         using MemoryStream assembly = new();

@@ -17,9 +17,9 @@ public sealed class Stage : IAsyncDisposable
 
     private readonly ConcurrentQueue<string> _log = new();
     private readonly Stack<WebApplication> _applications = new();
-    private readonly Servers _servers;
+    private readonly SharedServersFixture _servers;
 
-    internal Stage(Servers servers) => _servers = servers;
+    internal Stage(SharedServersFixture servers) => _servers = servers;
 
     /// <summary>What the applications of this program have logged, such as <c>Warning: …</c>.</summary>
     public static IReadOnlyList<string> Log => [.. Current._log];

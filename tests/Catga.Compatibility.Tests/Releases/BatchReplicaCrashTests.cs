@@ -15,9 +15,9 @@ public sealed class BatchReplicaCrashTests
     private const string LastReleaseWithoutBatches = "cc462ac";
     private const int Hanging = 5;
 
-    private static readonly int Items = Rounds.Of(brief: 2_000, extended: 10_000) + Hanging;
+    private static readonly int Items = IterationCount.Of(brief: 2_000, extended: 10_000) + Hanging;
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
-    private static readonly string Today = Node.TodaysProgram("Depot");
+    private static readonly string Today = UpgradableNode.TodaysProgram("Depot");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -27,7 +27,7 @@ public sealed class BatchReplicaCrashTests
     public async Task The_replicated_store_loses_no_batch(bool hasOldReplica)
     {
         string other = await FindProgramAsync(hasOldReplica);
-        await using NodeGroup group = new([new("HasTrouble", "true")]);
+        await using MixedReleaseCluster group = new([new("HasTrouble", "true")]);
         await group.StartAsync([Today, Today, Today]);
 
         await RunBatchAsync(group.Nodes, other);
@@ -51,9 +51,9 @@ public sealed class BatchReplicaCrashTests
         : Today;
 
     // In a cluster, the last node never leads. So the other program leads for a while, and then follows.
-    private static async Task RunBatchAsync(Node[] nodes, string other)
+    private static async Task RunBatchAsync(UpgradableNode[] nodes, string other)
     {
-        (Guid id, Node client) = (Guid.NewGuid(), nodes[^1]);
+        (Guid id, UpgradableNode client) = (Guid.NewGuid(), nodes[^1]);
         await PostAsync(client, $"/batches/{id}?items={Items}&hanging={Hanging}");
         await Poll.UntilAsync("an ended item", async () => (await ReadBatchAsync())?.Succeeded > 0, Limit);
         await nodes[0].KillAsync();
@@ -84,14 +84,14 @@ public sealed class BatchReplicaCrashTests
         Task<BatchStatus?> ReadBatchAsync() => TryReadAsync<BatchStatus>(client, $"/batches/{id}");
     }
 
-    private static async Task<T?> TryReadAsync<T>(Node node, string path)
+    private static async Task<T?> TryReadAsync<T>(UpgradableNode node, string path)
         where T : class
     {
         using HttpResponseMessage response = await node.Http.GetAsync(path, Token);
         return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>(Token) : null;
     }
 
-    private static async Task PostAsync(Node node, string path)
+    private static async Task PostAsync(UpgradableNode node, string path)
     {
         using HttpResponseMessage response = await node.Http.PostAsync(path, content: null, Token);
         Assert.True(response.IsSuccessStatusCode, $"{path}: {await response.Content.ReadAsStringAsync(Token)}");

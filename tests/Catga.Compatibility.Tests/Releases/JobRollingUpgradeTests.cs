@@ -26,7 +26,7 @@ public sealed class JobRollingUpgradeTests
     [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
     public async Task Nodes_of_a_release_and_todays_nodes_share_the_jobs_in_the_replicated_store(Release release)
     {
-        await using NodeGroup group = new([new("Interval", "00:00:01")]);
+        await using MixedReleaseCluster group = new([new("Interval", "00:00:01")]);
 
         await ReplaceAsync(group, Path.Combine(await release.BuildAsync(), "Agenda.dll"));
     }
@@ -44,13 +44,13 @@ public sealed class JobRollingUpgradeTests
             await server.StartAsync();
             KeyValuePair<string, string>[] settings =
                 [new("Database", server.Connection), new("Lease", "00:00:03"), new("Interval", "00:00:01")];
-            await using (NodeGroup first = new([.. settings, new("CreatesTables", "true")], listsMembers: false))
+            await using (MixedReleaseCluster first = new([.. settings, new("CreatesTables", "true")], listsMembers: false))
             {
                 await first.Nodes[0].StartAsync(before);
                 Assert.Equal(0, await first.Nodes[0].StopAsync());
             }
 
-            await using NodeGroup group = new(settings, listsMembers: false);
+            await using MixedReleaseCluster group = new(settings, listsMembers: false);
             await ReplaceAsync(group, before);
         }
         finally
@@ -59,7 +59,7 @@ public sealed class JobRollingUpgradeTests
         }
     }
 
-    private async Task ReplaceAsync(NodeGroup group, string before)
+    private async Task ReplaceAsync(MixedReleaseCluster group, string before)
     {
         await group.StartAsync([before, before, before]);
         using CancellationTokenSource stop = new();
@@ -67,7 +67,7 @@ public sealed class JobRollingUpgradeTests
         try
         {
             await ProgressAsync();
-            await group.ReplaceAllAsync(Node.TodaysProgram("Agenda"), ProgressAsync);
+            await group.ReplaceAllAsync(UpgradableNode.TodaysProgram("Agenda"), ProgressAsync);
         }
         finally
         {
@@ -86,14 +86,14 @@ public sealed class JobRollingUpgradeTests
     }
 
     /// <summary>Sends each kind of request to each node. No request is repeated, so no note may exist twice.</summary>
-    private async Task SendAsync(Node[] nodes, CancellationToken stop)
+    private async Task SendAsync(UpgradableNode[] nodes, CancellationToken stop)
     {
         string[] kinds = ["notes", "later", "announcements"];
         for (; !stop.IsCancellationRequested; _requests++)
         {
             await Poll.LastAsync(TimeSpan.FromMilliseconds(10));
             string kind = kinds[_requests % kinds.Length];
-            Node node = nodes[_requests / kinds.Length % nodes.Length];
+            UpgradableNode node = nodes[_requests / kinds.Length % nodes.Length];
             string text = FormattableString.Invariant($"{kind}-{_requests}");
             try
             {
@@ -105,8 +105,8 @@ public sealed class JobRollingUpgradeTests
                 if (kind is not "notes")
                     continue;
                 string? name = await answer.Content.ReadFromJsonAsync<string>(TestToken);
-                Node handler = nodes.Single(each => string.Equals(each.Name, name, StringComparison.Ordinal));
-                string route = $"by {NodeGroup.NameOf(handler.Program)} through {NodeGroup.NameOf(node.Program)}";
+                UpgradableNode handler = nodes.Single(each => string.Equals(each.Name, name, StringComparison.Ordinal));
+                string route = $"by {MixedReleaseCluster.NameOf(handler.Program)} through {MixedReleaseCluster.NameOf(node.Program)}";
                 _routes[route] = _routes.GetValueOrDefault(route) + 1;
             }
             catch (HttpRequestException)
@@ -116,7 +116,7 @@ public sealed class JobRollingUpgradeTests
         }
     }
 
-    private async Task CheckAsync(Node node)
+    private async Task CheckAsync(UpgradableNode node)
     {
         string[] notes = await Poll.UntilAsync("every confirmed request has left its note", async () =>
         {

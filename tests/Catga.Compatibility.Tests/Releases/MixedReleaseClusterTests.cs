@@ -33,8 +33,8 @@ public sealed class MixedReleaseClusterTests
         await using DepotReplicas replicas = new(count: 2);
         replicas.Settings["Cluster__Lease"] = "00:00:04";
         replicas.Settings["Catga__Database__RelayLease"] = "00:00:04";
-        await replicas.StartAsync(before, others: Node.TodaysProgram("Courier"));
-        (Node previous, Node today) = (replicas.Nodes[0], replicas.Nodes[1]);
+        await replicas.StartAsync(before, others: UpgradableNode.TodaysProgram("Courier"));
+        (UpgradableNode previous, UpgradableNode today) = (replicas.Nodes[0], replicas.Nodes[1]);
 
         await StartTourAsync(today, "relay", alternating: [previous, today]);
         await ExchangeAsync(from: previous, to: today);
@@ -57,12 +57,12 @@ public sealed class MixedReleaseClusterTests
         Assert.Equal(hasFailureEvents ? 4 : 2, queues.Sum(queue => queue.Failed));
     }
 
-    private static async Task<T> ReadAsync<T>(Node node, string path) =>
+    private static async Task<T> ReadAsync<T>(UpgradableNode node, string path) =>
         JsonSerializer.Deserialize<T>(await AskAsync(node, HttpMethod.Get, path), JsonSerializerOptions.Web)!;
 
-    private static Task<string> PostAsync(Node node, string path) => AskAsync(node, HttpMethod.Post, path);
+    private static Task<string> PostAsync(UpgradableNode node, string path) => AskAsync(node, HttpMethod.Post, path);
 
-    private static Task<string> AskAsync(Node node, HttpMethod method, string path) =>
+    private static Task<string> AskAsync(UpgradableNode node, HttpMethod method, string path) =>
         Poll.UntilAsync($"{node.Name} answers {path}", async () =>
         {
             using HttpRequestMessage request = new(method, path);
@@ -74,20 +74,20 @@ public sealed class MixedReleaseClusterTests
             return answer;
         });
 
-    private static async Task<string> QuoteAsync(Node from, Node to, string text)
+    private static async Task<string> QuoteAsync(UpgradableNode from, UpgradableNode to, string text)
     {
         Guid id = Guid.NewGuid();
         await PostAsync(from, $"/quotes/{to.Name}/{text}?id={id}");
         return await ReadAsync<string>(from, $"/quotes/{id}");
     }
 
-    private string Expect(string text, Node? on)
+    private string Expect(string text, UpgradableNode? on)
     {
         _expected.Add(text, on?.Name);
         return text;
     }
 
-    private async Task ExchangeAsync(Node from, Node to)
+    private async Task ExchangeAsync(UpgradableNode from, UpgradableNode to)
     {
         string quote = Expect($"quote for {from.Name}", on: to);
         Assert.Equal($"{quote}: 2 €", await QuoteAsync(from, to, quote));
@@ -108,10 +108,10 @@ public sealed class MixedReleaseClusterTests
     }
 
     /// <summary>Each replica detaches a timer run of the other, and then gets that run's failure event.</summary>
-    private async Task FailDetachedRunsAsync(Node first, Node second)
+    private async Task FailDetachedRunsAsync(UpgradableNode first, UpgradableNode second)
     {
-        (Node Worker, Node Other)[] pairs = [(first, second), (second, first)];
-        foreach ((Node worker, Node other) in pairs)
+        (UpgradableNode Worker, UpgradableNode Other)[] pairs = [(first, second), (second, first)];
+        foreach ((UpgradableNode worker, UpgradableNode other) in pairs)
         {
             Expect($"breakdown of {worker.Name} 1", on: other);
             Expect($"breakdown of {worker.Name} 0", on: worker);
@@ -119,7 +119,7 @@ public sealed class MixedReleaseClusterTests
         }
 
         await UntilAllAreDoneAsync(first);
-        foreach ((Node worker, Node other) in pairs)
+        foreach ((UpgradableNode worker, UpgradableNode other) in pairs)
         {
             Expect($"breakdown of {worker.Name}: {CatgaErrorCodes.Permanent}", on: other);
             await AskAsync(worker, HttpMethod.Delete, "/breakdowns");
@@ -129,7 +129,7 @@ public sealed class MixedReleaseClusterTests
     /// <summary>
     /// Kills a replica that has started a hold and a tour, and owns a van. It restarts after the hold.
     /// </summary>
-    private async Task KillAsync(Node victim, Node survivor)
+    private async Task KillAsync(UpgradableNode victim, UpgradableNode survivor)
     {
         DateTimeOffset heldUntil = await HoldAsync(victim, survivor);
         await StartTourAsync(victim, $"tour of {victim.Name}");
@@ -147,7 +147,7 @@ public sealed class MixedReleaseClusterTests
     }
 
     // Either replica can take a call, so the test enqueues calls until the holder has taken one.
-    private async Task<DateTimeOffset> HoldAsync(Node holder, Node other)
+    private async Task<DateTimeOffset> HoldAsync(UpgradableNode holder, UpgradableNode other)
     {
         for (int number = 0; ; number++)
         {
@@ -161,14 +161,14 @@ public sealed class MixedReleaseClusterTests
         }
     }
 
-    private Task<string> StartTourAsync(Node node, string tour, Node[]? alternating = null)
+    private Task<string> StartTourAsync(UpgradableNode node, string tour, UpgradableNode[]? alternating = null)
     {
         for (int stop = 0; stop < Stops; stop++)
             Expect(FormattableString.Invariant($"{tour} {Stops - 1 - stop}"), on: alternating?[stop % 2]);
         return PostAsync(node, FormattableString.Invariant($"/tours/{tour}?left={Stops - 1}&alternates={alternating is not null}"));
     }
 
-    private async Task<Entry[]> UntilAllAreDoneAsync(Node node)
+    private async Task<Entry[]> UntilAllAreDoneAsync(UpgradableNode node)
     {
         string[] missing = [];
         try

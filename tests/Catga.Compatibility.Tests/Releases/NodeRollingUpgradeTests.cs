@@ -16,7 +16,7 @@ public sealed class NodeRollingUpgradeTests
     private const int OrdersBetween = 200;
     private const int OrdersPerTurn = 75;
 
-    private static readonly string Today = Node.TodaysProgram("OrderSystem");
+    private static readonly string Today = UpgradableNode.TodaysProgram("OrderSystem");
 
     [Theory]
     [EveryRelease(OlderAreExplicit = true)]
@@ -38,7 +38,7 @@ public sealed class NodeRollingUpgradeTests
             await OrderDuringAsync(programs, async (group, customers) =>
             {
                 // Then another node leads.
-                Node leader = await group.FindLeaderAsync();
+                UpgradableNode leader = await group.FindLeaderAsync();
                 Assert.Equal(0, await leader.StopAsync());
                 await leader.StartAsync(programs[Array.IndexOf(group.Nodes, leader)]);
                 await customers.ProgressAsync(OrdersBetween);
@@ -50,11 +50,11 @@ public sealed class NodeRollingUpgradeTests
         Path.Combine(await release.BuildAsync(), "OrderSystem.dll");
 
     /// <summary>Starts a node with each program, changes the nodes under load, and checks all orders.</summary>
-    private static async Task OrderDuringAsync(string[] programs, Func<NodeGroup, Customers, Task> changeAsync)
+    private static async Task OrderDuringAsync(string[] programs, Func<MixedReleaseCluster, OrderLoadGenerator, Task> changeAsync)
     {
-        await using NodeGroup group = new([]);
+        await using MixedReleaseCluster group = new([]);
         await group.StartAsync(programs);
-        Customers customers = new(group.Nodes);
+        OrderLoadGenerator customers = new(group.Nodes);
         customers.Start(CustomerCount);
         await customers.ProgressAsync(OrdersBetween);
 
@@ -64,14 +64,14 @@ public sealed class NodeRollingUpgradeTests
         await CheckAsync(group.Nodes, customers);
     }
 
-    private static async Task CheckAsync(Node[] nodes, Customers customers)
+    private static async Task CheckAsync(UpgradableNode[] nodes, OrderLoadGenerator customers)
     {
         TestContext.Current.SendDiagnosticMessage(
             "{0} orders were confirmed: {1}. Other answers: {2}",
             customers.Confirmed.Count,
             string.Join(", ", customers.Routes.Select(route =>
-                $"{route.Value} by {NodeGroup.NameOf(route.Key.Handler)} "
-                + $"through {NodeGroup.NameOf(route.Key.Receiver)}")),
+                $"{route.Value} by {MixedReleaseCluster.NameOf(route.Key.Handler)} "
+                + $"through {MixedReleaseCluster.NameOf(route.Key.Receiver)}")),
             string.Join(", ", customers.Refusals.Select(refusal => $"{refusal.Value} times {refusal.Key}")));
 
         // Nodes of both versions have led, and have handled orders of each other.

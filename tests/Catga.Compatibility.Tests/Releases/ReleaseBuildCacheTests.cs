@@ -26,11 +26,11 @@ public sealed class ReleaseBuildCacheTests : IDisposable
     [Trait("Suite", "Full")]
     public async Task Processes_that_ask_for_a_release_at_the_same_time_share_one_build()
     {
-        Assert.SkipUnless(Command.Exists("flock"), "The lock of eng/tools/build-release needs flock.");
+        Assert.SkipUnless(ExternalCommand.Exists("flock"), "The lock of eng/tools/build-release needs flock.");
         string script = await CreateRepositoryAsync();
 
         string[] folders = await Task.WhenAll(Enumerable.Range(0, 3).Select(
-            _ => Command.ReadOutputAsync(new ProcessStartInfo(script, ["HEAD"]), TestContext.Current.CancellationToken)));
+            _ => ExternalCommand.ReadOutputAsync(new ProcessStartInfo(script, ["HEAD"]), TestContext.Current.CancellationToken)));
 
         string builds = Path.Combine(Assert.Single(folders.Distinct(StringComparer.Ordinal)).TrimEnd(), "builds.txt");
         Assert.Single(await File.ReadAllLinesAsync(builds, TestContext.Current.CancellationToken));
@@ -61,5 +61,5 @@ public sealed class ReleaseBuildCacheTests : IDisposable
         File.WriteAllTextAsync(PathOf(folder, file), text, TestContext.Current.CancellationToken);
 
     private Task<string> GitAsync(params string[] arguments) =>
-        Command.RunAsync("git", ["-C", _repository.FullName, .. arguments]);
+        ExternalCommand.RunAsync("git", ["-C", _repository.FullName, .. arguments]);
 }

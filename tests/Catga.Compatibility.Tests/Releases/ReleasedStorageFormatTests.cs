@@ -17,7 +17,7 @@ namespace Catga.Compatibility.Tests.Releases;
 /// A release has only the data of its new formats.
 /// </remarks>
 [Trait("Kind", "RealTime")]
-public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IClassFixture<ReleasedAddresses>, IDisposable
+public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addresses) : IClassFixture<RecordedNodeAddressFixture>, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-released-data-").FullName;
 
@@ -38,7 +38,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
     {
         await release.UnpackAsync("one-node", _folder);
 
-        await using Node node = await StartAsync("OrderSystem");
+        await using UpgradableNode node = await StartAsync("OrderSystem");
 
         await RepeatAsync(release, "one-node", node);
     }
@@ -48,19 +48,19 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
     public async Task Three_nodes_read_all_data_that_a_release_wrote(Release release)
     {
         await release.UnpackAsync("three-nodes", _folder);
-        Node[] nodes = [.. Enumerable.Range(0, 3).Select(number => CreateNode(number, size: 3))];
+        UpgradableNode[] nodes = [.. Enumerable.Range(0, 3).Select(number => CreateNode(number, size: 3))];
         try
         {
-            foreach (Node node in nodes)
-                node.Launch(Node.TodaysProgram("OrderSystem"));
-            foreach (Node node in nodes)
+            foreach (UpgradableNode node in nodes)
+                node.Launch(UpgradableNode.TodaysProgram("OrderSystem"));
+            foreach (UpgradableNode node in nodes)
                 await node.UntilHealthyAsync();
 
             await RepeatAsync(release, "three-nodes", nodes);
         }
         finally
         {
-            foreach (Node node in nodes)
+            foreach (UpgradableNode node in nodes)
                 await node.DisposeAsync();
         }
     }
@@ -70,12 +70,12 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
     public async Task A_backup_of_a_release_is_restored_completely(Release release)
     {
         await release.UnpackAsync("backup", _folder);
-        await Command.RunAsync(
-            "dotnet", Node.TodaysProgram("OrderSystem"), "restore",
+        await ExternalCommand.RunAsync(
+            "dotnet", UpgradableNode.TodaysProgram("OrderSystem"), "restore",
             "--backup", Path.Combine(_folder, "orders.backup"),
             "--data", _folder, "--url", $"{addresses[0]}", "--node-id", "node0");
 
-        await using Node node = await StartAsync("OrderSystem");
+        await using UpgradableNode node = await StartAsync("OrderSystem");
 
         await RepeatAsync(release, "one-node", node);
     }
@@ -86,7 +86,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
     {
         await release.UnpackAsync("team-tasks", _folder);
 
-        await using Node node = await StartAsync("TeamTasks");
+        await using UpgradableNode node = await StartAsync("TeamTasks");
 
         await RepeatAsync(release, "team-tasks", node);
     }
@@ -97,7 +97,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
     {
         await release.UnpackAsync("jobs-in-store", _folder);
 
-        await using Node node = await StartAsync("Agenda");
+        await using UpgradableNode node = await StartAsync("Agenda");
 
         await RepeatAsync(release, "jobs-in-store", node);
     }
@@ -109,7 +109,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         await release.UnpackAsync("jobs-in-database", _folder);
         _settings["Database"] = "Data Source=agenda.db";
 
-        await using Node node = await StartAsync("Agenda");
+        await using UpgradableNode node = await StartAsync("Agenda");
 
         await RepeatAsync(release, "jobs-in-database", node);
     }
@@ -121,7 +121,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         await release.UnpackAsync("work-in-database", _folder);
         _settings["Database"] = "Data Source=depot.db";
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         await RepeatAsync(release, "work-in-database", node);
     }
@@ -132,7 +132,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
     {
         await release.UnpackAsync("work-in-store", _folder);
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         await RepeatAsync(release, "work-in-store", node);
     }
@@ -145,7 +145,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         _settings["Database"] = "Data Source=depot.db";
         _settings["Catga__Defaults"] = "2";
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         await RepeatAsync(release, "work-in-database-defaults-2", node);
     }
@@ -157,7 +157,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         await release.UnpackAsync("work-in-store-defaults-2", _folder);
         _settings["Catga__Defaults"] = "2";
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         await RepeatAsync(release, "work-in-store-defaults-2", node);
     }
@@ -174,7 +174,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         string lease = Assert.Single(stored, row => row.Contains("/lease ", StringComparison.Ordinal));
         string declaration = Assert.Single(stored, row => row.Contains("/declares ", StringComparison.Ordinal));
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         // Only a process that understands both entries can tell that they have expired.
         string[] rows = [];
@@ -191,10 +191,10 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         await release.UnpackAsync("work-in-database", _folder);
         _settings["Database"] = "Data Source=depot.db";
         _settings["Catga__Database__ServiceName"] = "Billing";
-        await using Node node = CreateNode(0, size: 1);
+        await using UpgradableNode node = CreateNode(0, size: 1);
 
         InvalidOperationException ended =
-            await Assert.ThrowsAsync<InvalidOperationException>(() => node.StartAsync(Node.TodaysProgram("Depot")));
+            await Assert.ThrowsAsync<InvalidOperationException>(() => node.StartAsync(UpgradableNode.TodaysProgram("Depot")));
 
         Assert.Contains("Depot/DepotContext", ended.Message, StringComparison.Ordinal);
     }
@@ -208,7 +208,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         _settings["Catga__Defaults"] = "2";
         _settings["HasGates"] = "true";
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         await RepeatAsync(release, "pauses-in-database", node);
     }
@@ -221,7 +221,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         _settings["Catga__Defaults"] = "2";
         _settings["HasGates"] = "true";
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         await RepeatAsync(release, "pauses-in-store", node);
     }
@@ -294,11 +294,11 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>Sends the requests to each node in turn.</summary>
-    private static async Task RepeatAsync(Release release, string name, params Node[] nodes)
+    private static async Task RepeatAsync(Release release, string name, params UpgradableNode[] nodes)
     {
-        IReadOnlyList<Exchange> exchanges = Exchange.ReadAll(Path.Combine(release.Data, $"{name}.jsonl"));
+        IReadOnlyList<RecordedHttpExchange> exchanges = RecordedHttpExchange.ReadAll(Path.Combine(release.Data, $"{name}.jsonl"));
         Assert.NotEmpty(exchanges);
-        foreach ((int index, Exchange exchange) in exchanges.Index())
+        foreach ((int index, RecordedHttpExchange exchange) in exchanges.Index())
             await exchange.RepeatAsync(nodes[index % nodes.Length].Http);
     }
 
@@ -316,7 +316,7 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         _settings["HasGates"] = "true";
         _settings["Now"] = "2027-01-01T00:30:00Z";
 
-        await using Node node = await StartAsync("Depot");
+        await using UpgradableNode node = await StartAsync("Depot");
 
         await RepeatAsync(release, name, node);
     }
@@ -330,12 +330,12 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         return [.. rows.Cast<IDataRecord>().Select(row => row.GetString(0))];
     }
 
-    private async Task<Node> StartAsync(string example)
+    private async Task<UpgradableNode> StartAsync(string example)
     {
-        Node node = CreateNode(0, size: 1);
+        UpgradableNode node = CreateNode(0, size: 1);
         try
         {
-            await node.StartAsync(Node.TodaysProgram(example));
+            await node.StartAsync(UpgradableNode.TodaysProgram(example));
             return node;
         }
         catch
@@ -345,11 +345,11 @@ public sealed class ReleasedStorageFormatTests(ReleasedAddresses addresses) : IC
         }
     }
 
-    private Node CreateNode(int number, int size)
+    private UpgradableNode CreateNode(int number, int size)
     {
         Dictionary<string, string> settings = new(_settings);
         for (int member = 0; member < size && size > 1; member++)
             settings[$"Cluster__Members__{member}"] = $"{addresses[member]}".TrimEnd('/');
-        return new Node($"node{number}", addresses[number], _folder, settings);
+        return new UpgradableNode($"node{number}", addresses[number], _folder, settings);
     }
 }

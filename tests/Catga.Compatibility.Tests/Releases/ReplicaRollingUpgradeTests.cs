@@ -13,7 +13,7 @@ public sealed class ReplicaRollingUpgradeTests
 {
     private const string PickLimit = "Catga__Jobs__QueueLimits__picks";
 
-    private static readonly string Today = Node.TodaysProgram("Depot");
+    private static readonly string Today = UpgradableNode.TodaysProgram("Depot");
 
     // The test first builds the release, which takes minutes. ReleasedStorageFormatTests is the faster counterpart.
     [Theory(Explicit = true)]
@@ -33,10 +33,10 @@ public sealed class ReplicaRollingUpgradeTests
         if (defaults is not null)
             replicas.Settings["Catga__Defaults"] = defaults;
         await replicas.StartAsync(before);
-        await using DepotClients clients = new(replicas.Nodes);
+        await using DepotLoadGenerator clients = new(replicas.Nodes);
         await clients.UntilWorkPassesAsync(from: before, to: before);
 
-        for (int round = 0; round < Rounds.Of(1, 3); round++)
+        for (int round = 0; round < IterationCount.Of(1, 3); round++)
         {
             await ReplaceAsync(replicas.Nodes[0]);
             await KillAsync(before, survivor: Today);
@@ -49,7 +49,7 @@ public sealed class ReplicaRollingUpgradeTests
 
         // The kills leave unfinished runs of the old defaults to replicas with the new ones.
         replicas.Settings["Catga__Defaults"] = "2";
-        foreach (Node replica in replicas.Nodes)
+        foreach (UpgradableNode replica in replicas.Nodes)
         {
             await replica.KillAsync();
             await replica.StartAsync(Today);
@@ -61,7 +61,7 @@ public sealed class ReplicaRollingUpgradeTests
         // The killed replicas return only when the other program has the leases of the relay and the jobs.
         async Task KillAsync(string program, string survivor)
         {
-            Node[] killed = Array.FindAll(replicas.Nodes, node => node.Program == program);
+            UpgradableNode[] killed = Array.FindAll(replicas.Nodes, node => node.Program == program);
             await Task.WhenAll(killed.Select(node => node.KillAsync()));
             await clients.UntilWorkPassesAsync(from: survivor, to: survivor);
 
@@ -74,7 +74,7 @@ public sealed class ReplicaRollingUpgradeTests
         }
     }
 
-    private static async Task ReplaceAsync(Node replica)
+    private static async Task ReplaceAsync(UpgradableNode replica)
     {
         Assert.Equal(0, await replica.StopAsync());
         await replica.StartAsync(Today);

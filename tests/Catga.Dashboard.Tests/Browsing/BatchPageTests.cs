@@ -7,20 +7,20 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class BatchPageTests(Browser browser)
+public sealed class BatchPageTests(SharedBrowser browser)
 {
     [Fact]
     public async Task An_operator_sees_the_progress_opens_a_failed_item_and_stops_the_batch()
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync(
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Development",
             configure: static services => services.AddSingleton<TimeProvider, FastTimerClock>().AddJobs()
                 .AddRequestHandler<Paint, Unit, PaintHandler>().AddRequestHandler<Inspect, Unit, PaintHandler>());
         IJobScheduler jobs = application.Services.GetRequiredService<IJobScheduler>();
-        Paint[] items = [new("red"), new(WorkshopApplication.Markup), new("blue"), new("never dry")];
+        Paint[] items = [new("red"), new(CommandAndJobTestApplication.Markup), new("blue"), new("never dry")];
         (await jobs.EnqueueBatchAsync(items, then: new Inspect(), null, TestContext.Current.CancellationToken)).GetValueOrThrow();
         await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));
         IPage page = window.Page;
@@ -32,7 +32,7 @@ public sealed class BatchPageTests(Browser browser)
         await Expect(page.Locator("#opened-related")).ToHaveTextAsync("Failed item 1");
         await window.TakePicturesAsync("batch");
         await page.Locator("#opened-related a").ClickAsync();
-        await Expect(page.Locator("#opened-error")).ToContainTextAsync($"There is no {WorkshopApplication.Markup}.");
+        await Expect(page.Locator("#opened-error")).ToContainTextAsync($"There is no {CommandAndJobTestApplication.Markup}.");
         await page.GoBackAsync();
         await Expect(page.Locator("#opened-related")).ToHaveTextAsync("Failed item 1");
         await page.Locator("#opened-acts button").ClickAsync();
@@ -55,7 +55,7 @@ public sealed class BatchPageTests(Browser browser)
         {
             if (request.Color == "never dry")
                 await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
-            return request.Color == WorkshopApplication.Markup ? CatgaError.Permanent($"There is no {request.Color}.") : Unit.Value;
+            return request.Color == CommandAndJobTestApplication.Markup ? CatgaError.Permanent($"There is no {request.Color}.") : Unit.Value;
         }
     }
 }

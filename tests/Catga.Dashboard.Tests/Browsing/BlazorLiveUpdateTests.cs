@@ -7,9 +7,9 @@ using static Microsoft.Playwright.Assertions;
 namespace Catga.Dashboard.Tests.Browsing;
 
 /// <summary>The Blazor Server page of the manual.</summary>
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class BlazorLiveUpdateTests(Browser browser)
+public sealed class BlazorLiveUpdateTests(SharedBrowser browser)
 {
     [Fact]
     public async Task A_command_from_one_window_updates_all_windows()

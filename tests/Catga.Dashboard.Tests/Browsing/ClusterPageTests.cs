@@ -8,14 +8,14 @@ using static Microsoft.Playwright.Assertions;
 namespace Catga.Dashboard.Tests.Browsing;
 
 [Trait("Kind", "RealTime")]
-public sealed class ClusterPageTests(Browser browser)
+public sealed class ClusterPageTests(SharedBrowser browser)
 {
     [Fact]
     public async Task The_page_takes_orders_shows_the_next_leader_and_delivers_a_failed_message()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync();
         await nodes[0].OrderAsync(Bookkeeper.Unreadable);
-        OrderNode leader = await nodes.AwaitLeaderAsync();
+        OrderSystemNodeProcess leader = await nodes.AwaitLeaderAsync();
         await using BrowserWindow window =
             await browser.OpenAsync(nodes.All.First(node => node != leader).Address, "work");
         IPage page = window.Page;
@@ -44,8 +44,8 @@ public sealed class ClusterPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task An_operator_drains_the_leader_resumes_it_and_moves_a_key_back()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync();
-        OrderNode leader = await nodes.AwaitLeaderAsync();
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync();
+        OrderSystemNodeProcess leader = await nodes.AwaitLeaderAsync();
         await using BrowserWindow window = await browser.OpenAsync(nodes.All.First(node => node != leader).Address, "nodes");
         IPage page = window.Page;
         ILocator keysOfLeader = page.Locator("#tasks li").Filter(new() { HasText = $" on {leader.Name}:" });
@@ -70,8 +70,8 @@ public sealed class ClusterPageTests(Browser browser)
     [Fact(Explicit = true)]
     public async Task A_visitor_orders_sees_both_nodes_and_stops_the_leader_without_scrolling()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync();
-        OrderNode leader = await nodes.AwaitLeaderAsync();
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync();
+        OrderSystemNodeProcess leader = await nodes.AwaitLeaderAsync();
         await using BrowserWindow window = await browser.OpenAsync(nodes.All.Last(node => node != leader).Address);
         IPage page = window.Page;
         ILocator newest = page.Locator("#orders li").First;
@@ -98,7 +98,7 @@ public sealed class ClusterPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task The_shop_on_one_node_takes_an_order_and_says_how_to_start_three()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 1);
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 1);
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
 
         await window.Button("Place an order").ClickAsync();
@@ -112,9 +112,9 @@ public sealed class ClusterPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task On_a_follower_an_operator_stops_a_retried_message_and_opens_a_run()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 2);
         await nodes[0].OrderAsync(Bookkeeper.ForTheBank);
-        OrderNode leader = await nodes.AwaitLeaderAsync();
+        OrderSystemNodeProcess leader = await nodes.AwaitLeaderAsync();
         await using BrowserWindow window =
             await browser.OpenAsync(nodes.All.First(node => node != leader).Address, "work");
         window.AgreeToAll();
@@ -138,8 +138,8 @@ public sealed class ClusterPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task Commands_are_counted_once_whichever_node_gets_them()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
-        foreach (OrderNode node in nodes.All)
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 2);
+        foreach (OrderSystemNodeProcess node in nodes.All)
             Assert.Equal(HttpStatusCode.NotFound, await node.PostAsync("/orders/unknown/pay"));
 
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "work");
@@ -156,7 +156,7 @@ public sealed class ClusterPageTests(Browser browser)
     [Fact(Explicit = true)]
     public async Task A_minute_of_orders_fills_the_chart_and_each_order_is_counted_once()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync();
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "work");
         ILocator line = window.Page.Locator("#rate-chart .first");
         await window.Button("Pause the default queue").ClickAsync();
@@ -178,7 +178,7 @@ public sealed class ClusterPageTests(Browser browser)
     [Fact(Explicit = true)]
     public async Task A_lost_majority_shows_a_red_banner_with_the_nodes_to_start_even_on_a_node_that_has_not_seen_them()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync();
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         ILocator banner = window.Page.Locator("#attention .down");
 
@@ -201,7 +201,7 @@ public sealed class ClusterPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task The_page_switches_to_another_node_when_its_own_does_not_respond()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync();
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync();
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address);
 
         await window.PressAsync("Pause node0");
@@ -211,7 +211,7 @@ public sealed class ClusterPageTests(Browser browser)
         Assert.Empty(window.Errors);
     }
 
-    private static async Task OrderWithoutAsync(BrowserWindow window, OrderNode failed)
+    private static async Task OrderWithoutAsync(BrowserWindow window, OrderSystemNodeProcess failed)
     {
         LocatorFilterOptions another = new() { HasNotText = failed.Name };
         await Expect(window.Page.GetByText("Live from ").Filter(another)).ToBeVisibleAsync();

@@ -7,11 +7,11 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class CommandAndJobPageTests(Browser browser) : IAsyncLifetime
+public sealed class CommandAndJobPageTests(SharedBrowser browser) : IAsyncLifetime
 {
-    private readonly WorkshopApplication _workshop = new();
+    private readonly CommandAndJobTestApplication _workshop = new();
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -35,7 +35,7 @@ public sealed class CommandAndJobPageTests(Browser browser) : IAsyncLifetime
         await Expect(row.Locator("[data-label=Requests]")).ToHaveTextAsync("3");
         await Expect(row.Locator("[data-label=Failed]")).ToHaveTextAsync("1");
         await row.GetByText("Recent failures").ClickAsync();
-        await Expect(row.GetByText($"There is no gas. {WorkshopApplication.Markup}")).ToBeVisibleAsync();
+        await Expect(row.GetByText($"There is no gas. {CommandAndJobTestApplication.Markup}")).ToBeVisibleAsync();
         await window.TakePicturesAsync("commands");
         Assert.Empty(window.Errors);
     }
@@ -111,11 +111,11 @@ public sealed class CommandAndJobPageTests(Browser browser) : IAsyncLifetime
         await Expect(window.Page).ToHaveTitleAsync("3 messages dead-lettered");
         await window.Link("3 messages dead-lettered").ClickAsync();
         ILocator drill = window.Items("The drill is still broken.");
-        await Expect(drill.GetByText(WorkshopApplication.Markup)).ToBeVisibleAsync();
+        await Expect(drill.GetByText(CommandAndJobTestApplication.Markup)).ToBeVisibleAsync();
         await window.TakePicturesAsync("failed-messages");
         await drill.GetByRole(AriaRole.Link).ClickAsync();
         await Expect(window.Page.Locator("#opened-content")).ToContainTextAsync("\"drill\"");
-        await Expect(window.Page.Locator("#opened-error")).ToContainTextAsync(WorkshopApplication.Markup);
+        await Expect(window.Page.Locator("#opened-error")).ToContainTextAsync(CommandAndJobTestApplication.Markup);
 
         IReadOnlyList<string> questions = window.AgreeToAll();
         await window.Button("Discard part-broken.v1").ClickAsync();

@@ -10,7 +10,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Catga.Dashboard.Tests.Browsing;
 
 [Trait("Kind", "RealTime")]
-public sealed class DotNextLivePageTests(Browser browser) : IDisposable
+public sealed class DotNextLivePageTests(SharedBrowser browser) : IDisposable
 {
     private const int Nodes = 3;
     private const int OrdersPerStep = 20;

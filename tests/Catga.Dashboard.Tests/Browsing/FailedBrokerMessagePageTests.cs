@@ -5,15 +5,15 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class FailedBrokerMessagePageTests(WarehouseApplication warehouse, Browser browser) : IClassFixture<WarehouseApplication>
+public sealed class FailedBrokerMessagePageTests(RabbitMQConsumerTestApplication warehouse, SharedBrowser browser) : IClassFixture<RabbitMQConsumerTestApplication>
 {
     [Fact]
     public async Task An_operator_finds_received_messages_that_have_failed_and_has_them_handled_after_the_repair()
     {
-        WarehouseApplication.RequireBroker();
+        RabbitMQConsumerTestApplication.RequireBroker();
         foreach (string part in new[] { "lathe", "drill", "saw", "anvil", "red paint", "blue paint" })
             await warehouse.SendAsync(new StorePart(part));
         await using BrowserWindow window = await browser.OpenAsync(warehouse.Page);
@@ -23,7 +23,7 @@ public sealed class FailedBrokerMessagePageTests(WarehouseApplication warehouse,
         ILocator drill = window.Items("The drill is outside.");
         await Expect(drill).ToContainTextAsync("from factory");
         await Expect(drill.Locator("time")).ToContainTextAsync("ago");
-        await Expect(drill.GetByText(WorkshopApplication.Markup)).ToBeVisibleAsync();
+        await Expect(drill.GetByText(CommandAndJobTestApplication.Markup)).ToBeVisibleAsync();
         await window.TakePicturesAsync("received-messages");
         await drill.GetByRole(AriaRole.Link).ClickAsync();
         await Expect(window.Page.Locator("#opened-content")).ToContainTextAsync("\"drill\"");
@@ -50,7 +50,7 @@ public sealed class FailedBrokerMessagePageTests(WarehouseApplication warehouse,
     [Fact]
     public async Task An_operator_sees_a_received_message_that_waits_for_its_next_attempt()
     {
-        WarehouseApplication.RequireBroker();
+        RabbitMQConsumerTestApplication.RequireBroker();
         await warehouse.SendAsync(new OrderPart("hammer"));
         await using BrowserWindow window = await browser.OpenAsync(warehouse.Page);
 

@@ -9,9 +9,9 @@ using static Microsoft.Playwright.Assertions;
 namespace Catga.Dashboard.Tests.Browsing;
 
 // The nodes of a real cluster disagree only for a moment, so this test edits a real snapshot.
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class FailoverDisplayTests(Browser browser)
+public sealed class FailoverDisplayTests(SharedBrowser browser)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -26,7 +26,7 @@ public sealed class FailoverDisplayTests(Browser browser)
             ("node1", "Follower", "Waiting for a leader", "Follower"),
             (null, "Leader", "Waiting for a leader", "Unconfirmed"),
         ];
-        await using DashboardApplication application = await DashboardApplication.StartAsync("Development");
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync("Development");
         JsonNode snapshot = await ReadSnapshotAsync(application);
         await using BrowserWindow window = await browser.OpenAsync(new("about:blank"));
         await window.Page.AddInitScriptAsync(
@@ -49,7 +49,7 @@ public sealed class FailoverDisplayTests(Browser browser)
     }
 
     // Returns a snapshot of the application, with two members.
-    private static async Task<JsonNode> ReadSnapshotAsync(DashboardApplication application)
+    private static async Task<JsonNode> ReadSnapshotAsync(DashboardTestApplication application)
     {
         using StreamReader events = new(await application.Http.GetStreamAsync("/catga/dashboard/events", TestToken));
         JsonNode snapshot = JsonNode.Parse((await events.ReadLineAsync(TestToken))!["data: ".Length..])!;

@@ -7,15 +7,15 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class FailureDetailsPageTests(Browser browser)
+public sealed class FailureDetailsPageTests(SharedBrowser browser)
 {
     [Fact]
     public async Task A_failed_event_shows_its_handler_and_its_stack_trace_beside_the_plain_error()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<FirstTables>("--Catga:Defaults=2");
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<FirstTables>("--Catga:Defaults=2");
         await mailroom.JoinAsync(["Ann"]);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "outbox?state=retried");
         IPage page = window.Page;
@@ -26,14 +26,14 @@ public sealed class FailureDetailsPageTests(Browser browser)
         await Expect(page.Locator("#opened-facts")).ToContainTextAsync($"Handler{typeof(WelcomeMail)}");
         await Expect(page.Locator("#opened-stack-trace")).ToContainTextAsync("MailServer.Send");
         await Expect(page.Locator("#opened-error"))
-            .ToHaveTextAsync($"IOException: The mail server has refused the e-mail. {WorkshopApplication.Markup}");
+            .ToHaveTextAsync($"IOException: The mail server has refused the e-mail. {CommandAndJobTestApplication.Markup}");
         await window.TakePicturesAsync("failed-event");
     }
 
     [Fact]
     public async Task Only_a_handler_that_the_process_lacks_can_be_retired()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
         await mailroom.LeaveAsync("Ann");
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "runs?state=all");
         await Expect(window.Items("CustomerLeft → FarewellMail").GetByRole(AriaRole.Button))
@@ -54,7 +54,7 @@ public sealed class FailureDetailsPageTests(Browser browser)
     [Fact]
     public async Task A_run_links_to_its_logs_and_its_trace()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<TablesWithQueues>(
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>(
             """--Catga:DashboardLinks:Logs=https://logs.example/?q={"id":"{id}"}""",
             "--Catga:DashboardLinks:Trace=https://traces.example/{traceId}");
         using Activity request = new Activity("request").Start();
@@ -91,8 +91,8 @@ public sealed class FailureDetailsPageTests(Browser browser)
     [InlineData(true)]
     public async Task A_delayed_run_can_be_started_now(bool isInQueue)
     {
-        await using MailroomApplication mailroom =
-            await (isInQueue ? MailroomApplication.StartAsync<TablesWithQueues>() : MailroomApplication.StartAsync<FirstTables>());
+        await using EmailQueueTestApplication mailroom =
+            await (isInQueue ? EmailQueueTestApplication.StartAsync<TablesWithQueues>() : EmailQueueTestApplication.StartAsync<FirstTables>());
         mailroom.Server.IsRepaired = true;
         ICommand command = isInQueue ? new SendReminder("Bob") : new WriteReport(2025);
         CatgaResult<Guid> id = await mailroom.Jobs.SendAtAsync(

@@ -8,12 +8,12 @@ namespace Catga.Dashboard.Tests.Browsing;
 
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class NodeFaultButtonTests(Browser browser)
+public sealed class NodeFaultButtonTests(SharedBrowser browser)
 {
     [Fact]
     public async Task A_pause_that_is_ended_early_leaves_no_timer_that_could_undo_a_stop()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 2);
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         await window.PressAsync("Pause node1");
         string timer = Assert.Single(nodes[1].AwaitPause());
@@ -28,7 +28,7 @@ public sealed class NodeFaultButtonTests(Browser browser)
     [Fact(Explicit = true)]
     public async Task The_carriers_of_a_stopped_node_move_to_the_others()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 3);
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 3);
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         ILocator places = window.Page.Locator("#tasks strong");
         await Expect(places).ToHaveTextAsync([.. Enumerable.Range(0, 3).Select(node => $"CarrierFeed on node{node}: 2 keys")]);
@@ -43,7 +43,7 @@ public sealed class NodeFaultButtonTests(Browser browser)
     [Fact(Explicit = true)]
     public async Task The_page_shows_a_stopped_cluster_as_down_and_can_restart_it_even_after_a_reload()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 2);
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         IPage page = window.Page;
         ILocator figures = page.Locator("#changes-panel");
@@ -69,7 +69,7 @@ public sealed class NodeFaultButtonTests(Browser browser)
     [Fact]
     public async Task The_final_count_includes_the_orders_that_were_in_flight_when_placing_was_stopped()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 1);
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 1);
         await using BrowserWindow window = await browser.OpenAsync(nodes[0].Address, "nodes");
         IPage page = window.Page;
         TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -91,14 +91,14 @@ public sealed class NodeFaultButtonTests(Browser browser)
     [Fact]
     public async Task A_stop_that_has_waited_for_the_end_of_a_pause_does_nothing()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 1);
-        OrderNode node = nodes[0];
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 1);
+        OrderSystemNodeProcess node = nodes[0];
         string turn = (await NodeState.FindAsync(node.Address))!.Turn;
         Assert.Equal(HttpStatusCode.Accepted, await node.PostAsync($"/page/pause?turn={turn}"));
         node.AwaitPause();
 
         Task<HttpStatusCode> stop = node.PostAsync($"/page/stop?turn={turn}");
-        Signal.SendContinue(node.ProcessId);
+        ProcessSignal.SendContinue(node.ProcessId);
 
         Assert.Equal(HttpStatusCode.Conflict, await stop);
         Assert.False((await NodeState.FindAsync(node.Address))!.IsStopped);
@@ -108,7 +108,7 @@ public sealed class NodeFaultButtonTests(Browser browser)
     [Fact(Explicit = true)]
     public async Task A_program_stops_a_node_and_starts_it_through_another_but_another_website_cannot()
     {
-        await using OrderNodes nodes = await OrderNodes.StartAsync(count: 2);
+        await using OrderSystemTestCluster nodes = await OrderSystemTestCluster.StartAsync(count: 2);
         Assert.Equal(HttpStatusCode.Accepted, await nodes[1].PostAsync("/page/stop"));
         await nodes[1].AwaitStateAsync(isStopped: true);
 

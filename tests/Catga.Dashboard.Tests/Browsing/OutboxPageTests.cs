@@ -8,14 +8,14 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class OutboxPageTests(Browser browser)
+public sealed class OutboxPageTests(SharedBrowser browser)
 {
     [Fact]
     public async Task The_page_lists_failed_messages_and_warns_when_no_process_sends_the_others()
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync(
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Development",
             configure: services => services.AddSingleton<IOutboxOperations, BrokenOutbox>());
         await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));
@@ -30,7 +30,7 @@ public sealed class OutboxPageTests(Browser browser)
     [Fact]
     public async Task An_outbox_that_cannot_be_read_does_not_look_like_one_without_failures()
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync(
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Development",
             configure: services => services.AddSingleton<IOutboxOperations>(new BrokenOutbox { IsGone = true }));
         await using BrowserWindow window = await browser.OpenAsync(new Uri(application.Http.BaseAddress!, "/catga"));

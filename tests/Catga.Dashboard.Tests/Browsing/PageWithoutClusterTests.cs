@@ -10,9 +10,9 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class PageWithoutClusterTests(Browser browser)
+public sealed class PageWithoutClusterTests(SharedBrowser browser)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

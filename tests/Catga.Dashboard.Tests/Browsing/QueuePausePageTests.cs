@@ -9,11 +9,11 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class QueuePausePageTests(Browser browser) : IAsyncLifetime
+public sealed class QueuePausePageTests(SharedBrowser browser) : IAsyncLifetime
 {
-    private readonly WorkshopApplication _workshop = new();
+    private readonly CommandAndJobTestApplication _workshop = new();
     private readonly int _proxy = FreePorts.Choose(1)[0];
 
     public ValueTask InitializeAsync() => _workshop.InitializeAsync();
@@ -51,7 +51,7 @@ public sealed class QueuePausePageTests(Browser browser) : IAsyncLifetime
     [Trait("Suite", "Full")]
     public async Task Resuming_a_held_queue_explains_how_to_start_the_run_that_held_it()
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync(
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Development", configure: static services => services.AddJobs().AddRequestHandler<SweepFloor, Unit, HoldingHandler>());
         IJobScheduler jobs = application.Services.GetRequiredService<IJobScheduler>();
         (await jobs.EnqueueAsync(new SweepFloor(), null, TestContext.Current.CancellationToken)).GetValueOrThrow();

@@ -13,7 +13,7 @@ namespace Catga.Dashboard.Tests.Browsing;
 /// <remarks>The variable CATGA_PAGE_SEED repeats the presses of a seed, but not their timing.</remarks>
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class RandomButtonSequenceTests(Browser browser)
+public sealed class RandomButtonSequenceTests(SharedBrowser browser)
 {
     private const int Nodes = 3;
     private const int PressesPerRound = 8;
@@ -32,7 +32,7 @@ public sealed class RandomButtonSequenceTests(Browser browser)
         Dictionary<string, string> settings = new(StringComparer.Ordinal)
         {
             ["Cluster__ElectionTimeout"] = "00:00:01",
-            ["Page__PauseSeconds"] = FormattableString.Invariant($"{Rounds.Of(brief: 2, extended: 2, soak: 10)}"),
+            ["Page__PauseSeconds"] = FormattableString.Invariant($"{IterationCount.Of(brief: 2, extended: 2, soak: 10)}"),
         };
         await using ClusterScript script = await ClusterScript.StartAsync(settings: settings, options: "--no-build");
         Uri[] nodes = [.. Enumerable.Range(script.BasePort, Nodes).Select(AddressOf)];
@@ -42,7 +42,7 @@ public sealed class RandomButtonSequenceTests(Browser browser)
         Microsoft.Playwright.IRequest count = await first.Page.RunAndWaitForRequestAsync(
             () => first.Button("Place orders continuously").ClickAsync(), "**/page/stored?*");
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 2, soak: 30); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 2, soak: 30); round++)
         {
             await Task.WhenAll(windows.Select(AwaitAllNodesAsync));
             await PressAsync(windows, random);

@@ -7,9 +7,9 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class RunSearchAndRetryPageTests(Browser browser)
+public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -18,7 +18,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
     public async Task An_operator_finds_the_failed_run_of_one_customer_among_a_thousand_reads_why_and_retries_it()
     {
         const long Number = 9_007_199_254_740_993; // A browser would round it.
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
         using Activity request = new Activity("Close the month").Start();
         foreach (string customer in Customers(1000))
             _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, TestToken);
@@ -33,7 +33,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
         await Expect(window.Items()).ToHaveCountAsync(1);
         await window.Link("SendInvoice").ClickAsync();
         await page.ReloadAsync();
-        await Expect(page.Locator("#opened-error")).ToContainTextAsync($"refused the e-mail. {WorkshopApplication.Markup}");
+        await Expect(page.Locator("#opened-error")).ToContainTextAsync($"refused the e-mail. {CommandAndJobTestApplication.Markup}");
         await Expect(page.Locator("#opened-content")).ToContainTextAsync($"{Number}");
         await Expect(page.Locator("#opened-stack-trace")).ToContainTextAsync("MailServer.Send");
         await Expect(page.Locator("#opened-facts")).ToContainTextAsync($"Replica{Environment.MachineName}");
@@ -51,7 +51,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
     [Fact]
     public async Task A_bulk_action_asks_for_confirmation_and_changes_only_the_search_results()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
         foreach (string customer in (string[])["Ann Lee", "Bob Lee", "Cem Kaya"])
             _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, 1), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "runs");
@@ -74,7 +74,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
     [Fact]
     public async Task An_operator_sees_e_mails_that_are_being_retried_and_retries_them_now()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
         await mailroom.JoinAsync(["Ann"]);
         _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
@@ -103,7 +103,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
     [Fact]
     public async Task An_operator_sees_the_progress_of_a_long_run_and_stops_it()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
         _ = await mailroom.Jobs.EnqueueAsync(new WriteReport(2025), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
 
@@ -122,7 +122,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task The_page_shows_the_run_that_makes_a_job_skip_even_with_the_first_table_version()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<FirstTables>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<FirstTables>();
         await mailroom.Jobs.SaveJobAsync("Report", new WriteReport(2025), new JobSchedule("* * * * * *"), TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
 
@@ -140,7 +140,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task The_page_reports_a_queue_whose_command_was_renamed()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
         _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         await Expect(window.Page).ToHaveTitleAsync("1 run is being retried");
@@ -157,7 +157,7 @@ public sealed class RunSearchAndRetryPageTests(Browser browser)
     [Trait("Suite", "Full")]
     public async Task An_operator_finds_one_waiting_message_among_thousands_and_stops_it()
     {
-        await using MailroomApplication mailroom = await MailroomApplication.StartAsync<FirstTables>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<FirstTables>();
         await mailroom.JoinAsync(Customers(3000), delay: TimeSpan.FromDays(1));
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "outbox?state=waiting");
 

@@ -9,10 +9,10 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
-public sealed class StandbyOnlyTaskPageTests(Browser browser)
+public sealed class StandbyOnlyTaskPageTests(SharedBrowser browser)
 {
     [Fact]
     public async Task The_page_reports_a_singleton_task_that_only_a_standby_node_has()

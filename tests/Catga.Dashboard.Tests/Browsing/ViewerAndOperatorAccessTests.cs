@@ -12,14 +12,14 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Catga.Dashboard.Tests.Browsing;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 [Trait("Kind", "RealTime")]
-public sealed class ViewerAndOperatorAccessTests(Browser browser)
+public sealed class ViewerAndOperatorAccessTests(SharedBrowser browser)
 {
     [Fact]
     public async Task A_viewer_changes_nothing_and_the_log_names_the_operator_who_discards_a_message()
     {
-        await using DashboardApplication application = await StartAsync();
+        await using DashboardTestApplication application = await StartAsync();
         MessageEnvelope message = application.Services.GetRequiredService<MessageWriter>().Write(new PartBroken("saw"));
         await application.Services.GetRequiredService<IOutboxStore>()
             .AppendAsync([new(message, TimeSpan.Zero)], TestContext.Current.CancellationToken);
@@ -44,7 +44,7 @@ public sealed class ViewerAndOperatorAccessTests(Browser browser)
                 application.Log.Lines.SingleOrDefault(line => line.Contains("on the dashboard")))));
     }
 
-    private static Task<DashboardApplication> StartAsync() => DashboardApplication.StartAsync(
+    private static Task<DashboardTestApplication> StartAsync() => DashboardTestApplication.StartAsync(
         "Production",
         page => page.RequireAuthorization().RequireAuthorizationForChanges("operators"),
         services => services

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Catga.Dashboard.Tests.Endpoints;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 public sealed class DashboardAuthorizationTests
 {
     private static readonly string[] Paths =
@@ -15,7 +15,7 @@ public sealed class DashboardAuthorizationTests
     [Fact]
     public async Task Outside_Development_everybody_is_refused_and_the_log_says_how_to_open_the_page()
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync("Production");
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync("Production");
 
         foreach (string path in Paths)
         {
@@ -29,7 +29,7 @@ public sealed class DashboardAuthorizationTests
     [Fact]
     public async Task An_endpoint_group_that_allows_everybody_does_not_grant_access_to_the_page()
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync(
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Production", page => page.RequireAuthorization().AllowAnonymous());
 
         using HttpResponseMessage response = await application.Http.GetAsync("/catga", TestToken);
@@ -40,12 +40,12 @@ public sealed class DashboardAuthorizationTests
     [Fact]
     public async Task A_policy_decides_who_can_open_the_page()
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync(
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Production", page => page.RequireAuthorization(policy => policy.RequireAssertion(context =>
-                context.Resource is HttpContext http && http.Request.Headers.ContainsKey(DashboardApplication.Operator))));
+                context.Resource is HttpContext http && http.Request.Headers.ContainsKey(DashboardTestApplication.Operator))));
 
         using HttpResponseMessage stranger = await application.Http.GetAsync("/catga", TestToken);
-        application.Http.DefaultRequestHeaders.Add(DashboardApplication.Operator, "yes");
+        application.Http.DefaultRequestHeaders.Add(DashboardTestApplication.Operator, "yes");
         using HttpResponseMessage known = await application.Http.GetAsync("/catga", TestToken);
 
         Assert.Equal((HttpStatusCode.Redirect, HttpStatusCode.OK), (stranger.StatusCode, known.StatusCode));
@@ -56,7 +56,7 @@ public sealed class DashboardAuthorizationTests
     [InlineData(true, 0)]
     public async Task Startup_warns_if_any_logged_in_user_can_make_changes(bool needsRole, int warnings)
     {
-        await using DashboardApplication application = await DashboardApplication.StartAsync(
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Production",
             needsRole ? page => page.RequireAuthorization(policy => policy.RequireRole("operator")) : null,
             mapParent: app => app.MapGroup("/api").RequireAuthorization());
@@ -67,8 +67,8 @@ public sealed class DashboardAuthorizationTests
     [Fact]
     public async Task Startup_warns_about_a_policy_that_does_not_exist()
     {
-        await using DashboardApplication application =
-            await DashboardApplication.StartAsync("Production", page => page.RequireAuthorization("misspelled"));
+        await using DashboardTestApplication application =
+            await DashboardTestApplication.StartAsync("Production", page => page.RequireAuthorization("misspelled"));
 
         Assert.Single(application.Log.Lines, line => line.Contains("Warning: CATGA5003: Catga cannot read the dashboard's authorization policy"));
     }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Dashboard.Tests.Endpoints;
 
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 public sealed class DashboardEndpointTests(OpenDashboard dashboard) : IClassFixture<OpenDashboard>
 {
     private const string Replay = "/catga/dashboard/dead-letters/019a0000-0000-7000-8000-000000000000/replay";
@@ -86,10 +86,10 @@ public sealed class DashboardEndpointTests(OpenDashboard dashboard) : IClassFixt
 /// <summary>An application in Development, where everybody can open the page.</summary>
 public sealed class OpenDashboard : IAsyncLifetime
 {
-    internal DashboardApplication Application { get; private set; } = null!;
+    internal DashboardTestApplication Application { get; private set; } = null!;
 
     // As with a database, there is a store for jobs, but it cannot be created while the application has none.
-    public async ValueTask InitializeAsync() => Application = await DashboardApplication.StartAsync(
+    public async ValueTask InitializeAsync() => Application = await DashboardTestApplication.StartAsync(
         "Development",
         configure: services => services
             .AddSingleton<TimeProvider>(new FakeTimeProvider()) // With a stopped clock, the page waits for every response.

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Catga.Dashboard.Tests.Endpoints;
 
 /// <summary>The outbox is so large that counting takes time. Each snapshot comes from a newly opened page.</summary>
-[Collection(DashboardApplication.Collection)]
+[Collection(DashboardTestApplication.Collection)]
 public sealed class SlowOutboxCountTests : IAsyncLifetime
 {
     private readonly FakeTimeProvider _clock = new();

@@ -19,19 +19,19 @@ public sealed class MembershipTests
     [Fact]
     public async Task Two_nodes_join_at_the_same_time_without_a_call()
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
         WebApplication[] first = await nodes.StartAllAsync(2, Register);
 
         WebApplication[] joined = await Task.WhenAll(nodes.StartAsync(2, members: 2, Join), nodes.StartAsync(3, members: 2, Join));
 
         await Task.WhenAll(first.Concat(joined).Select(node => WatchUntilAsync(node, count: 4)));
-        await Task.WhenAll(joined.Select(node => NodeSet.CoordinatorOf(node).WaitForLeaderAsync(TestToken).AsTask().InTimeAsync()));
+        await Task.WhenAll(joined.Select(node => ManuallyStartedTestCluster.CoordinatorOf(node).WaitForLeaderAsync(TestToken).AsTask().InTimeAsync()));
     }
 
     [Fact]
     public async Task A_watcher_that_started_earlier_gets_each_added_and_removed_member()
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
         WebApplication[] first = await nodes.StartAllAsync(2, Register);
         IClusterMembership membership = first[0].Services.GetRequiredService<IClusterMembership>();
         Task growing = Task.WhenAll(first.Select(node => WatchUntilAsync(node, count: 3)));
@@ -40,7 +40,7 @@ public sealed class MembershipTests
         Assert.Null((await membership.AddAsync(nodes.Endpoints[2], TestToken).InTimeAsync()).Error);
         await growing;
         Task shrinking = Task.WhenAll(first.Select(node => WatchUntilAsync(node, count: 2)));
-        string name = NodeSet.CoordinatorOf(third).NodeId;
+        string name = ManuallyStartedTestCluster.CoordinatorOf(third).NodeId;
         await nodes.StopAsync(third);
         Assert.Null((await membership.RemoveAsync(name, TestToken).InTimeAsync()).Error);
         await shrinking;
@@ -49,7 +49,7 @@ public sealed class MembershipTests
     [Fact]
     public async Task The_failure_detector_of_DotNext_removes_a_stopped_member_and_the_same_leader_adds_it_again()
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
         WebApplication[] all = await nodes.StartAllAsync(3, builder =>
         {
             Register(builder);
@@ -62,16 +62,16 @@ public sealed class MembershipTests
         });
         WebApplication leader = await nodes.WaitForLeaderAsync();
         int stopped = Array.FindIndex(all, node => node != leader);
-        await NodeSet.CoordinatorOf(all[stopped]).WaitForLeaderAsync(TestToken).AsTask().InTimeAsync();
+        await ManuallyStartedTestCluster.CoordinatorOf(all[stopped]).WaitForLeaderAsync(TestToken).AsTask().InTimeAsync();
         await Poll.UntilAsync(
-            "the detector has seen the member respond", () => NodeSet.CoordinatorOf(all[stopped]).Status.CommitIndex > 0);
+            "the detector has seen the member respond", () => ManuallyStartedTestCluster.CoordinatorOf(all[stopped]).Status.CommitIndex > 0);
 
         await nodes.StopAsync(all[stopped]);
         await WatchUntilAsync(leader, count: 2);
         WebApplication returned = await nodes.StartAsync(stopped, members: 3, Join);
 
         await WatchUntilAsync(leader, count: 3);
-        await NodeSet.CoordinatorOf(returned).WaitForLeaderAsync(TestToken).AsTask().InTimeAsync();
+        await ManuallyStartedTestCluster.CoordinatorOf(returned).WaitForLeaderAsync(TestToken).AsTask().InTimeAsync();
     }
 
     private static void Register(WebApplicationBuilder builder) => builder.Services.AddDotNextEngine().AddCatgaCluster();

@@ -9,15 +9,15 @@ namespace Catga.Engines.Tests.Hosts;
 
 /// <summary>A node whose port is still closed cannot receive commands from the other nodes.</summary>
 [Trait("Kind", "Elections")]
-public sealed class ElectionDuringStartupTests(Servers servers)
+public sealed class ElectionDuringStartupTests(EngineServersFixture servers)
 {
     [Theory]
-    [InlineData(Engine.Raft)]
-    [InlineData(Engine.DotNext, Traits = ["Suite", "Full"])]
-    public async Task A_node_whose_port_is_closed_leaves_the_election_to_the_others(Engine engine)
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.DotNext, Traits = ["Suite", "Full"])]
+    public async Task A_node_whose_port_is_closed_leaves_the_election_to_the_others(ElectionEngineKind engine)
     {
-        SlowStart slow = new();
-        await using Deployment shop = await Deployment.BuildAsync(servers, engine, 3, configure: (number, builder) =>
+        StartupBlockingService slow = new();
+        await using ShopTestCluster shop = await ShopTestCluster.BuildAsync(servers, engine, 3, configure: (number, builder) =>
         {
             // The slow node has the shortest election timeout.
             builder.Configuration["Cluster:ElectionTimeout"] = number == 0 ? "00:00:00.900" : "00:00:02";
@@ -40,8 +40,8 @@ public sealed class ElectionDuringStartupTests(Servers servers)
     [Trait("Suite", "Full")]
     public async Task Leadership_is_not_handed_over_to_a_node_whose_port_is_closed()
     {
-        SlowStart slow = new();
-        await using Deployment shop = await Deployment.BuildAsync(servers, Engine.Raft, 3, configure: (number, builder) =>
+        StartupBlockingService slow = new();
+        await using ShopTestCluster shop = await ShopTestCluster.BuildAsync(servers, ElectionEngineKind.Raft, 3, configure: (number, builder) =>
         {
             builder.Configuration["Cluster:ElectionTimeout"] = number == 0 ? "00:00:05" : "00:00:01";
             if (number == 0)
@@ -64,8 +64,8 @@ public sealed class ElectionDuringStartupTests(Servers servers)
     [InlineData(2, Traits = ["Suite", "Full"])]
     public async Task A_node_whose_port_is_closed_leads_if_no_other_one_can(int nodes)
     {
-        SlowStart slow = new();
-        await using Deployment shop = await Deployment.BuildAsync(servers, Engine.Raft, nodes, configure: (number, builder) =>
+        StartupBlockingService slow = new();
+        await using ShopTestCluster shop = await ShopTestCluster.BuildAsync(servers, ElectionEngineKind.Raft, nodes, configure: (number, builder) =>
         {
             builder.Configuration["Cluster:ElectionTimeout"] = "00:00:00.300";
             builder.Configuration["Cluster:Standby"] = $"{number > 0}";
@@ -83,6 +83,6 @@ public sealed class ElectionDuringStartupTests(Servers servers)
         Assert.True(leadership.Term > 0);
     }
 
-    private static Task<ShopNode> LeaderAsync(Deployment shop) => Poll.UntilAsync(
+    private static Task<ShopNode> LeaderAsync(ShopTestCluster shop) => Poll.UntilAsync(
         "a node leads", () => Task.FromResult(shop.Nodes.FirstOrDefault(node => node.Coordinator.IsLeader)));
 }

@@ -12,22 +12,22 @@ namespace Catga.Engines.Tests.Hosts;
 
 /// <summary>A follower that cannot forward says why.</summary>
 [Trait("Kind", "Elections")]
-public sealed class ForwardingFailureReportTests(Servers servers)
+public sealed class ForwardingFailureReportTests(EngineServersFixture servers)
 {
     [Theory]
-    [InlineData(Engine.Raft)]
-    [InlineData(Engine.Database, Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.Etcd, Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.DotNext, Traits = ["Suite", "Full"])]
-    [InlineData(Engine.Kubernetes, Explicit = true)]
-    public async Task The_health_check_and_the_log_report_rejected_forwarding_before_a_command_is_sent_and_health_recovers(Engine engine)
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Database, Traits = ["Suite", "Combinations"])]
+    [InlineData(ElectionEngineKind.Etcd, Traits = ["Suite", "Combinations"])]
+    [InlineData(ElectionEngineKind.DotNext, Traits = ["Suite", "Full"])]
+    [InlineData(ElectionEngineKind.Kubernetes, Explicit = true)]
+    public async Task The_health_check_and_the_log_report_rejected_forwarding_before_a_command_is_sent_and_health_recovers(ElectionEngineKind engine)
     {
         Firewall firewall = new();
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: firewall.AddTo);
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: firewall.AddTo);
         (ShopNode leader, ShopNode follower) = await shop.ElectAsync();
 
         string reason = await HealthAsync(follower, HealthStatus.Degraded);
-        using HttpClient client = new ShopHost().CreateClient(follower.Endpoint);
+        using HttpClient client = new ShopHostConfigurator().CreateClient(follower.Endpoint);
         using HttpResponseMessage ready =
             await client.GetAsync(new Uri("health/ready", UriKind.Relative), TestContext.Current.CancellationToken);
         firewall.IsClosed = false;
@@ -44,7 +44,7 @@ public sealed class ForwardingFailureReportTests(Servers servers)
     [Trait("Suite", "Full")]
     public async Task A_follower_with_a_different_secret_reports_the_setting()
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Database, 2, configure:
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Database, 2, configure:
             (number, builder) => builder.Configuration["Cluster:Secret"] = $"the secret of the node {number}");
         (_, ShopNode follower) = await shop.ElectAsync();
 
@@ -56,7 +56,7 @@ public sealed class ForwardingFailureReportTests(Servers servers)
     public async Task The_error_of_a_command_includes_the_last_underlying_failure()
     {
         Firewall firewall = new();
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 3, configure: (number, builder) =>
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 3, configure: (number, builder) =>
         {
             firewall.AddTo(number, builder);
             builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:03";
@@ -74,7 +74,7 @@ public sealed class ForwardingFailureReportTests(Servers servers)
     public async Task The_log_does_not_blame_the_secret_if_another_server_responds_in_place_of_a_node()
     {
         Firewall firewall = new() { Path = "/.catga/raft" };
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 2, configure: firewall.AddTo);
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 2, configure: firewall.AddTo);
 
         string warning = await Poll.UntilAsync("a node warns", () => Task.FromResult(
             shop.Nodes.SelectMany(node => node.Warnings).FirstOrDefault(line => line.Contains("responded with 418"))));
@@ -87,7 +87,7 @@ public sealed class ForwardingFailureReportTests(Servers servers)
     public async Task The_log_names_a_service_mesh_as_a_cause_of_status_403()
     {
         Firewall firewall = new() { Path = "/.catga/raft", Status = 403 };
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 2, configure: firewall.AddTo);
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 2, configure: firewall.AddTo);
 
         string warning = await Poll.UntilAsync("a node warns", () => Task.FromResult(
             shop.Nodes.SelectMany(node => node.Warnings).FirstOrDefault(line => line.Contains("responded with 403"))));

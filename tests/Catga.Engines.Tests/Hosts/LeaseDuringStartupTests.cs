@@ -9,15 +9,15 @@ namespace Catga.Engines.Tests.Hosts;
 /// <summary>With leases too, a node whose port is still closed cannot receive commands from the other nodes.</summary>
 [Trait("Suite", "Full")]
 [Trait("Kind", "Elections")]
-public sealed class LeaseDuringStartupTests(Servers servers)
+public sealed class LeaseDuringStartupTests(EngineServersFixture servers)
 {
     [Theory]
-    [InlineData(Engine.Database)]
-    [InlineData(Engine.Etcd)]
-    public async Task A_node_whose_port_is_closed_leaves_a_free_lease_to_another_one(Engine engine)
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.Etcd)]
+    public async Task A_node_whose_port_is_closed_leaves_a_free_lease_to_another_one(ElectionEngineKind engine)
     {
-        SlowStart slow = new();
-        await using Deployment shop = await Deployment.BuildAsync(servers, engine, 3, configure: (number, builder) =>
+        StartupBlockingService slow = new();
+        await using ShopTestCluster shop = await ShopTestCluster.BuildAsync(servers, engine, 3, configure: (number, builder) =>
         {
             // The slow node polls most often, so it is usually the first to see a free lease.
             builder.Services.Configure<DatabaseEngineOptions>(options =>
@@ -43,6 +43,6 @@ public sealed class LeaseDuringStartupTests(Servers servers)
         Assert.DoesNotContain(shop.Nodes[0].Endpoint, leaders);
     }
 
-    private static Task<ShopNode> LeaderAsync(Deployment shop) => Poll.UntilAsync(
+    private static Task<ShopNode> LeaderAsync(ShopTestCluster shop) => Poll.UntilAsync(
         "a node leads", () => Task.FromResult(shop.Nodes.FirstOrDefault(node => node.Coordinator.IsLeader)));
 }

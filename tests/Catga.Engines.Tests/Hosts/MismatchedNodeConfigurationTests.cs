@@ -12,15 +12,15 @@ namespace Catga.Engines.Tests.Hosts;
 
 /// <summary>The processes of one cluster differ in their singleton tasks or their secrets.</summary>
 [Trait("Kind", "Elections")]
-public sealed class MismatchedNodeConfigurationTests(Servers servers)
+public sealed class MismatchedNodeConfigurationTests(EngineServersFixture servers)
 {
     private const string Missing = "CATGA3280: No node runs the singleton task NightlyExport";
 
     [Fact]
     public async Task A_worker_reports_a_task_that_the_leader_lacks()
     {
-        Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Database);
-        await using NodeSet nodes = new();
+        Action<IServiceCollection> register = await servers.PrepareAsync(ElectionEngineKind.Database);
+        await using ManuallyStartedTestCluster nodes = new();
         await nodes.StartAsync(0, members: 0, builder => register(builder.Services.AddCatga().AddPipelineBehavior(typeof(RefuseEverything<,>))));
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Logging.AddProvider(nodes.Log);
@@ -35,14 +35,14 @@ public sealed class MismatchedNodeConfigurationTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Engine.Raft, HealthStatus.Healthy)]
-    [InlineData(Engine.Etcd, HealthStatus.Degraded)]
-    [InlineData(Engine.DotNext, HealthStatus.Healthy, Explicit = true)]
-    [InlineData(Engine.Kubernetes, HealthStatus.Healthy, Explicit = true)]
-    public async Task The_report_ends_when_a_rolling_deployment_has_added_the_task_to_the_leader(Engine engine, HealthStatus status)
+    [InlineData(ElectionEngineKind.Raft, HealthStatus.Healthy)]
+    [InlineData(ElectionEngineKind.Etcd, HealthStatus.Degraded)]
+    [InlineData(ElectionEngineKind.DotNext, HealthStatus.Healthy, Explicit = true)]
+    [InlineData(ElectionEngineKind.Kubernetes, HealthStatus.Healthy, Explicit = true)]
+    public async Task The_report_ends_when_a_rolling_deployment_has_added_the_task_to_the_leader(ElectionEngineKind engine, HealthStatus status)
     {
         bool isUpdated = false;
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) =>
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) =>
         {
             builder.Configuration["Catga:WarningsAsErrors"] = status == HealthStatus.Degraded ? "CATGA3280" : null;
             if (isUpdated)
@@ -66,26 +66,26 @@ public sealed class MismatchedNodeConfigurationTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Engine.Database, null, 1)]
-    [InlineData(Engine.Etcd, "the secret of another cluster", 2)]
-    [InlineData(Engine.Kubernetes, "the secret of another cluster", 2, Explicit = true)]
-    public async Task A_process_that_the_others_reject_gives_up_the_leadership_and_does_not_take_it_again(Engine engine, string? secret, int others)
+    [InlineData(ElectionEngineKind.Database, null, 1)]
+    [InlineData(ElectionEngineKind.Etcd, "the secret of another cluster", 2)]
+    [InlineData(ElectionEngineKind.Kubernetes, "the secret of another cluster", 2, Explicit = true)]
+    public async Task A_process_that_the_others_reject_gives_up_the_leadership_and_does_not_take_it_again(ElectionEngineKind engine, string? secret, int others)
     {
         Action<IServiceCollection> register = await servers.PrepareAsync(engine);
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
         WebApplication outsider = await StartAsync(nodes, 0, secret, register);
         await nodes.WaitForLeaderAsync();
 
         WebApplication[] fleet = await Task.WhenAll(
             Enumerable.Range(1, others).Select(number => StartAsync(nodes, number, "the secret of the fleet", register)));
-        WebApplication leader = await Poll.UntilAsync(() => Array.Find(fleet, node => NodeSet.CoordinatorOf(node).IsLeader));
+        WebApplication leader = await Poll.UntilAsync(() => Array.Find(fleet, node => ManuallyStartedTestCluster.CoordinatorOf(node).IsLeader));
 
         await nodes.WaitForLogAsync("This node gives up the leadership");
         if (others == 1)
             return;
 
-        Task<LeadershipTerm> outsiderLeads = NodeSet.CoordinatorOf(outsider).WaitForLeadershipAsync(TestContext.Current.CancellationToken).AsTask();
-        Assert.True((await NodeSet.CoordinatorOf(leader).HandOverAsync(cancellationToken: TestContext.Current.CancellationToken)).IsSuccess);
+        Task<LeadershipTerm> outsiderLeads = ManuallyStartedTestCluster.CoordinatorOf(outsider).WaitForLeadershipAsync(TestContext.Current.CancellationToken).AsTask();
+        Assert.True((await ManuallyStartedTestCluster.CoordinatorOf(leader).HandOverAsync(cancellationToken: TestContext.Current.CancellationToken)).IsSuccess);
         await nodes.WaitForLeaderAsync();
         Assert.False(outsiderLeads.IsCompleted);
     }
@@ -93,10 +93,10 @@ public sealed class MismatchedNodeConfigurationTests(Servers servers)
     [Fact]
     public async Task A_rejected_leader_with_a_secret_only_warns_by_default()
     {
-        Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Etcd);
-        await using NodeSet nodes = new();
+        Action<IServiceCollection> register = await servers.PrepareAsync(ElectionEngineKind.Etcd);
+        await using ManuallyStartedTestCluster nodes = new();
         await StartAsync(nodes, 0, "the secret of another cluster", register, yields: false);
-        LeadershipTerm term = NodeSet.CoordinatorOf(await nodes.WaitForLeaderAsync()).Status.LeadershipTerm!;
+        LeadershipTerm term = ManuallyStartedTestCluster.CoordinatorOf(await nodes.WaitForLeaderAsync()).Status.LeadershipTerm!;
 
         await Task.WhenAll(Enumerable.Range(1, 2).Select(number => StartAsync(nodes, number, "the secret of the fleet", register)));
 
@@ -107,14 +107,14 @@ public sealed class MismatchedNodeConfigurationTests(Servers servers)
     [Fact(Explicit = true)] // The test in which a process gives up the leadership is the faster one.
     public async Task If_all_secrets_differ_one_node_keeps_the_leadership()
     {
-        Action<IServiceCollection> register = await servers.PrepareAsync(Engine.Etcd);
-        await using NodeSet nodes = new();
+        Action<IServiceCollection> register = await servers.PrepareAsync(ElectionEngineKind.Etcd);
+        await using ManuallyStartedTestCluster nodes = new();
 
         WebApplication[] all = await Task.WhenAll(
             Enumerable.Range(0, 3).Select(number => StartAsync(nodes, number, $"the secret of the node {number}", register)));
 
         await nodes.WaitForLogAsync("This node keeps the leadership");
-        CancellationToken lost = all.Select(node => NodeSet.CoordinatorOf(node).Status.LeadershipTerm).OfType<LeadershipTerm>().Single().Lost;
+        CancellationToken lost = all.Select(node => ManuallyStartedTestCluster.CoordinatorOf(node).Status.LeadershipTerm).OfType<LeadershipTerm>().Single().Lost;
         await Poll.LastAsync(TimeSpan.FromSeconds(5));
         Assert.False(lost.IsCancellationRequested);
     }
@@ -124,14 +124,14 @@ public sealed class MismatchedNodeConfigurationTests(Servers servers)
     [InlineData(false, "ServicesStopConcurrently")]
     public async Task A_host_that_ignores_the_order_of_its_services_gets_a_warning(bool atStart, string setting)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: (_, builder) => builder.Services
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => builder.Services
             .Configure<HostOptions>(host => (host.ServicesStartConcurrently, host.ServicesStopConcurrently) = (atStart, !atStart)));
 
         Assert.Contains(setting, Assert.Single(shop.Nodes[0].Warnings, line => line.Contains("CATGA7946")));
     }
 
     private static Task<WebApplication> StartAsync(
-        NodeSet nodes, int number, string? secret, Action<IServiceCollection> register, bool yields = true) =>
+        ManuallyStartedTestCluster nodes, int number, string? secret, Action<IServiceCollection> register, bool yields = true) =>
         nodes.StartAsync(number, members: 0, builder =>
         {
             builder.Configuration["Cluster:Secret"] = secret;

@@ -10,25 +10,25 @@ namespace Catga.Engines.Tests.Hosts;
 
 /// <summary>Restarts all nodes in turn, while the others send commands whose replies no transaction records.</summary>
 [Trait("Kind", "Elections")]
-public sealed class RollingRestartTests(Servers servers)
+public sealed class RollingRestartTests(EngineServersFixture servers)
 {
     private readonly Visits _visits = [];
     private readonly ConcurrentQueue<(Guid Id, CatgaError? Error)> _results = new();
 
     [Theory]
-    [InlineData(Engine.Raft, true)]
-    [InlineData(Engine.Etcd, true)]
-    [InlineData(Engine.Database, true, Explicit = true)]
-    [InlineData(Engine.Kubernetes, true, Explicit = true)]
-    [InlineData(Engine.DotNext, true, Explicit = true)]
-    [InlineData(Engine.Raft, false, Explicit = true)]
-    [InlineData(Engine.Etcd, false, Explicit = true)]
-    [InlineData(Engine.Database, false, Explicit = true)]
-    [InlineData(Engine.Kubernetes, false, Explicit = true)]
-    [InlineData(Engine.DotNext, false, Explicit = true)]
-    public async Task Every_command_succeeds_once(Engine engine, bool delaysHandOver)
+    [InlineData(ElectionEngineKind.Raft, true)]
+    [InlineData(ElectionEngineKind.Etcd, true)]
+    [InlineData(ElectionEngineKind.Database, true, Explicit = true)]
+    [InlineData(ElectionEngineKind.Kubernetes, true, Explicit = true)]
+    [InlineData(ElectionEngineKind.DotNext, true, Explicit = true)]
+    [InlineData(ElectionEngineKind.Raft, false, Explicit = true)]
+    [InlineData(ElectionEngineKind.Etcd, false, Explicit = true)]
+    [InlineData(ElectionEngineKind.Database, false, Explicit = true)]
+    [InlineData(ElectionEngineKind.Kubernetes, false, Explicit = true)]
+    [InlineData(ElectionEngineKind.DotNext, false, Explicit = true)]
+    public async Task Every_command_succeeds_once(ElectionEngineKind engine, bool delaysHandOver)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) =>
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) =>
         {
             builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:30";
             builder.Configuration["Cluster:Forwarding:MaxRetries"] = "100";
@@ -39,7 +39,7 @@ public sealed class RollingRestartTests(Servers servers)
         });
         await shop.ElectAsync();
 
-        for (int restart = 0; restart < 3 * Rounds.Of(brief: 1, extended: 10); restart++)
+        for (int restart = 0; restart < 3 * IterationCount.Of(brief: 1, extended: 10); restart++)
             await RestartUnderLoadAsync(shop, restart % 3);
 
         TestContext.Current.TestOutputHelper!.WriteLine($"{_results.Count} commands, {_results.Count(result => result.Error is not null)} errors");
@@ -47,7 +47,7 @@ public sealed class RollingRestartTests(Servers servers)
         Assert.Equal(_results.Select(result => result.Id).Order(), _visits.Order());
     }
 
-    private async Task RestartUnderLoadAsync(Deployment shop, int number)
+    private async Task RestartUnderLoadAsync(ShopTestCluster shop, int number)
     {
         // Like a load balancer, the clients avoid the node that restarts.
         ShopNode[] others = [.. shop.Nodes.Where((_, index) => index != number)];

@@ -9,7 +9,7 @@ namespace Catga.Engines.Tests.Hosts;
 
 /// <summary>The three rolling restarts of the operations guide. SecondarySecretTests is the faster counterpart.</summary>
 [Trait("Kind", "Elections")]
-public sealed class SecretRotationTests(Servers servers)
+public sealed class SecretRotationTests(EngineServersFixture servers)
 {
     private const string Old = "the old secret of all nodes";
     private const string New = "the new secret of all nodes";
@@ -17,15 +17,15 @@ public sealed class SecretRotationTests(Servers servers)
     private readonly ConcurrentQueue<(string Customer, CatgaError? Error)> _orders = new();
 
     [Theory(Explicit = true)]
-    [InlineData(Engine.Raft)]
-    [InlineData(Engine.Database)]
-    [InlineData(Engine.Etcd)]
-    [InlineData(Engine.Kubernetes)]
-    [InlineData(Engine.DotNext)]
-    public async Task No_command_fails_and_the_old_secret_is_refused_afterward(Engine engine)
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.Etcd)]
+    [InlineData(ElectionEngineKind.Kubernetes)]
+    [InlineData(ElectionEngineKind.DotNext)]
+    public async Task No_command_fails_and_the_old_secret_is_refused_afterward(ElectionEngineKind engine)
     {
         (string, string?) secrets = (Old, null);
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) =>
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) =>
             (builder.Configuration["Cluster:Secret"], builder.Configuration["Cluster:SecondarySecret"]) = secrets);
         await shop.ElectAsync();
 
@@ -52,7 +52,7 @@ public sealed class SecretRotationTests(Servers servers)
         }
     }
 
-    private static async Task RestartAsync(Deployment shop, int number)
+    private static async Task RestartAsync(ShopTestCluster shop, int number)
     {
         await Poll.LastAsync(TimeSpan.FromSeconds(1));
         await shop.RestartAsync(number);

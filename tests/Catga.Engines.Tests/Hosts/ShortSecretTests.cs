@@ -6,19 +6,19 @@ namespace Catga.Engines.Tests.Hosts;
 
 /// <summary>The engines that start with a secret of fewer than 16 characters.</summary>
 [Trait("Kind", "Elections")]
-public sealed class ShortSecretTests(Servers servers)
+public sealed class ShortSecretTests(EngineServersFixture servers)
 {
     private const string Short = "none";
     private const string Long = "the new secret of all nodes";
 
     [Theory]
-    [InlineData(Engine.Database)]
-    [InlineData(Engine.Etcd)]
-    [InlineData(Engine.DotNext)]
-    [InlineData(Engine.Kubernetes, Explicit = true)]
-    public async Task A_short_secondary_secret_gives_no_access_and_causes_a_warning(Engine engine)
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.Etcd)]
+    [InlineData(ElectionEngineKind.DotNext)]
+    [InlineData(ElectionEngineKind.Kubernetes, Explicit = true)]
+    public async Task A_short_secondary_secret_gives_no_access_and_causes_a_warning(ElectionEngineKind engine)
     {
-        await using Deployment shop = await Deployment.StartAsync(
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(
             servers, engine, 1, configure: (_, builder) => builder.Configuration["Cluster:SecondarySecret"] = Short);
         (ShopNode node, _) = await shop.ElectAsync();
         using MembershipClient client = new(new Uri(node.Endpoint), Short);
@@ -30,11 +30,11 @@ public sealed class ShortSecretTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Engine.Database)]
-    [InlineData(Engine.DotNext)]
-    public async Task Nodes_work_together_halfway_through_the_replacement_of_a_short_secret(Engine engine)
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.DotNext)]
+    public async Task Nodes_work_together_halfway_through_the_replacement_of_a_short_secret(ElectionEngineKind engine)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 2, configure: (number, builder) =>
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 2, configure: (number, builder) =>
         {
             builder.Configuration["Cluster:Secret"] = number == 0 ? Long : Short;
             builder.Configuration["Cluster:SecondarySecret"] = number == 0 ? Short : Long;

@@ -12,31 +12,31 @@ namespace Catga.Engines.Tests.Hosts;
 /// follower. The responses and the effects must be the same, however the application sets up its host.
 /// </summary>
 [Trait("Kind", "Elections")]
-public sealed class SingleNodeEquivalenceTests(Servers servers)
+public sealed class SingleNodeEquivalenceTests(EngineServersFixture servers)
 {
     private const int Letters = 100_000;
 
-    public static MatrixTheoryData<Engine, HostFeatures> EachFeature => new(
-        [Engine.Raft, Engine.Database],
+    public static MatrixTheoryData<ElectionEngineKind, HostFeatures> EachFeature => new(
+        [ElectionEngineKind.Raft, ElectionEngineKind.Database],
         Enum.GetValues<HostFeatures>().Where(each => each != HostFeatures.BehindProxy)
             .Append(HostFeatures.Tls | HostFeatures.Http2Only));
 
     [Theory]
-    [InlineData(Engine.Raft, HostFeatures.BehindProxy | HostFeatures.Http2Only)]
-    [InlineData(Engine.Database, HostFeatures.BehindProxy | HostFeatures.Http2Only | HostFeatures.Tls)]
-    [InlineData(Engine.Etcd, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.DotNext, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Full"])]
-    [InlineData(Engine.DotNext, HostFeatures.Tls, Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.DotNextOverTcp, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.Kubernetes, HostFeatures.BehindProxy | HostFeatures.Http2Only, Explicit = true)]
-    public Task Three_nodes_behave_like_one_in_a_host_with_many_features(Engine engine, HostFeatures features) =>
-        CompareAsync(engine, new ShopHost(features));
+    [InlineData(ElectionEngineKind.Raft, HostFeatures.BehindProxy | HostFeatures.Http2Only)]
+    [InlineData(ElectionEngineKind.Database, HostFeatures.BehindProxy | HostFeatures.Http2Only | HostFeatures.Tls)]
+    [InlineData(ElectionEngineKind.Etcd, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Combinations"])]
+    [InlineData(ElectionEngineKind.DotNext, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Full"])]
+    [InlineData(ElectionEngineKind.DotNext, HostFeatures.Tls, Traits = ["Suite", "Combinations"])]
+    [InlineData(ElectionEngineKind.DotNextOverTcp, HostFeatures.BehindProxy | HostFeatures.Http2Only, Traits = ["Suite", "Combinations"])]
+    [InlineData(ElectionEngineKind.Kubernetes, HostFeatures.BehindProxy | HostFeatures.Http2Only, Explicit = true)]
+    public Task Three_nodes_behave_like_one_in_a_host_with_many_features(ElectionEngineKind engine, HostFeatures features) =>
+        CompareAsync(engine, new ShopHostConfigurator(features));
 
     // The test above is the quicker one.
     [Theory(Explicit = true)]
     [MemberData(nameof(EachFeature))]
-    public Task Three_nodes_behave_like_one_with_each_feature_of_a_host(Engine engine, HostFeatures features) =>
-        CompareAsync(engine, new ShopHost(features));
+    public Task Three_nodes_behave_like_one_with_each_feature_of_a_host(ElectionEngineKind engine, HostFeatures features) =>
+        CompareAsync(engine, new ShopHostConfigurator(features));
 
     [Theory]
     [Trait("Suite", "Full")]
@@ -44,7 +44,7 @@ public sealed class SingleNodeEquivalenceTests(Servers servers)
     [InlineData(HostFeatures.Http2Only | HostFeatures.Tls)]
     public async Task Commands_continue_after_a_leader_that_speaks_only_HTTP_2_has_stopped(HostFeatures features)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 3, new ShopHost(features));
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 3, new ShopHostConfigurator(features));
         (ShopNode leader, ShopNode follower) = await shop.ElectAsync();
         await follower.SendAsync(new PlaceOrder("ann", "tea"));
 
@@ -56,7 +56,7 @@ public sealed class SingleNodeEquivalenceTests(Servers servers)
             Assert.Equal("tea;", (await node.SendAsync(new ListOrders("ann"))).Value);
     }
 
-    private static async Task<string[]> VisitAsync(Deployment shop, ShopHost host, ShopNode node, string customer)
+    private static async Task<string[]> VisitAsync(ShopTestCluster shop, ShopHostConfigurator host, ShopNode node, string customer)
     {
         using HttpClient client = host.CreateClient(node.Endpoint);
         List<string> seen = [];
@@ -72,7 +72,7 @@ public sealed class SingleNodeEquivalenceTests(Servers servers)
 
     private static bool RunsTask(ShopNode node) => node.Application.Services.GetRequiredService<Stocktaking>().IsRunning;
 
-    private async Task CompareAsync(Engine engine, ShopHost host)
+    private async Task CompareAsync(ElectionEngineKind engine, ShopHostConfigurator host)
     {
         string[][][] visits = await Task.WhenAll(VisitAllAsync(engine, host, nodes: 1), VisitAllAsync(engine, host, nodes: 3));
 
@@ -91,11 +91,11 @@ public sealed class SingleNodeEquivalenceTests(Servers servers)
         Assert.All(visits[1], visit => Assert.Equal(string.Join('\n', single), string.Join('\n', visit)));
     }
 
-    private async Task<string[][]> VisitAllAsync(Engine engine, ShopHost host, int nodes)
+    private async Task<string[][]> VisitAllAsync(ElectionEngineKind engine, ShopHostConfigurator host, int nodes)
     {
-        SlowStart slow = new();
+        StartupBlockingService slow = new();
         bool isSlow = host.Has(HostFeatures.SlowStart);
-        await using Deployment shop = await Deployment.BuildAsync(servers, engine, nodes, host, Delay);
+        await using ShopTestCluster shop = await ShopTestCluster.BuildAsync(servers, engine, nodes, host, Delay);
 
         // The slow node begins first, so it is the first that could lead.
         Task first = shop.Nodes[0].StartAsync();

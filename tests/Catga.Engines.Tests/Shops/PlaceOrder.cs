@@ -11,7 +11,7 @@ internal sealed record PlaceOrder(string Customer, string Item, string Note = ""
 internal sealed record Receipt(string Item, string? User, int NoteLetters, string Text);
 
 [ForwardToLeader]
-internal sealed class PlaceOrderHandler(IOrders orders, IHttpContextAccessor http)
+internal sealed class PlaceOrderHandler(IOrderRepository orders, IHttpContextAccessor http)
     : IRequestHandler<PlaceOrder, Receipt>
 {
     public async ValueTask<CatgaResult<Receipt>> HandleAsync(PlaceOrder request, CancellationToken cancellationToken)
@@ -28,7 +28,7 @@ internal sealed class PlaceOrderHandler(IOrders orders, IHttpContextAccessor htt
 internal sealed record ListOrders(string Customer) : ICommand<string>;
 
 [ForwardToLeader]
-internal sealed class ListOrdersHandler(IOrders orders) : IRequestHandler<ListOrders, string>
+internal sealed class ListOrdersHandler(IOrderRepository orders) : IRequestHandler<ListOrders, string>
 {
     public async ValueTask<CatgaResult<string>> HandleAsync(ListOrders request, CancellationToken cancellationToken) =>
         await orders.ListAsync(request.Customer, cancellationToken);

@@ -7,17 +7,17 @@ namespace Catga.Engines.Tests.Values;
 
 /// <summary>The leader and the follower have different releases of a command.</summary>
 [Trait("Kind", "Elections")]
-public sealed class CommandVersionMismatchTests(Servers servers)
+public sealed class CommandVersionMismatchTests(EngineServersFixture servers)
 {
     [Theory]
-    [InlineData(Engine.Raft)]
-    [InlineData(Engine.Raft, Library.Mediator)]
-    [InlineData(Engine.Database, Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.Etcd, Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.Kubernetes, Explicit = true)]
-    public async Task Both_nodes_warn_once_of_a_member_that_the_leader_does_not_know(Engine engine, Library library = Library.Catga)
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Raft, MediatorLibrary.Mediator)]
+    [InlineData(ElectionEngineKind.Database, Traits = ["Suite", "Combinations"])]
+    [InlineData(ElectionEngineKind.Etcd, Traits = ["Suite", "Combinations"])]
+    [InlineData(ElectionEngineKind.Kubernetes, Explicit = true)]
+    public async Task Both_nodes_warn_once_of_a_member_that_the_leader_does_not_know(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
     {
-        await using Deployment shop = await StartAsync<WholeRefund, PartialRefund>(servers, engine, library);
+        await using ShopTestCluster shop = await StartAsync<WholeRefund, PartialRefund>(servers, engine, library);
 
         await shop.Nodes[1].Application.Services.SendAsync(library, new PartialRefund(7, Amount: 5));
         CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new PartialRefund(7, Amount: 5));
@@ -27,12 +27,12 @@ public sealed class CommandVersionMismatchTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Library.Catga)]
-    [InlineData(Library.Mediator)]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
     [Trait("Suite", "Full")]
-    public async Task Both_nodes_warn_of_a_member_that_the_follower_does_not_send(Library library)
+    public async Task Both_nodes_warn_of_a_member_that_the_follower_does_not_send(MediatorLibrary library)
     {
-        await using Deployment shop = await StartAsync<PartialRefund, WholeRefund>(servers, Engine.Raft, library);
+        await using ShopTestCluster shop = await StartAsync<PartialRefund, WholeRefund>(servers, ElectionEngineKind.Raft, library);
 
         CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new WholeRefund(7));
 
@@ -41,11 +41,11 @@ public sealed class CommandVersionMismatchTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Library.Catga)]
-    [InlineData(Library.Mediator)]
-    public async Task An_attribute_in_the_release_of_the_follower_makes_the_old_leader_reject_the_command(Library library)
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task An_attribute_in_the_release_of_the_follower_makes_the_old_leader_reject_the_command(MediatorLibrary library)
     {
-        await using Deployment shop = await StartAsync<WholeRefund, ExactRefund>(servers, Engine.Raft, library);
+        await using ShopTestCluster shop = await StartAsync<WholeRefund, ExactRefund>(servers, ElectionEngineKind.Raft, library);
 
         CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new ExactRefund(7, Amount: 5));
 
@@ -54,12 +54,12 @@ public sealed class CommandVersionMismatchTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Library.Catga)]
-    [InlineData(Library.Mediator)]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
     [Trait("Suite", "Full")]
-    public async Task An_attribute_in_the_release_of_the_leader_refuses_the_old_follower(Library library)
+    public async Task An_attribute_in_the_release_of_the_leader_refuses_the_old_follower(MediatorLibrary library)
     {
-        await using Deployment shop = await StartAsync<ExactRefund, WholeRefund>(servers, Engine.Raft, library);
+        await using ShopTestCluster shop = await StartAsync<ExactRefund, WholeRefund>(servers, ElectionEngineKind.Raft, library);
 
         CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new WholeRefund(7));
 
@@ -68,12 +68,12 @@ public sealed class CommandVersionMismatchTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Library.Catga)]
-    [InlineData(Library.Mediator)]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
     [Trait("Suite", "Full")]
-    public async Task A_command_with_the_attribute_runs_if_the_members_are_the_same(Library library)
+    public async Task A_command_with_the_attribute_runs_if_the_members_are_the_same(MediatorLibrary library)
     {
-        await using Deployment shop = await StartAsync<PartialRefund, ExactRefund>(servers, Engine.Raft, library);
+        await using ShopTestCluster shop = await StartAsync<PartialRefund, ExactRefund>(servers, ElectionEngineKind.Raft, library);
 
         CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new ExactRefund(7, Amount: 5));
 
@@ -82,11 +82,11 @@ public sealed class CommandVersionMismatchTests(Servers servers)
     }
 
     /// <summary>Starts the leader as node 0, and the follower as node 1.</summary>
-    private static async Task<Deployment> StartAsync<TOfLeader, TOfFollower>(Servers servers, Engine engine, Library library)
+    private static async Task<ShopTestCluster> StartAsync<TOfLeader, TOfFollower>(EngineServersFixture servers, ElectionEngineKind engine, MediatorLibrary library)
         where TOfLeader : IRefund
         where TOfFollower : IRefund
     {
-        Deployment shop = await Deployment.StartAsync(servers, engine, 2, configure: (number, builder) =>
+        ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 2, configure: (number, builder) =>
         {
             builder.Configuration["Cluster:Standby"] = $"{number > 0}";
             _ = number == 0 ? Add<TOfLeader>(builder.Services, library) : Add<TOfFollower>(builder.Services, library);
@@ -95,7 +95,7 @@ public sealed class CommandVersionMismatchTests(Servers servers)
         return shop;
     }
 
-    private static IServiceCollection Add<T>(IServiceCollection services, Library library)
+    private static IServiceCollection Add<T>(IServiceCollection services, MediatorLibrary library)
         where T : IRefund =>
         services.AddForwarded<T, int, RefundHandler<T>>(library);
 

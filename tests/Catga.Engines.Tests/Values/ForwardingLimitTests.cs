@@ -9,17 +9,17 @@ namespace Catga.Engines.Tests.Values;
 
 /// <summary>The limits of forwarding do not apply to a command on the leader, so a single node warns of them.</summary>
 [Trait("Kind", "Elections")]
-public sealed class ForwardingLimitTests(Servers servers)
+public sealed class ForwardingLimitTests(EngineServersFixture servers)
 {
     [Theory]
     [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes")]
-    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes", Library.Mediator)]
-    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", Library.Mediator, Traits = ["Suite", "Full"])]
+    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes", MediatorLibrary.Mediator)]
+    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", MediatorLibrary.Mediator, Traits = ["Suite", "Full"])]
     [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", Traits = ["Suite", "Full"])]
     public async Task A_single_node_runs_a_command_that_is_too_large_to_forward_and_warns_once(
-        int sent, int answered, string setting, Library library = Library.Catga)
+        int sent, int answered, string setting, MediatorLibrary library = MediatorLibrary.Catga)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: (_, builder) => Add(builder, library));
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => Add(builder, library));
         (ShopNode node, _) = await shop.ElectAsync();
         PlaceOrder large = new("ann", "tea", new('n', sent), answered);
 
@@ -35,12 +35,12 @@ public sealed class ForwardingLimitTests(Servers servers)
     }
 
     [Theory]
-    [InlineData(Library.Catga)]
-    [InlineData(Library.Mediator)]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
     [Trait("Suite", "Full")]
-    public async Task A_single_node_runs_a_command_that_is_too_slow_to_forward_and_warns(Library library)
+    public async Task A_single_node_runs_a_command_that_is_too_slow_to_forward_and_warns(MediatorLibrary library)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, Engine.Raft, 1, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
         (ShopNode node, _) = await shop.ElectAsync();
 
         CatgaResult<Unit> baked = await node.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(2.5)));
@@ -51,12 +51,12 @@ public sealed class ForwardingLimitTests(Servers servers)
 
     [Theory]
     [Trait("Suite", "Full")]
-    [InlineData(Engine.Raft)]
-    [InlineData(Engine.Database)]
-    [InlineData(Engine.Raft, Library.Mediator)]
-    public async Task A_follower_reports_the_size_limit(Engine engine, Library library = Library.Catga)
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.Raft, MediatorLibrary.Mediator)]
+    public async Task A_follower_reports_the_size_limit(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) => Add(builder, library));
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) => Add(builder, library));
         (_, ShopNode follower) = await shop.ElectAsync();
 
         CatgaResult<Receipt> sent = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", new('n', 2_000_000)));
@@ -69,12 +69,12 @@ public sealed class ForwardingLimitTests(Servers servers)
 
     [Theory]
     [Trait("Suite", "Full")]
-    [InlineData(Engine.Raft)]
-    [InlineData(Engine.Database)]
-    [InlineData(Engine.Raft, Library.Mediator)]
-    public async Task A_follower_reports_the_time_limit(Engine engine, Library library = Library.Catga)
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.Raft, MediatorLibrary.Mediator)]
+    public async Task A_follower_reports_the_time_limit(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
     {
-        await using Deployment shop = await Deployment.StartAsync(servers, engine, 3, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
         (_, ShopNode follower) = await shop.ElectAsync();
 
         CatgaResult<Unit> baked = await follower.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(4)));
@@ -84,9 +84,9 @@ public sealed class ForwardingLimitTests(Servers servers)
     }
 
     // AddCatga() has already registered the handlers for Catga.
-    private static WebApplicationBuilder Add(WebApplicationBuilder builder, Library library)
+    private static WebApplicationBuilder Add(WebApplicationBuilder builder, MediatorLibrary library)
     {
-        if (library == Library.Mediator)
+        if (library == MediatorLibrary.Mediator)
             builder.Services.AddForwarded<PlaceOrder, Receipt, ReceiptHandler>(library).AddForwarded<Bake, Unit, BakeHandler>(library);
         return builder;
     }

@@ -41,7 +41,7 @@ public sealed class SerializerOptionsTests
         },
     ];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, Rounds.Of(brief: 4, extended: 60))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, IterationCount.Of(brief: 4, extended: 60))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -49,9 +49,9 @@ public sealed class SerializerOptionsTests
     {
         // The first four seeds try all options and none, with each library.
         Random random = new(seed);
-        Library library = seed % 2 == 0 ? Library.Catga : Library.Mediator;
+        MediatorLibrary library = seed % 2 == 0 ? MediatorLibrary.Catga : MediatorLibrary.Mediator;
         Action<JsonSerializerOptions>[] chosen = [.. Choices.Where(_ => seed < 2 || (seed >= 4 && random.Next(2) == 0))];
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
         WebApplication[] all = await nodes.StartAllAsync(2, builder => builder.Services.AddCatgaCluster()
             .AddForwarded<EchoDocument, Document, EchoDocumentHandler>(library)
             .Configure<MessageSerializerOptions>(options => Array.ForEach(chosen, choose => choose(options.Json))));
@@ -72,7 +72,7 @@ public sealed class SerializerOptionsTests
             Assert.True(JsonNode.DeepEquals(local.Content, forwarded.Value.Content), $"{depth} levels");
         }
 
-        await UseMessagesOfCatgaAsync(follower, NodeSet.CoordinatorOf(leader).NodeId);
+        await UseMessagesOfCatgaAsync(follower, ManuallyStartedTestCluster.CoordinatorOf(leader).NodeId);
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class SerializerOptionsTests
     [InlineData("ReferenceHandler.Preserve")]
     public async Task An_option_that_changes_or_rejects_values_is_reported(string option)
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
 
         await nodes.StartAllAsync(1, builder => builder.Services.AddCatgaCluster().Configure<MessageSerializerOptions>(options =>
         {
@@ -96,7 +96,7 @@ public sealed class SerializerOptionsTests
         CancellationToken cancellationToken = TestContext.Current.CancellationToken;
         IClusterOperations operations = follower.Services.GetRequiredService<IClusterOperations>();
         await using DistributedLock? held = await DistributedLock.TryAcquireAsync(
-            NodeSet.CoordinatorOf(follower), "printer", TimeSpan.FromSeconds(20), cancellationToken);
+            ManuallyStartedTestCluster.CoordinatorOf(follower), "printer", TimeSpan.FromSeconds(20), cancellationToken);
 
         Assert.NotNull(held);
         Assert.Equal(ClusterRole.Leader, (await operations.GetStatusAsync(leader, cancellationToken)).GetValueOrThrow().Role);

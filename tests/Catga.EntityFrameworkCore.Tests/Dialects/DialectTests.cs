@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.EntityFrameworkCore.Tests.Dialects;
 
 /// <summary>What each dialect must do on its database.</summary>
-public sealed class DialectTests(TestServers servers)
+public sealed class DialectTests(DatabaseServersFixture servers)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -109,7 +109,7 @@ public sealed class DialectTests(TestServers servers)
     [Fact]
     public async Task An_unknown_provider_skips_a_duplicate_without_knowing_its_error()
     {
-        string file = TestDatabase.NewConnection(servers, DatabaseKind.Sqlite);
+        string file = DatabaseTestApplication.NewConnection(servers, DatabaseKind.Sqlite);
         await using UnknownContext own = new(file), other = new(file);
         await own.Database.EnsureCreatedAsync(TestToken);
         await own.InsertAsync([Row("a")], TestToken);
@@ -140,7 +140,7 @@ public sealed class DialectTests(TestServers servers)
     /// <summary>Gives a test two sessions of a database with the rows "a" and "b".</summary>
     private async Task RunAsync(DatabaseKind kind, Func<DbContext, DbContext, Task> test)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind, retries: false);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind, retries: false);
         await using AsyncServiceScope first = database.Get<ApplicationDatabase>().Open(out DbContext own);
         await using AsyncServiceScope second = database.Get<ApplicationDatabase>().Open(out DbContext other);
         await own.Database.OpenConnectionAsync(TestToken);

@@ -16,7 +16,7 @@ using TransactionScope = System.Transactions.TransactionScope;
 namespace Catga.EntityFrameworkCore.Tests.Dialects;
 
 /// <summary>The connections to SQL Server. The stand-in has no pool or locks, and shows only the statements.</summary>
-public sealed class SqlServerSessionTests(TestServers servers)
+public sealed class SqlServerSessionTests(DatabaseServersFixture servers)
 {
     private const string ErrorNumber = "HelpLink.EvtID";
     private const string FindLevel = "SELECT transaction_isolation_level FROM sys.dm_exec_sessions WHERE session_id = @@SPID";
@@ -50,7 +50,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
     [InlineData(false)]
     public async Task Only_Catga_operations_reset_the_isolation_level_of_a_pooled_session(bool isAsynchronous)
     {
-        await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
+        await using var database = DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer, retries: false);
         await database.ReadAsync(async shop =>
         {
             await shop.Database.BeginTransactionAsync(IsolationLevel.Serializable, TestToken);
@@ -78,7 +78,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
     [Fact]
     public async Task A_pooled_context_is_no_longer_treated_as_internal_after_Catga_returns_it()
     {
-        await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer);
+        await using var database = DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer);
         DbContext own = await database.Get<ApplicationDatabase>().RunAsync((context, _) => Task.FromResult(context), TestToken);
 
         (DbContext next, bool isOwn) =
@@ -91,7 +91,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
     [Fact]
     public async Task Catga_operations_in_a_transaction_scope_keep_its_isolation_level()
     {
-        await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
+        await using var database = DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer, retries: false);
         using TransactionScope? ambient = IsStandIn ? null : new(System.Transactions.TransactionScopeAsyncFlowOption.Enabled);
         await using AsyncServiceScope scope = database.Get<ApplicationDatabase>().Open(out DbContext own);
 
@@ -106,7 +106,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
     [Fact]
     public async Task A_commit_holds_its_fence_with_a_shared_lock()
     {
-        await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
+        await using var database = DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer, retries: false);
         await database.ReadAsync(shop => FenceTable.EnterAsync(shop, "leader", new(1), TestToken));
         await using AsyncServiceScope scope = database.Get<ApplicationDatabase>().Open(out DbContext leader);
         await leader.Database.BeginTransactionAsync(TestToken);
@@ -127,7 +127,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
     [Fact]
     public async Task A_write_that_finds_the_database_read_only_clears_the_pool()
     {
-        await using var database = TestDatabase.Create(servers, DatabaseKind.SqlServer, retries: false);
+        await using var database = DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer, retries: false);
         if (!IsStandIn)
             await database.ReadAsync(shop => shop.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET READ_ONLY WITH ROLLBACK IMMEDIATE", TestToken));
         object? before = await IdentifyPoolAsync();
@@ -163,7 +163,7 @@ public sealed class SqlServerSessionTests(TestServers servers)
         Assert.Same(session.Error, refusal.InnerException);
     }
 
-    private static int CountResets(TestDatabase database) => SqlServerStandIn.StatementsOf(database.Connection)
+    private static int CountResets(DatabaseTestApplication database) => SqlServerStandIn.StatementsOf(database.Connection)
         .Count(text => text.EndsWith("ISOLATION LEVEL READ COMMITTED", StringComparison.Ordinal));
 
     private static ServerException CreateError(string number) => new() { Data = { [ErrorNumber] = number } };

@@ -17,19 +17,19 @@ using Microsoft.Extensions.Logging;
 namespace Catga.EntityFrameworkCore.Tests.Dialects;
 
 /// <summary>What only SQL Server needs. Without <c>CATGA_SQLSERVER</c>, these tests run on the stand-in.</summary>
-public sealed class SqlServerTests(TestServers servers)
+public sealed class SqlServerTests(DatabaseServersFixture servers)
 {
     private const string Queue = "default";
 
     private static readonly DateTimeOffset Noon = new(2026, 6, 1, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly string _database = TestDatabase.NewConnection(servers, DatabaseKind.SqlServer);
+    private readonly string _database = DatabaseTestApplication.NewConnection(servers, DatabaseKind.SqlServer);
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public void The_SQL_Server_stand_in_rejects_the_syntax_of_another_database() =>
-        Assert.Throws<FormatException>(() => SqlServerText.Translate("SELECT a FROM b ORDER BY a LIMIT 1"));
+        Assert.Throws<FormatException>(() => TSqlToSqliteTranslator.Translate("SELECT a FROM b ORDER BY a LIMIT 1"));
 
     [Theory]
     [InlineData(true)]

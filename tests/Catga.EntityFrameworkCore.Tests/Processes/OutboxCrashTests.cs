@@ -13,22 +13,22 @@ namespace Catga.EntityFrameworkCore.Tests.Processes;
 /// <summary>Kills a real process with kill -9 while it places orders and sends parcels.</summary>
 [Trait("Suite", "Full")]
 [Trait("Kind", "RealTime")]
-public sealed class OutboxCrashTests(TestServers servers)
+public sealed class OutboxCrashTests(DatabaseServersFixture servers)
 {
     private const string Writers = "4";
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    // RelayTests and the contracts check a second relay on every database, so the full suite kills only one application.
+    // DatabaseOutboxRelayTests and the contracts check a second relay on every database, so the full suite kills only one application.
     [Theory]
     [InlineData(DatabaseKind.Postgres)]
     [InlineData(DatabaseKind.Sqlite, Explicit = true)]
     [InlineData(DatabaseKind.MariaDb, Explicit = true)]
     public async Task Every_order_that_was_saved_gets_exactly_one_parcel(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         ConcurrentBag<Guid> confirmed = [];
-        int rounds = Rounds.Of(brief: 1, extended: 2, soak: 20);
+        int rounds = IterationCount.Of(brief: 1, extended: 2, soak: 20);
         for (int round = 0; round < rounds; round++)
         {
             int before = confirmed.Count;

@@ -16,7 +16,7 @@ namespace Catga.EntityFrameworkCore.Tests.Processes;
 /// <summary>Three nodes of a cluster that share one database.</summary>
 [Trait("Kind", "Elections")]
 [Trait("Suite", "Full")]
-public sealed class SharedDatabaseClusterTests(TestServers servers)
+public sealed class SharedDatabaseClusterTests(DatabaseServersFixture servers)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -24,7 +24,7 @@ public sealed class SharedDatabaseClusterTests(TestServers servers)
     [EveryDatabase]
     public async Task Orders_from_any_node_get_one_parcel_each_also_after_a_change_of_leader(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         string[] endpoints = [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")];
         List<WebApplication> nodes =
             [.. endpoints.Select(endpoint => Build(endpoint, endpoints, kind, database.Connection))];
@@ -50,7 +50,7 @@ public sealed class SharedDatabaseClusterTests(TestServers servers)
     [Fact]
     public async Task A_leader_is_unhealthy_while_the_database_is_fenced_by_the_leader_of_another_cluster()
     {
-        await using TestDatabase database = TestDatabase.Create(servers, DatabaseKind.Sqlite);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, DatabaseKind.Sqlite);
         string[] endpoints = [.. FreePorts.Choose(2).Select(port => $"http://127.0.0.1:{port}")];
         WebApplication[] leaders =
             [.. endpoints.Select(endpoint => Build(endpoint, [endpoint], DatabaseKind.Sqlite, database.Connection))];
@@ -96,7 +96,7 @@ public sealed class SharedDatabaseClusterTests(TestServers servers)
         Assert.Null(placed.Error);
     }
 
-    private static async Task AwaitParcelsAsync(TestDatabase database, int count)
+    private static async Task AwaitParcelsAsync(DatabaseTestApplication database, int count)
     {
         await Poll.UntilAsync(
             $"{count} parcels are sent",

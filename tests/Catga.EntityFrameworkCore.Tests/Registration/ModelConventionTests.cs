@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting;
 namespace Catga.EntityFrameworkCore.Tests.Registration;
 
 /// <summary>Conventions that applications set for their own tables.</summary>
-public sealed class ModelConventionTests(TestServers servers)
+public sealed class ModelConventionTests(DatabaseServersFixture servers)
 {
     private static readonly FencingToken Token = new(1);
 
@@ -96,7 +96,7 @@ public sealed class ModelConventionTests(TestServers servers)
     private async Task<IHost> StartAsync<TContext>(DatabaseKind kind, Action<DbContextOptionsBuilder> more)
         where TContext : DbContext
     {
-        string connection = TestDatabase.NewConnection(servers, kind);
+        string connection = DatabaseTestApplication.NewConnection(servers, kind);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddCatga();
         builder.Services.AddDbContext<TContext>(options =>

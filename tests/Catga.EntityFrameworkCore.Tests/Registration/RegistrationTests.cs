@@ -9,7 +9,7 @@ using OutboxShop;
 
 namespace Catga.EntityFrameworkCore.Tests.Registration;
 
-public sealed class RegistrationTests(TestServers servers)
+public sealed class RegistrationTests(DatabaseServersFixture servers)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -59,7 +59,7 @@ public sealed class RegistrationTests(TestServers servers)
     [Fact]
     public async Task The_job_store_reports_the_call_that_is_missing_from_the_model()
     {
-        await using TestDatabase database = TestDatabase.Create(servers, DatabaseKind.Sqlite);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, DatabaseKind.Sqlite);
 
         InvalidOperationException error = Assert.Throws<InvalidOperationException>(() => database.Get<IJobStore>());
 
@@ -70,7 +70,7 @@ public sealed class RegistrationTests(TestServers servers)
     [EveryDatabase]
     public async Task The_tables_can_be_added_to_an_existing_database(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         string[] tables = ["CatgaOutbox", "CatgaReplies", "CatgaFences"];
         string quote = kind == DatabaseKind.MariaDb ? "`" : "\"";
         string drop = string.Concat(tables.Select(table => $"DROP TABLE {quote}{table}{quote};"));
@@ -95,7 +95,7 @@ public sealed class RegistrationTests(TestServers servers)
     [EveryDatabase]
     public async Task The_tables_are_those_of_the_first_release_so_that_no_migration_is_necessary(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         using StreamReader first = new(typeof(RegistrationTests).Assembly.GetManifestResourceStream($"{kind}.sql")!);
 
         string script = await database.ReadAsync(shop => Task.FromResult(shop.GenerateCatgaScript()));

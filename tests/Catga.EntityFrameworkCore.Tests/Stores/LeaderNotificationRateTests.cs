@@ -11,14 +11,14 @@ using OutboxShop;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
-public sealed class LeaderNotificationRateTests(TestServers servers)
+public sealed class LeaderNotificationRateTests(DatabaseServersFixture servers)
 {
     [Fact]
     public async Task A_busy_node_notifies_the_leader_only_a_few_times_in_a_second()
     {
         FakeTimeProvider clock = new();
         IClusterMessenger leader = Substitute.For<IClusterMessenger>();
-        await using TestDatabase shop = TestDatabase.Create(
+        await using DatabaseTestApplication shop = DatabaseTestApplication.Create(
             servers, DatabaseKind.Sqlite, clock, more: services => services.AddSingleton(leader));
         foreach (IHostedService service in shop.Get<IEnumerable<IHostedService>>())
             await service.StartAsync(TestContext.Current.CancellationToken);

@@ -6,5 +6,5 @@ using Catga.Tests.Inbox;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 [Trait("Suite", "Full")]
-public sealed class MariaDbInboxTests(TestServers servers)
-    : InboxStoreContract(TestDatabase.Create(servers, DatabaseKind.MariaDb).Get<IInboxStore>());
+public sealed class MariaDbInboxTests(DatabaseServersFixture servers)
+    : InboxStoreContractTests(DatabaseTestApplication.Create(servers, DatabaseKind.MariaDb).Get<IInboxStore>());

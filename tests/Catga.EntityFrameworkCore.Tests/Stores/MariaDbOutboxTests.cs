@@ -6,5 +6,5 @@ using Catga.Tests.Outbox;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 [Trait("Suite", "Full")]
-public sealed class MariaDbOutboxTests(TestServers servers)
-    : OutboxStoreContract(clock => TestDatabase.Create(servers, DatabaseKind.MariaDb, clock).Get<IOutboxStore>());
+public sealed class MariaDbOutboxTests(DatabaseServersFixture servers)
+    : OutboxStoreContractTests(clock => DatabaseTestApplication.Create(servers, DatabaseKind.MariaDb, clock).Get<IOutboxStore>());

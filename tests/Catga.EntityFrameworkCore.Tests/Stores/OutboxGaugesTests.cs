@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
-public sealed class OutboxGaugesTests(TestServers servers)
+public sealed class OutboxGaugesTests(DatabaseServersFixture servers)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -18,9 +18,9 @@ public sealed class OutboxGaugesTests(TestServers servers)
     public async Task The_metrics_show_how_many_messages_wait_in_the_database()
     {
         const int Messages = 17;
-        await using TestDatabase shop = TestDatabase.Create(servers, DatabaseKind.Sqlite);
+        await using DatabaseTestApplication shop = DatabaseTestApplication.Create(servers, DatabaseKind.Sqlite);
         await shop.Get<IOutboxStore>().AppendAsync(
-            [.. Enumerable.Range(0, Messages).Select(number => OutboxMessages.New($"{number}"))], TestToken);
+            [.. Enumerable.Range(0, Messages).Select(number => OutboxTestMessageFactory.New($"{number}"))], TestToken);
         OutboxGauges gauges = shop.Get<IEnumerable<IHostedService>>().OfType<OutboxGauges>().Single();
         await gauges.StartAsync(TestToken);
         bool isCounted = false;

@@ -6,5 +6,5 @@ using Catga.Tests.Inbox;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 [Trait("Suite", "Full")]
-public sealed class PostgresInboxTests(TestServers servers)
-    : InboxStoreContract(TestDatabase.Create(servers, DatabaseKind.Postgres).Get<IInboxStore>());
+public sealed class PostgresInboxTests(DatabaseServersFixture servers)
+    : InboxStoreContractTests(DatabaseTestApplication.Create(servers, DatabaseKind.Postgres).Get<IInboxStore>());

@@ -6,5 +6,5 @@ using Catga.Tests.Outbox;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 [Trait("Suite", "Full")]
-public sealed class PostgresOutboxTests(TestServers servers)
-    : OutboxStoreContract(clock => TestDatabase.Create(servers, DatabaseKind.Postgres, clock).Get<IOutboxStore>());
+public sealed class PostgresOutboxTests(DatabaseServersFixture servers)
+    : OutboxStoreContractTests(clock => DatabaseTestApplication.Create(servers, DatabaseKind.Postgres, clock).Get<IOutboxStore>());

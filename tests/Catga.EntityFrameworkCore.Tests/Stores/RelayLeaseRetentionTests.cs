@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 /// <summary>A relay that stops in the middle of its work can publish duplicates, so it must not give up its lease needlessly.</summary>
-public sealed class RelayLeaseRetentionTests(TestServers servers) : IDisposable
+public sealed class RelayLeaseRetentionTests(DatabaseServersFixture servers) : IDisposable
 {
     private readonly FakeTimeProvider _clock = new();
     private readonly RecordingLoggerProvider _log = new();
@@ -26,7 +26,7 @@ public sealed class RelayLeaseRetentionTests(TestServers servers) : IDisposable
     [Fact]
     public async Task A_renewal_that_has_waited_for_other_writers_keeps_the_lease()
     {
-        await using TestDatabase shop = CreateShop();
+        await using DatabaseTestApplication shop = CreateShop();
         WorkLease lease = shop.Get<WorkLease>();
         await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
         _opening.Once(() => _clock.Advance(lease.Length));
@@ -39,7 +39,7 @@ public sealed class RelayLeaseRetentionTests(TestServers servers) : IDisposable
     [Fact]
     public async Task The_log_says_that_another_process_has_taken_the_lease()
     {
-        await using TestDatabase shop = CreateShop();
+        await using DatabaseTestApplication shop = CreateShop();
         WorkLease lease = shop.Get<WorkLease>();
         await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
         await shop.ReadAsync(context => context.Set<FenceRow>()
@@ -54,7 +54,7 @@ public sealed class RelayLeaseRetentionTests(TestServers servers) : IDisposable
     [Fact]
     public async Task The_lease_ends_when_renewals_have_failed_for_three_quarters_of_it()
     {
-        await using TestDatabase shop = CreateShop();
+        await using DatabaseTestApplication shop = CreateShop();
         WorkLease lease = shop.Get<WorkLease>();
         await using HeldLease held = (await lease.TakeOrWaitAsync(TimeSpan.Zero, TestToken))!;
         List<bool> hasEnded = [];
@@ -69,7 +69,7 @@ public sealed class RelayLeaseRetentionTests(TestServers servers) : IDisposable
         Assert.Equal([false, false, false, true], hasEnded);
     }
 
-    private TestDatabase CreateShop() => TestDatabase.Create(
+    private DatabaseTestApplication CreateShop() => DatabaseTestApplication.Create(
         servers,
         DatabaseKind.Sqlite,
         _clock,

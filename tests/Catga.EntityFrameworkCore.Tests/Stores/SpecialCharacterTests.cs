@@ -8,7 +8,7 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
 /// <summary>Texts that some databases refuse, or cannot distinguish.</summary>
-public sealed class SpecialCharacterTests(TestServers servers)
+public sealed class SpecialCharacterTests(DatabaseServersFixture servers)
 {
     private const string HalfPair = "\ud83d";
 
@@ -21,9 +21,9 @@ public sealed class SpecialCharacterTests(TestServers servers)
     [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task An_attempt_counts_although_the_text_of_its_exception_cannot_be_stored(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         IOutboxStore outbox = database.Get<IOutboxStore>();
-        await outbox.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b")], TestToken);
+        await outbox.AppendAsync([OutboxTestMessageFactory.New("a"), OutboxTestMessageFactory.New("b")], TestToken);
 
         await FailAllAsync(outbox, "Byte \0 of " + HalfPair, "No.");
 
@@ -38,10 +38,10 @@ public sealed class SpecialCharacterTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task An_attempt_counts_although_the_text_of_its_exception_is_too_long(DatabaseKind kind, string change)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         await database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(change, TestToken));
         IOutboxStore outbox = database.Get<IOutboxStore>();
-        await outbox.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await outbox.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
 
         await FailAllAsync(outbox, "A text with more than fifteen characters.");
 
@@ -54,10 +54,10 @@ public sealed class SpecialCharacterTests(TestServers servers)
     [InlineData('\ud83d')]
     public async Task A_key_that_a_database_would_change_or_refuse_is_refused_with_the_reason(char character)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, DatabaseKind.Sqlite);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, DatabaseKind.Sqlite);
 
         ArgumentException refusal = await Assert.ThrowsAsync<ArgumentException>(async () =>
-            await database.Get<IOutboxStore>().AppendAsync([OutboxMessages.New("a", $"customer {character}")], TestToken));
+            await database.Get<IOutboxStore>().AppendAsync([OutboxTestMessageFactory.New("a", $"customer {character}")], TestToken));
 
         Assert.Contains("The key of a contains a character that databases cannot store", refusal.Message);
     }
@@ -67,10 +67,10 @@ public sealed class SpecialCharacterTests(TestServers servers)
     [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task A_failed_message_delays_no_message_whose_key_only_looks_similar(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         IOutboxStore outbox = database.Get<IOutboxStore>();
         string[] keys = ["cafe", "cafe", "Cafe", "café", "cafe "];
-        await outbox.AppendAsync([.. keys.Select(key => OutboxMessages.New("name", key))], TestToken);
+        await outbox.AppendAsync([.. keys.Select(key => OutboxTestMessageFactory.New("name", key))], TestToken);
         OutboxMessage first = Assert.Single((await outbox.ClaimAsync(Token, 1, TestToken)).Value);
         await outbox.FailAsync(Token, [new OutboxFailure(first.Id, "No.", TimeSpan.FromHours(1))], TestToken);
 
@@ -86,7 +86,7 @@ public sealed class SpecialCharacterTests(TestServers servers)
     [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task Resources_whose_names_only_look_similar_have_their_own_fencing_tokens(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(servers, kind, retries: false);
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind, retries: false);
         (string Name, int Token)[] resources = [("Stock", 7), ("stock", 5), ("stöck", 4), ("stock ", 3)];
 
         bool[] accepted = await CheckAllAsync(database, resources);
@@ -100,7 +100,7 @@ public sealed class SpecialCharacterTests(TestServers servers)
         Assert.Equal([true, true, true, true], next);
     }
 
-    private static Task<bool[]> CheckAllAsync(TestDatabase database, (string Name, int Token)[] resources) =>
+    private static Task<bool[]> CheckAllAsync(DatabaseTestApplication database, (string Name, int Token)[] resources) =>
         database.ReadAsync(async shop =>
         {
             await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(TestToken);

@@ -5,5 +5,5 @@ using Catga.Tests.Inbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
-public sealed class SqlServerInboxTests(TestServers servers)
-    : InboxStoreContract(TestDatabase.Create(servers, DatabaseKind.SqlServer).Get<IInboxStore>());
+public sealed class SqlServerInboxTests(DatabaseServersFixture servers)
+    : InboxStoreContractTests(DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer).Get<IInboxStore>());

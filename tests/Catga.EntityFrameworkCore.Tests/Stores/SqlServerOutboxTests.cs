@@ -5,5 +5,5 @@ using Catga.Tests.Outbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
-public sealed class SqlServerOutboxTests(TestServers servers)
-    : OutboxStoreContract(clock => TestDatabase.Create(servers, DatabaseKind.SqlServer, clock).Get<IOutboxStore>());
+public sealed class SqlServerOutboxTests(DatabaseServersFixture servers)
+    : OutboxStoreContractTests(clock => DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer, clock).Get<IOutboxStore>());

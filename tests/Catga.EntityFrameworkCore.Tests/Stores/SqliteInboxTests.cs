@@ -5,5 +5,5 @@ using Catga.Tests.Inbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
-public sealed class SqliteInboxTests(TestServers servers)
-    : InboxStoreContract(TestDatabase.Create(servers, DatabaseKind.Sqlite).Get<IInboxStore>());
+public sealed class SqliteInboxTests(DatabaseServersFixture servers)
+    : InboxStoreContractTests(DatabaseTestApplication.Create(servers, DatabaseKind.Sqlite).Get<IInboxStore>());

@@ -5,5 +5,5 @@ using Catga.Tests.Outbox;
 
 namespace Catga.EntityFrameworkCore.Tests.Stores;
 
-public sealed class SqliteOutboxTests(TestServers servers)
-    : OutboxStoreContract(clock => TestDatabase.Create(servers, DatabaseKind.Sqlite, clock).Get<IOutboxStore>());
+public sealed class SqliteOutboxTests(DatabaseServersFixture servers)
+    : OutboxStoreContractTests(clock => DatabaseTestApplication.Create(servers, DatabaseKind.Sqlite, clock).Get<IOutboxStore>());

@@ -13,7 +13,7 @@ namespace Catga.EntityFrameworkCore.Tests.Transactions;
 /// not repeat the transaction. The tests throw such an exception, because no SQL Server is available to them.
 /// </summary>
 [Trait("Suite", "Full")]
-public sealed class CommitTimeoutTests(TestServers servers)
+public sealed class CommitTimeoutTests(DatabaseServersFixture servers)
 {
     private readonly Script _script = new();
 
@@ -24,7 +24,7 @@ public sealed class CommitTimeoutTests(TestServers servers)
     [InlineData(false, 2)]
     public async Task With_retries_the_changes_are_saved_once(bool isCommitted, int runs)
     {
-        await using TestDatabase database = Create(isCommitted, retries: true);
+        await using DatabaseTestApplication database = Create(isCommitted, retries: true);
 
         CatgaResult<string> reply = await database.SendAsync(new Work(Guid.NewGuid()));
 
@@ -38,17 +38,17 @@ public sealed class CommitTimeoutTests(TestServers servers)
     [InlineData(false)]
     public async Task Without_retries_the_outcome_is_unknown(bool isCommitted)
     {
-        await using TestDatabase database = Create(isCommitted, retries: false);
+        await using DatabaseTestApplication database = Create(isCommitted, retries: false);
 
         CatgaResult<string> reply = await database.SendAsync(new Work(Guid.NewGuid()));
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, reply.Error?.Code);
     }
 
-    private TestDatabase Create(bool isCommitted, bool retries) => TestDatabase.Create(
+    private DatabaseTestApplication Create(bool isCommitted, bool retries) => DatabaseTestApplication.Create(
         servers,
         DatabaseKind.Postgres,
-        interceptor: new FailingCommit(isCommitted, new TimeoutFailure()),
+        interceptor: new CommitFailureInterceptor(isCommitted, new TimeoutFailure()),
         more: services => services.AddSingleton(_script),
         retries: retries);
 

@@ -8,7 +8,7 @@ using OutboxShop;
 namespace Catga.EntityFrameworkCore.Tests.Transactions;
 
 /// <summary>Entities that collect events, as in applications with a domain layer.</summary>
-public sealed class DomainEventTests(TestServers servers)
+public sealed class DomainEventTests(DatabaseServersFixture servers)
 {
     private readonly Script _script = new();
 
@@ -19,7 +19,7 @@ public sealed class DomainEventTests(TestServers servers)
     [InlineData(DatabaseKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task Handlers_of_events_change_the_same_transaction_and_can_add_messages(DatabaseKind kind)
     {
-        await using TestDatabase database = Create(kind);
+        await using DatabaseTestApplication database = Create(kind);
         _script.Then = (shop, _, _) => Pack(shop, "tea", then: "sugar");
 
         CatgaResult<string> reply = await database.SendAsync(new Work(Guid.NewGuid()));
@@ -32,7 +32,7 @@ public sealed class DomainEventTests(TestServers servers)
     [Fact]
     public async Task When_a_handler_fails_the_changes_of_the_event_handlers_are_undone_too()
     {
-        await using TestDatabase database = Create(DatabaseKind.Sqlite);
+        await using DatabaseTestApplication database = Create(DatabaseKind.Sqlite);
         _script.Then = async (shop, _, _) =>
         {
             await Pack(shop, "tea");
@@ -49,7 +49,7 @@ public sealed class DomainEventTests(TestServers servers)
     [Fact]
     public async Task An_event_takes_effect_once_when_the_transaction_is_repeated()
     {
-        await using TestDatabase database = Create(DatabaseKind.Sqlite);
+        await using DatabaseTestApplication database = Create(DatabaseKind.Sqlite);
         _script.Then = async (shop, _, run) =>
         {
             CatgaResult<string> packed = await Pack(shop, "tea");
@@ -65,7 +65,7 @@ public sealed class DomainEventTests(TestServers servers)
     [Fact]
     public async Task An_endless_cycle_of_domain_events_throws()
     {
-        await using TestDatabase database = Create(DatabaseKind.Sqlite);
+        await using DatabaseTestApplication database = Create(DatabaseKind.Sqlite);
         _script.Then = (shop, _, _) => Pack(shop, ItemPackedHandler.Endless);
 
         InvalidOperationException error = await Assert.ThrowsAsync<InvalidOperationException>(
@@ -78,7 +78,7 @@ public sealed class DomainEventTests(TestServers servers)
     [Fact]
     public async Task Saving_domain_events_outside_a_transaction_throws_instead_of_losing_them()
     {
-        await using TestDatabase database = Create(DatabaseKind.Sqlite);
+        await using DatabaseTestApplication database = Create(DatabaseKind.Sqlite);
 
         InvalidOperationException error = await Assert.ThrowsAsync<InvalidOperationException>(
             () => database.ReadAsync(async shop =>
@@ -98,12 +98,12 @@ public sealed class DomainEventTests(TestServers servers)
         return Task.FromResult<CatgaResult<string>>("packed");
     }
 
-    private TestDatabase Create(DatabaseKind kind) => TestDatabase.Create(servers, kind, more: services => services
+    private DatabaseTestApplication Create(DatabaseKind kind) => DatabaseTestApplication.Create(servers, kind, more: services => services
         .AddSingleton(_script)
         .Configure<EntityFrameworkOptions>(options =>
             options.PublishDomainEvents<Order>(order => order.Events, order => order.Events.Clear())));
 
-    private static Task<string[]> SavedItems(TestDatabase database) => database.ReadAsync(
+    private static Task<string[]> SavedItems(DatabaseTestApplication database) => database.ReadAsync(
         shop => shop.Orders.Select(order => order.Item).Order().ToArrayAsync(TestToken));
 }
 

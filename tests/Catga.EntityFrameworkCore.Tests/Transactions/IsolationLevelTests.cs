@@ -11,7 +11,7 @@ using OutboxShop;
 namespace Catga.EntityFrameworkCore.Tests.Transactions;
 
 /// <summary>A transaction that has begun to read may not see what another one has committed since then.</summary>
-public sealed class IsolationLevelTests(TestServers servers)
+public sealed class IsolationLevelTests(DatabaseServersFixture servers)
 {
     private static readonly IsolationLevel[] Levels =
     [
@@ -25,7 +25,7 @@ public sealed class IsolationLevelTests(TestServers servers)
     [EveryDatabase(AlsoSqlServer = true)]
     public async Task An_old_token_is_refused_at_every_isolation_level(DatabaseKind kind)
     {
-        await using var database = TestDatabase.Create(servers, kind, retries: false);
+        await using var database = DatabaseTestApplication.Create(servers, kind, retries: false);
         List<string> wrong = [];
 
         foreach (IsolationLevel level in Levels)
@@ -55,7 +55,7 @@ public sealed class IsolationLevelTests(TestServers servers)
     public async Task Overlapping_snapshot_transactions_pass_the_same_fence_until_it_has_a_newer_token(DatabaseKind kind)
     {
         const string Row = "application/books";
-        await using var database = TestDatabase.Create(servers, kind, retries: false);
+        await using var database = DatabaseTestApplication.Create(servers, kind, retries: false);
         if (kind == DatabaseKind.SqlServer)
             await database.ReadAsync(shop => shop.ExecuteQuietlyAsync("ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON", TestToken));
         await CommitAsync(database, "books", token: 1);
@@ -86,7 +86,7 @@ public sealed class IsolationLevelTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task A_reply_that_has_replaced_an_expired_one_is_found_by_an_older_transaction()
     {
-        await using var database = TestDatabase.Create(servers, DatabaseKind.MariaDb, retries: false);
+        await using var database = DatabaseTestApplication.Create(servers, DatabaseKind.MariaDb, retries: false);
         ReplyStatements replies = database.Get<ReplyStatements>();
         ReplyKey key = new(Guid.NewGuid(), "Order", Guid.NewGuid(), Digest: null);
         await database.ReadAsync(shop => replies.AddAsync(shop, replies.CreateRow(key, "expired"), TestToken));
@@ -106,7 +106,7 @@ public sealed class IsolationLevelTests(TestServers servers)
 
     /// <summary>Checks token 1 in a transaction that is older than the commit of token 2.</summary>
     private static async Task<string> CheckLateAsync(
-        TestDatabase database, DatabaseKind kind, IsolationLevel level, string resource)
+        DatabaseTestApplication database, DatabaseKind kind, IsolationLevel level, string resource)
     {
         // SQLite has only one transaction that writes at a time.
         if (kind == DatabaseKind.Sqlite)
@@ -134,7 +134,7 @@ public sealed class IsolationLevelTests(TestServers servers)
         return transaction;
     }
 
-    private static async Task CommitAsync(TestDatabase database, string resource, long token) =>
+    private static async Task CommitAsync(DatabaseTestApplication database, string resource, long token) =>
         Assert.True(await database.ReadAsync(async shop =>
         {
             await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync(TestToken);

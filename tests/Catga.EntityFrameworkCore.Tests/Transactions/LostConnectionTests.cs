@@ -9,13 +9,13 @@ using Npgsql;
 
 namespace Catga.EntityFrameworkCore.Tests.Transactions;
 
-public sealed class LostConnectionTests(TestServers servers)
+public sealed class LostConnectionTests(DatabaseServersFixture servers)
 {
     [Fact]
     [Trait("Suite", "Full")]
     public async Task Without_retries_the_outcome_of_an_interrupted_commit_is_unknown()
     {
-        await using TestDatabase database = TestDatabase.Create(
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(
             servers,
             DatabaseKind.Postgres,
             interceptor: new Interruption(servers, ofSavepoints: false),
@@ -31,7 +31,7 @@ public sealed class LostConnectionTests(TestServers servers)
     [EveryDatabase]
     public async Task The_handler_runs_again_even_if_the_next_database_response_is_lost_too(DatabaseKind kind)
     {
-        await using TestDatabase database = TestDatabase.Create(
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(
             servers, kind, interceptor: new TwoInterruptions(), more: services => services.AddSingleton<Script>());
 
         CatgaResult<string> reply = await database.SendAsync(new Work(Guid.NewGuid()));
@@ -47,7 +47,7 @@ public sealed class LostConnectionTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task Nothing_is_saved_or_confirmed_if_the_connection_is_lost_while_a_savepoint_is_released()
     {
-        await using TestDatabase database = TestDatabase.Create(
+        await using DatabaseTestApplication database = DatabaseTestApplication.Create(
             servers,
             DatabaseKind.Postgres,
             interceptor: new Interruption(servers, ofSavepoints: true));
@@ -99,7 +99,7 @@ public sealed class LostConnectionTests(TestServers servers)
     /// <summary>
     /// Lets the server end the connection just before a handler commits, or releases a savepoint.
     /// </summary>
-    private sealed class Interruption(TestServers servers, bool ofSavepoints) : DbTransactionInterceptor
+    private sealed class Interruption(DatabaseServersFixture servers, bool ofSavepoints) : DbTransactionInterceptor
     {
         public override async ValueTask<InterceptionResult> TransactionCommittingAsync(
             DbTransaction transaction,

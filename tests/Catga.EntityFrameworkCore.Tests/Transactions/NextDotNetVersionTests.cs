@@ -11,10 +11,10 @@ public sealed class NextDotNetVersionTests
     {
         string[] contracts =
         [
-            "SqliteTransactionTests", "DomainEventTests", "ForwardedCommandTests", "ReceivedCommandTests",
-            "SavingTests", "SqliteInboxTests", "SqliteOutboxTests", "SqliteJobTests",
+            "SqliteTransactionTests", "DomainEventTests", "ForwardedCommandStoredReplyTests", "ReceivedCommandDeduplicationTests",
+            "SaveChangesTests", "SqliteInboxTests", "SqliteOutboxTests", "SqliteJobStoreTests",
         ];
-        using NextVersion next = await NextVersion.CreateAsync();
+        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
 
         string[] passed = await next.PassAsync(contracts.SelectMany(name => (string[])["-class", $"*.{name}"]));
 

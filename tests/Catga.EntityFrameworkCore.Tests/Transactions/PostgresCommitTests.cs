@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Tests.Transactions;
 /// Messages bypass the change tracker only if there are no command interceptors, so the server injects the faults here.
 /// </summary>
 [Trait("Suite", "Full")]
-public sealed class PostgresCommitTests(TestServers servers)
+public sealed class PostgresCommitTests(DatabaseServersFixture servers)
 {
     private const string LoseConnection = "PERFORM pg_terminate_backend(pg_backend_pid()); PERFORM pg_sleep(60)";
 
@@ -25,7 +25,7 @@ public sealed class PostgresCommitTests(TestServers servers)
     [Fact]
     public async Task The_context_saves_only_the_changes_of_the_handler()
     {
-        await using TestDatabase database = Create(retries: true);
+        await using DatabaseTestApplication database = Create(retries: true);
         List<int> saved = [];
         _script.Then = (shop, _, _) =>
         {
@@ -45,7 +45,7 @@ public sealed class PostgresCommitTests(TestServers servers)
     [InlineData(false, "DEFERRED", typeof(PostgresException))]
     public async Task A_rejected_outbox_insert_rolls_back_the_changes_and_the_command_can_be_retried(bool retries, string time, Type error)
     {
-        await using TestDatabase database = Create(retries);
+        await using DatabaseTestApplication database = Create(retries);
         await FailOnceAsync(database, "RAISE 'The outbox is closed.'", time);
         Work work = new(Guid.NewGuid());
 
@@ -63,7 +63,7 @@ public sealed class PostgresCommitTests(TestServers servers)
     [InlineData("RAISE serialization_failure", "DEFERRED")]
     public async Task With_retries_the_handler_takes_effect_once_after_a_fault(string fault, string time)
     {
-        await using TestDatabase database = Create(retries: true);
+        await using DatabaseTestApplication database = Create(retries: true);
         await FailOnceAsync(database, fault, time);
 
         CatgaResult<string> reply = await database.SendAsync(new Work(Guid.NewGuid()));
@@ -75,7 +75,7 @@ public sealed class PostgresCommitTests(TestServers servers)
     [Fact]
     public async Task Without_retries_the_outcome_is_unknown_if_the_connection_is_lost()
     {
-        await using TestDatabase database = Create(retries: false);
+        await using DatabaseTestApplication database = Create(retries: false);
         await FailOnceAsync(database, LoseConnection, "DEFERRED");
 
         CatgaResult<string> reply = await database.SendAsync(new Work(Guid.NewGuid()));
@@ -86,7 +86,7 @@ public sealed class PostgresCommitTests(TestServers servers)
     [Fact]
     public async Task No_message_is_stored_if_the_handler_has_undone_the_transaction_itself()
     {
-        await using TestDatabase database = Create(retries: false);
+        await using DatabaseTestApplication database = Create(retries: false);
         _script.Then = async (shop, _, _) =>
         {
             await shop.SaveChangesAsync(TestToken);
@@ -99,7 +99,7 @@ public sealed class PostgresCommitTests(TestServers servers)
         Assert.Equal((0, 0), await CountAsync(database));
     }
 
-    private TestDatabase Create(bool retries) => TestDatabase.Create(
+    private DatabaseTestApplication Create(bool retries) => DatabaseTestApplication.Create(
         servers,
         DatabaseKind.Postgres,
         more: services => services.AddSingleton(_script).ConfigureDbContext<ShopContext>(options =>
@@ -110,7 +110,7 @@ public sealed class PostgresCommitTests(TestServers servers)
         retries: false);
 
     /// <summary>Runs a statement for the first message: when it is inserted, or deferred until its commit.</summary>
-    private static Task<int> FailOnceAsync(TestDatabase database, string fault, string time = "IMMEDIATE")
+    private static Task<int> FailOnceAsync(DatabaseTestApplication database, string fault, string time = "IMMEDIATE")
     {
         string trigger = $"""
             CREATE SEQUENCE attempts;
@@ -122,7 +122,7 @@ public sealed class PostgresCommitTests(TestServers servers)
         return database.ReadAsync(shop => shop.Database.ExecuteSqlRawAsync(trigger, TestToken));
     }
 
-    private static async Task<(int Orders, int Messages)> CountAsync(TestDatabase database) => (
+    private static async Task<(int Orders, int Messages)> CountAsync(DatabaseTestApplication database) => (
         await database.ReadAsync(shop => shop.Orders.CountAsync(TestToken)),
         (await database.Get<IOutboxOperations>().GetStatusAsync(TestToken)).Pending);
 }

@@ -11,7 +11,7 @@ namespace Catga.Jobs.Tests.Faults;
 /// Two real processes with default settings, whose gateway silently drops connections to PostgreSQL. The programs
 /// HeartbeatEndsLostSessions and HeartbeatReconnects check the same rules quickly.
 /// </summary>
-public sealed class DroppedConnectionTests(TestServers servers)
+public sealed class DroppedConnectionTests(DatabaseServersFixture servers)
 {
     private const int Keys = 8;
     private const int Steps = 400;

@@ -7,9 +7,9 @@ using WorkNode;
 
 namespace Catga.Jobs.Tests.Faults;
 
-/// <summary>A real process with default settings relays an outbox that has a backlog. FairRelayTests is the fast equivalent.</summary>
+/// <summary>A real process with default settings relays an outbox that has a backlog. OutboxRelayFairnessTests is the fast equivalent.</summary>
 [Trait("Kind", "RealTime")]
-public sealed class OutboxBacklogLatencyTests(TestServers servers)
+public sealed class OutboxBacklogLatencyTests(DatabaseServersFixture servers)
 {
     private const int SoundEvents = 5;
 

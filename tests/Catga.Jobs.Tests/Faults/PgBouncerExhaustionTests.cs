@@ -10,7 +10,7 @@ namespace Catga.Jobs.Tests.Faults;
 
 /// <summary>Real processes whose runs read, wait and save, and so take all sessions of PgBouncer.</summary>
 [Trait("Kind", "RealTime")]
-public sealed class PgBouncerExhaustionTests(TestServers servers)
+public sealed class PgBouncerExhaustionTests(DatabaseServersFixture servers)
 {
     private readonly string _name = $"pooler_{Guid.NewGuid():N}";
 
@@ -45,7 +45,7 @@ public sealed class PgBouncerExhaustionTests(TestServers servers)
         if (areEvents)
             await client.Services.GetRequiredService<IOutboxStore>().AddAsync(Enumerable.Range(0, runs).Select(number => ("notice", $"{number}", (string?)null)));
         for (int number = 0; number < runs && !areEvents; number++)
-            (await client.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Book($"{number}"), null, TwoReplicaSite.TestToken)).GetValueOrThrow();
+            (await client.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Book($"{number}"), null, TwoReplicaTestApplication.TestToken)).GetValueOrThrow();
         await Poll.UntilAsync("all runs finish, or too many begin", async () =>
             (await effects.ReadAsync()).Length >= runs || Count("A handler begins") > mostBeginnings);
 

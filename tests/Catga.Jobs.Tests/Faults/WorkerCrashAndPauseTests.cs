@@ -8,8 +8,8 @@ using WorkNode;
 
 namespace Catga.Jobs.Tests.Faults;
 
-/// <summary>Real processes on PostgreSQL. <see cref="Queues.WorkerTests"/> checks the same rules quickly.</summary>
-public sealed class WorkerCrashAndPauseTests(TestServers servers)
+/// <summary>Real processes on PostgreSQL. <see cref="Queues.WorkerRecoveryTests"/> checks the same rules quickly.</summary>
+public sealed class WorkerCrashAndPauseTests(DatabaseServersFixture servers)
 {
     private const int TotalExports = 4;
     private const int ExportsPerReplica = 2;
@@ -38,11 +38,11 @@ public sealed class WorkerCrashAndPauseTests(TestServers servers)
             SELECT began, lost, lead(began) OVER (PARTITION BY id ORDER BY began) AS next FROM claims) steps WHERE lost
         """;
 
-    private static readonly int Commands = Rounds.Of(brief: 5_000, extended: 5_000, soak: 20_000);
+    private static readonly int Commands = IterationCount.Of(brief: 5_000, extended: 5_000, soak: 20_000);
     private static readonly int Keys = Commands / 100;
 
     // On a slow machine, workers that are killed repeatedly spend most of their time starting.
-    private static readonly int MostFaults = Rounds.Of(brief: 16, extended: 16, soak: int.MaxValue);
+    private static readonly int MostFaults = IterationCount.Of(brief: 16, extended: 16, soak: int.MaxValue);
 
     private readonly string _name = $"faults_{Guid.NewGuid():N}";
 

@@ -58,9 +58,9 @@ internal sealed class WorkerProcess(string log, params string[] settings) : IAsy
     internal async Task PauseAsync(TimeSpan duration)
     {
         string id = $"{_process!.Id}";
-        await Command.RunAsync("kill", "-STOP", id);
+        await ExternalCommand.RunAsync("kill", "-STOP", id);
         await Poll.LastAsync(duration);
-        await Command.RunAsync("kill", "-CONT", id);
+        await ExternalCommand.RunAsync("kill", "-CONT", id);
     }
 
     /// <summary>Ends the process immediately, as kill -9 does.</summary>

@@ -10,7 +10,7 @@ namespace Catga.Jobs.Tests.Faults;
 
 /// <summary>Real processes on PostgreSQL, under a rate limit or a heap limit.</summary>
 [Trait("Kind", "RealTime")]
-public sealed class WorkerRateAndHeapLimitTests(TestServers servers)
+public sealed class WorkerRateAndHeapLimitTests(DatabaseServersFixture servers)
 {
     private readonly string _name = $"limits_{Guid.NewGuid():N}";
 
@@ -26,7 +26,7 @@ public sealed class WorkerRateAndHeapLimitTests(TestServers servers)
         Array.ForEach(all, worker => worker.Start());
         await Poll.UntilAsync("the workers have started", () => all.All(each => each.Log.Contains("Application started", StringComparison.Ordinal)));
         (await client.Services.GetRequiredService<IJobScheduler>()
-            .EnqueueManyAsync(Enumerable.Range(0, 300).Select(number => new Mail($"{number}")), null, TwoReplicaSite.TestToken)).GetValueOrThrow();
+            .EnqueueManyAsync(Enumerable.Range(0, 300).Select(number => new Mail($"{number}")), null, TwoReplicaTestApplication.TestToken)).GetValueOrThrow();
 
         await Poll.UntilAsync("half of the starts", () => all.SelectMany(StartsOf).Count() >= 150);
         double[] before = [.. all.SelectMany(StartsOf).Order()];
@@ -56,7 +56,7 @@ public sealed class WorkerRateAndHeapLimitTests(TestServers servers)
 
         TestContext.Current.SendDiagnosticMessage($"{count} commands: {worker.Log.Split('\n')[^2]}");
         Assert.Contains($" s: {outcome}", worker.Log, StringComparison.Ordinal);
-        IReadOnlyList<QueueStatus> queues = (await client.Services.GetRequiredService<IJobScheduler>().ReadQueuesAsync(TwoReplicaSite.TestToken)).GetValueOrThrow();
+        IReadOnlyList<QueueStatus> queues = (await client.Services.GetRequiredService<IJobScheduler>().ReadQueuesAsync(TwoReplicaTestApplication.TestToken)).GetValueOrThrow();
         Assert.Equal(outcome == "stored" ? count : 0, queues.Sum(queue => queue.Waiting));
     }
 

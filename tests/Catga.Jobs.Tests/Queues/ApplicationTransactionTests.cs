@@ -7,11 +7,11 @@ using WorkNode;
 namespace Catga.Jobs.Tests.Queues;
 
 /// <summary>Commands join a transaction that the application has begun itself.</summary>
-public sealed class ApplicationTransactionTests(TestServers servers)
+public sealed class ApplicationTransactionTests(DatabaseServersFixture servers)
 {
     private static readonly string[] Texts = ["undone", "kept"];
 
-    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
@@ -20,7 +20,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
     [InlineData(StoreKind.SqlServer, Traits = ["Suite", "Full"])]
     public async Task Enqueued_and_delayed_commands_belong_to_the_transaction_of_a_context(StoreKind store)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
 
         foreach (string text in Texts)
         {
@@ -41,7 +41,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task Enqueued_and_delayed_commands_belong_to_a_transaction_scope(StoreKind store)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
 
         foreach (string text in Texts)
         {
@@ -61,7 +61,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
     public async Task A_transaction_scope_that_the_connection_does_not_join_is_reported()
     {
         string connection = $"{servers.Postgres};Database=d{Guid.NewGuid():N};Enlist=false;Pooling=false";
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Postgres) { Connection = connection }.StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Postgres) { Connection = connection }.StartAsync(replicas: 1);
 
         await using (AsyncServiceScope scope = site.Replicas[0].CreateAsyncScope())
         {
@@ -84,7 +84,7 @@ public sealed class ApplicationTransactionTests(TestServers servers)
             .GetValueOrThrow();
     }
 
-    private static async Task CheckAsync(TwoReplicaSite site)
+    private static async Task CheckAsync(TwoReplicaTestApplication site)
     {
         await site.AdvanceUntilAsync(
             "the runs",

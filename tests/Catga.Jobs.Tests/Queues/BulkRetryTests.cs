@@ -5,9 +5,9 @@ using WorkNode;
 
 namespace Catga.Jobs.Tests.Queues;
 
-public sealed class BulkRetryTests(TestServers servers)
+public sealed class BulkRetryTests(DatabaseServersFixture servers)
 {
-    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
@@ -31,7 +31,7 @@ public sealed class BulkRetryTests(TestServers servers)
     [InlineData(StoreKind.Replicated, 5, true)]
     public async Task The_oldest_run_gets_the_key_that_the_last_failure_still_holds(StoreKind store, int count, bool isInTransaction)
     {
-        await using TwoReplicaSite site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 0) };
+        await using TwoReplicaTestApplication site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 0) };
         await site.StartAsync(replicas: 1);
         DateTimeOffset then = site.Clock.GetUtcNow().AddHours(-1);
         JobRun[] failed =
@@ -47,7 +47,7 @@ public sealed class BulkRetryTests(TestServers servers)
         site.Act = async call => Assert.Equal(
             count, (await call.Services.GetRequiredService<IJobScheduler>().RetryRunsAsync(new(), TestToken)).GetValueOrThrow());
 
-        (await EnqueueManyContract.SendAsync(site, isInTransaction ? new Book("retry") : new Mail("retry"))).GetValueOrThrow();
+        (await EnqueueManyContractTests.SendAsync(site, isInTransaction ? new Book("retry") : new Mail("retry"))).GetValueOrThrow();
 
         IReadOnlyList<JobRun> waiting = await site.FindAsync(new RunSearch { State = JobRunState.Waiting, Max = count });
         Assert.Equal(failed.Select(run => run.Id), waiting.Select(run => run.Id));
@@ -55,7 +55,7 @@ public sealed class BulkRetryTests(TestServers servers)
     }
 
     // RunUntilIdleAsync can return while retried runs wait for their key. Each wait here covers at most 50 runs.
-    private static async Task DrainAsync(TwoReplicaSite site, int count)
+    private static async Task DrainAsync(TwoReplicaTestApplication site, int count)
     {
         for (int left = (count - 1) / 50 * 50; left >= 0; left -= 50)
         {
@@ -69,7 +69,7 @@ public sealed class BulkRetryTests(TestServers servers)
 
     private async Task FailAndRetryAsync(StoreKind store, int count, int keys)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync();
         Ship[] steps = [.. Enumerable.Range(0, count).Select(step => new Ship($"{step % keys}", step))];
         ConcurrentQueue<string> retried = [];
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The carrier is closed."));

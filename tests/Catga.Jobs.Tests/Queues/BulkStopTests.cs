@@ -4,7 +4,7 @@ using WorkNode;
 
 namespace Catga.Jobs.Tests.Queues;
 
-public sealed class BulkStopTests(TestServers servers)
+public sealed class BulkStopTests(DatabaseServersFixture servers)
 {
     private const int Runs = 3_000;
     private const int WorkersPerReplica = 4;
@@ -20,7 +20,7 @@ public sealed class BulkStopTests(TestServers servers)
     [InlineData(StoreKind.Replicated, Traits = ["Suite", "Full"])]
     public async Task Busy_workers_do_not_outrun_a_bulk_stop(StoreKind store)
     {
-        await using TwoReplicaSite site = new(servers, store)
+        await using TwoReplicaTestApplication site = new(servers, store)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", WorkersPerReplica),
             Act = WorkAsync,
@@ -53,7 +53,7 @@ public sealed class BulkStopTests(TestServers servers)
     [InlineData(StoreKind.Replicated)]
     public async Task A_bulk_stop_does_not_resume_a_paused_queue(StoreKind store)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         await site.EnqueueAsync(new Mail("wrong"));
 
@@ -67,13 +67,13 @@ public sealed class BulkStopTests(TestServers servers)
     [InlineData(true)]
     public async Task A_bulk_stop_in_a_transaction_warns_unless_the_queue_is_paused(bool isPaused)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Replicated) { Configure = static (_, jobs) => jobs.AddQueue("mails", 0) }.StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Replicated) { Configure = static (_, jobs) => jobs.AddQueue("mails", 0) }.StartAsync();
         (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
         if (isPaused)
             (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         site.Act = static call => call.Services.GetRequiredService<IJobScheduler>().StopRunsAsync(Mails).AsTask();
 
-        Assert.True((await EnqueueManyContract.SendAsync(site, new Book("stop"))).IsSuccess);
+        Assert.True((await EnqueueManyContractTests.SendAsync(site, new Book("stop"))).IsSuccess);
 
         Assert.Equal(201, await CountAsync(site, JobRunState.Cancelled));
         Assert.Equal(!isPaused, site.Log.Contains("CATGA7616", StringComparison.Ordinal));
@@ -82,7 +82,7 @@ public sealed class BulkStopTests(TestServers servers)
     [Fact]
     public async Task The_check_for_a_pause_adds_no_conflict_to_the_transaction()
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Replicated).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Replicated).StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
         site.Act = async call =>
@@ -90,7 +90,7 @@ public sealed class BulkStopTests(TestServers servers)
             (await call.Services.GetRequiredService<IJobScheduler>().StopRunsAsync(Mails)).GetValueOrThrow();
             await site.Gate.Task.WaitAsync(call.Cancelled);
         };
-        Task<CatgaResult<Unit>> stop = EnqueueManyContract.SendAsync(site, new Book("stop"));
+        Task<CatgaResult<Unit>> stop = EnqueueManyContractTests.SendAsync(site, new Book("stop"));
         await site.WaitForCallsAsync(1);
 
         (await site.Jobs.PauseQueueAsync(BackgroundAttribute.DefaultQueue, Token)).GetValueOrThrow();
@@ -106,7 +106,7 @@ public sealed class BulkStopTests(TestServers servers)
         await work.WaitForNextTickAsync(call.Cancelled);
     }
 
-    private static async Task<int> CountAsync(TwoReplicaSite site, JobRunState state)
+    private static async Task<int> CountAsync(TwoReplicaTestApplication site, JobRunState state)
     {
         int count = 0;
         while (await site.FindAsync(Mails with { State = state, Skip = count, Max = 1_000 }) is { Count: > 0 } page)

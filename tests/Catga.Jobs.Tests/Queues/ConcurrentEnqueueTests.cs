@@ -7,13 +7,13 @@ namespace Catga.Jobs.Tests.Queues;
 
 /// <summary>Many requests add the same run at once.</summary>
 [Trait("Suite", "Full")]
-public sealed class ConcurrentEnqueueTests(TestServers servers)
+public sealed class ConcurrentEnqueueTests(DatabaseServersFixture servers)
 {
     private const int Requests = 24;
 
     private static readonly DateTimeOffset Later = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Theory]
     [InlineData(StoreKind.MariaDb, "none")]
@@ -31,7 +31,7 @@ public sealed class ConcurrentEnqueueTests(TestServers servers)
     [OnRealSqlServer(StoreKind.SqlServer, "caller")]
     public async Task Concurrent_requests_that_add_the_same_run_all_succeed_and_store_it_once(StoreKind store, string transaction)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
         (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         Guid[] ids = [.. Enumerable.Range(0, 5).Select(_ => Guid.NewGuid())];
         (await site.Jobs.CancelAsync(await site.EnqueueAsync(new Mail("canceled"), ids[2]), TestToken)).GetValueOrThrow();
@@ -62,7 +62,7 @@ public sealed class ConcurrentEnqueueTests(TestServers servers)
             try
             {
                 return (transaction == "handler"
-                    ? (await EnqueueManyContract.SendAsync(site, new Book(name))).Error
+                    ? (await EnqueueManyContractTests.SendAsync(site, new Book(name))).Error
                     : await site.InScopeAsync(services => CallAsync(services, calls[name], transaction == "caller")))?.ToString();
             }
             catch (Exception failure)

@@ -8,10 +8,10 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>The leader changes after a command was admitted, but before it or a nested command passes the cluster gate.</summary>
 public sealed class FailoverBeforeHandlerTests : IAsyncDisposable
 {
-    private readonly TwoReplicaSite _site;
+    private readonly TwoReplicaTestApplication _site;
     private volatile bool _hasFailedOver;
 
-    public FailoverBeforeHandlerTests(TestServers servers) => _site = new(servers, StoreKind.Replicated, defaults: 2)
+    public FailoverBeforeHandlerTests(DatabaseServersFixture servers) => _site = new(servers, StoreKind.Replicated, defaults: 2)
     {
         More = services =>
             services.AddSingleton(this).AddPipelineBehavior<Book, Unit, FailOver>(BehaviorOrder.Forward - 1),
@@ -32,7 +32,7 @@ public sealed class FailoverBeforeHandlerTests : IAsyncDisposable
         _site.Gate.SetResult();
 
         CatgaResult<Unit> answer = await _site.InScopeAsync(services =>
-            services.GetRequiredService<ISender>().SendAsync(new Book("once"), TwoReplicaSite.TestToken).AsTask());
+            services.GetRequiredService<ISender>().SendAsync(new Book("once"), TwoReplicaTestApplication.TestToken).AsTask());
 
         Assert.Null(answer.Error);
         Assert.True(_hasFailedOver);

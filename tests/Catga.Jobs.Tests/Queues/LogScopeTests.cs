@@ -10,13 +10,13 @@ using WorkNode;
 namespace Catga.Jobs.Tests.Queues;
 
 /// <summary>The log scopes of runs and deliveries.</summary>
-public sealed class LogScopeTests(TestServers servers)
+public sealed class LogScopeTests(DatabaseServersFixture servers)
 {
     [Fact]
     public async Task The_log_lines_of_each_attempt_and_of_the_final_failure_name_the_run()
     {
         using ScopeRecorder log = new();
-        await using TwoReplicaSite site = await StartAsync(log);
+        await using TwoReplicaTestApplication site = await StartAsync(log);
 
         Guid id = await site.EnqueueAsync(new Mail("down"));
         await site.RunUntilIdleAsync();
@@ -32,7 +32,7 @@ public sealed class LogScopeTests(TestServers servers)
     public async Task The_log_lines_of_an_outbox_event_name_the_message_and_not_the_run_that_caused_it()
     {
         using ScopeRecorder log = new();
-        await using TwoReplicaSite site = await StartAsync(log);
+        await using TwoReplicaTestApplication site = await StartAsync(log);
 
         await site.EnqueueAsync(new Book("order"));
         await Poll.UntilAsync(() => log.ScopesOf("scoped.ordered").Length > 0);
@@ -46,11 +46,11 @@ public sealed class LogScopeTests(TestServers servers)
     public async Task The_log_lines_of_a_received_message_name_the_message()
     {
         using ScopeRecorder log = new();
-        await using TwoReplicaSite site = await StartAsync(log);
+        await using TwoReplicaTestApplication site = await StartAsync(log);
         MessageEnvelope message = new() { Id = Guid.NewGuid(), Name = "scoped.ordered", Payload = "{}"u8.ToArray() };
 
         await Assert.ThrowsAsync<AggregateException>(async () => await site.Replicas[0].GetRequiredService<IMessageReceiver>()
-            .ReceiveAsync(message, new() { Origin = "orders", FailedAttempts = 1 }, TwoReplicaSite.TestToken));
+            .ReceiveAsync(message, new() { Origin = "orders", FailedAttempts = 1 }, TwoReplicaTestApplication.TestToken));
 
         Assert.Equal(
             [$"messaging.message.id={message.Id} messaging.destination.name=scoped.ordered catga.delivery.origin=orders catga.attempt=2"],
@@ -61,7 +61,7 @@ public sealed class LogScopeTests(TestServers servers)
     public async Task A_logger_without_scopes_does_not_fail_a_run()
     {
         using ScopeRecorder log = new() { SupportsScopes = false };
-        await using TwoReplicaSite site = await StartAsync(log);
+        await using TwoReplicaTestApplication site = await StartAsync(log);
         site.Act = static _ => Task.CompletedTask;
 
         Guid id = await site.EnqueueAsync(new Mail("hello"));
@@ -74,7 +74,7 @@ public sealed class LogScopeTests(TestServers servers)
     public async Task A_logger_that_casts_scope_values_to_strings_gets_the_lines_of_a_run_and_of_its_event()
     {
         using ScopeRecorder log = new() { Inspect = static values => _ = values.ConvertAll(value => (string?)value.Value) };
-        await using TwoReplicaSite site = await StartAsync(log);
+        await using TwoReplicaTestApplication site = await StartAsync(log);
 
         Guid id = await site.EnqueueAsync(new Book("order"));
         await Poll.UntilAsync(() => log.ScopesOf("Calling the partner").Length > 0);
@@ -88,12 +88,12 @@ public sealed class LogScopeTests(TestServers servers)
     public async Task A_delivery_inside_a_run_repeats_no_name()
     {
         using ScopeRecorder log = new();
-        await using TwoReplicaSite site = await StartAsync(log);
+        await using TwoReplicaTestApplication site = await StartAsync(log);
         MessageEnvelope message = new() { Id = Guid.NewGuid(), Name = "scoped.ordered", Payload = "{}"u8.ToArray() };
         site.Act = async call =>
         {
             if (call.Text == "hello")
-                await call.Services.GetRequiredService<IMessageBus>().PublishAsync(message, TwoReplicaSite.TestToken);
+                await call.Services.GetRequiredService<IMessageBus>().PublishAsync(message, TwoReplicaTestApplication.TestToken);
             Log(call.Services, $"Handled {call.Text}");
         };
 
@@ -111,7 +111,7 @@ public sealed class LogScopeTests(TestServers servers)
     public async Task A_logger_that_throws_in_a_scope_strands_neither_a_run_nor_an_event()
     {
         using ScopeRecorder log = new() { Inspect = static values => Assert.DoesNotContain(values, value => value.Key == "catga.attempt") };
-        await using TwoReplicaSite site = await StartAsync(log, services => services.AddLogging(logging => logging
+        await using TwoReplicaTestApplication site = await StartAsync(log, services => services.AddLogging(logging => logging
             .AddFilter<ScopeRecorder>(null, LogLevel.None).AddFilter<ScopeRecorder>("Catga", LogLevel.Debug)));
         int deliveries = 0;
         site.Act = call =>
@@ -129,7 +129,7 @@ public sealed class LogScopeTests(TestServers servers)
 
         Assert.True(await site.FindAsync(id) is { State: JobRunState.Failed, Starts: 3 });
         IOutboxOperations outbox = site.Replicas[0].GetRequiredService<IOutboxOperations>();
-        await site.AdvanceUntilAsync("an empty outbox", async () => (await outbox.GetStatusAsync(TwoReplicaSite.TestToken)).Pending == 0);
+        await site.AdvanceUntilAsync("an empty outbox", async () => (await outbox.GetStatusAsync(TwoReplicaTestApplication.TestToken)).Pending == 0);
         Assert.Equal(2, deliveries);
     }
 
@@ -137,7 +137,7 @@ public sealed class LogScopeTests(TestServers servers)
     public async Task A_setting_turns_the_scopes_off()
     {
         using ScopeRecorder log = new();
-        await using TwoReplicaSite site = await StartAsync(log, services => services.Configure<CatgaOptions>(options => options.CreatesLogScopes = false));
+        await using TwoReplicaTestApplication site = await StartAsync(log, services => services.Configure<CatgaOptions>(options => options.CreatesLogScopes = false));
 
         await site.EnqueueAsync(new Book("order"));
         await Poll.UntilAsync(() => log.ScopesOf("scoped.ordered").Length > 0);
@@ -148,7 +148,7 @@ public sealed class LogScopeTests(TestServers servers)
     private static void Log(IServiceProvider services, string text) =>
         services.GetRequiredService<ILogger<Work>>().Log(LogLevel.Warning, default, text, null, static (line, _) => line);
 
-    private Task<TwoReplicaSite> StartAsync(ScopeRecorder log, Action<IServiceCollection>? more = null) => new TwoReplicaSite(servers, StoreKind.Sqlite, defaults: 2)
+    private Task<TwoReplicaTestApplication> StartAsync(ScopeRecorder log, Action<IServiceCollection>? more = null) => new TwoReplicaTestApplication(servers, StoreKind.Sqlite, defaults: 2)
     {
         More = services =>
         {

@@ -8,18 +8,18 @@ namespace Catga.Jobs.Tests.Queues;
 
 /// <summary>A handler without a transaction sets its next timer first, and then calls a partner that hangs.</summary>
 /// <remarks>On SQLite, a late heartbeat cancels no run, so the clock can advance at any speed.</remarks>
-public sealed class OverlappingTimerTests(TestServers servers)
+public sealed class OverlappingTimerTests(DatabaseServersFixture servers)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(20);
 
     private readonly ConcurrentQueue<Call> _partnerCalls = [];
 
-    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Fact]
     public async Task A_warning_names_the_command_whose_runs_pile_up_and_a_cancellation_warns_of_them()
     {
-        await using TwoReplicaSite site = await StartAsync(detaches: true);
+        await using TwoReplicaTestApplication site = await StartAsync(detaches: true);
         await FireAsync(site, times: 9);
         Assert.DoesNotContain("pile up", site.Log, StringComparison.Ordinal);
 
@@ -37,7 +37,7 @@ public sealed class OverlappingTimerTests(TestServers servers)
     [Fact]
     public async Task Without_detaching_other_commands_keep_running_and_no_call_begins_after_the_cancellation()
     {
-        await using TwoReplicaSite site = await StartAsync(detaches: false);
+        await using TwoReplicaTestApplication site = await StartAsync(detaches: false);
 
         await FireAsync(site, times: 12);
         await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("unrelated")), JobRunState.Succeeded);
@@ -49,14 +49,14 @@ public sealed class OverlappingTimerTests(TestServers servers)
         Assert.Equal(12, _partnerCalls.Count);
     }
 
-    private static Task WaitForHandlersAsync(TwoReplicaSite site) => site.AdvanceUntilAsync(
+    private static Task WaitForHandlersAsync(TwoReplicaTestApplication site) => site.AdvanceUntilAsync(
         "the end of the attempts", () => Task.FromResult(site.Replicas[0].GetRequiredService<ActiveRuns>().All.Count == 0));
 
-    private static async Task SetAsync(TwoReplicaSite site, IJobScheduler jobs) =>
+    private static async Task SetAsync(TwoReplicaTestApplication site, IJobScheduler jobs) =>
         (await jobs.SetTimerAsync("feed/7", "poll", new Mail("poll"), site.Clock.GetUtcNow() + Period, TestToken)).GetValueOrThrow();
 
     // The test starts each firing, so that none begins while it waits for something else.
-    private async Task FireAsync(TwoReplicaSite site, int times)
+    private async Task FireAsync(TwoReplicaTestApplication site, int times)
     {
         for (int firing = 0; firing < times; firing++)
         {
@@ -68,9 +68,9 @@ public sealed class OverlappingTimerTests(TestServers servers)
         }
     }
 
-    private async Task<TwoReplicaSite> StartAsync(bool detaches)
+    private async Task<TwoReplicaTestApplication> StartAsync(bool detaches)
     {
-        TwoReplicaSite site = new(servers, StoreKind.Sqlite, defaults: 2)
+        TwoReplicaTestApplication site = new(servers, StoreKind.Sqlite, defaults: 2)
         {
             Configure = (_, jobs) => jobs.DetachesTimerRuns = detaches,
         };

@@ -4,9 +4,9 @@ using WorkNode;
 
 namespace Catga.Jobs.Tests.Queues;
 
-public sealed class PausedQueueTests(TestServers servers)
+public sealed class PausedQueueTests(DatabaseServersFixture servers)
 {
-    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Theory]
     [InlineData(StoreKind.Sqlite, false, Traits = ["Suite", "Combinations"])]
@@ -17,7 +17,7 @@ public sealed class PausedQueueTests(TestServers servers)
     [InlineData(StoreKind.Replicated, false)]
     public async Task No_replica_begins_a_run_of_a_paused_queue_until_it_is_resumed(StoreKind store, bool hasTotalLimit)
     {
-        await using TwoReplicaSite site = new(servers, store)
+        await using TwoReplicaTestApplication site = new(servers, store)
         {
             Configure = (_, jobs) => jobs.AddQueue("mails", perReplica: 2, total: hasTotalLimit ? 3 : null),
         };
@@ -51,7 +51,7 @@ public sealed class PausedQueueTests(TestServers servers)
     [InlineData("../mails")]
     public async Task Pausing_an_unknown_queue_returns_not_found(string name)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
 
         CatgaError? error = (await site.Jobs.PauseQueueAsync(name, TestToken)).Error;
 
@@ -62,7 +62,7 @@ public sealed class PausedQueueTests(TestServers servers)
     [Fact]
     public async Task A_replica_that_ignores_the_pause_is_reported()
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
         (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         JobRun run = await site.FindAsync(await site.EnqueueAsync(new Mail("hello")));
 

@@ -4,4 +4,4 @@ using Catga.TestKit.Databases;
 namespace Catga.Jobs.Tests.Queues;
 
 [Trait("Suite", "Combinations")]
-public sealed class SqlServerFailureEventTests(TestServers servers) : FailureEventContract(servers, StoreKind.SqlServer);
+public sealed class SqlServerFailureEventTests(DatabaseServersFixture servers) : FailureEventContractTests(servers, StoreKind.SqlServer);

@@ -4,4 +4,4 @@ using Catga.TestKit.Databases;
 namespace Catga.Jobs.Tests.Queues;
 
 [Trait("Suite", "Combinations")]
-public sealed class SqlServerRunResultTests(TestServers servers) : RunResultContract(servers, StoreKind.SqlServer);
+public sealed class SqlServerRunResultTests(DatabaseServersFixture servers) : RunResultContractTests(servers, StoreKind.SqlServer);

@@ -4,4 +4,4 @@ using Catga.TestKit.Databases;
 namespace Catga.Jobs.Tests.Queues;
 
 [Trait("Suite", "Combinations")]
-public sealed class SqlServerTimerTests(TestServers servers) : TimerContract(servers, StoreKind.SqlServer);
+public sealed class SqlServerTimerTests(DatabaseServersFixture servers) : TimerContractTests(servers, StoreKind.SqlServer);

@@ -11,16 +11,16 @@ namespace Catga.Jobs.Tests.Queues;
 
 /// <summary>When the database rejects an operation, only the affected work fails, and the problem is reported.</summary>
 [Trait("Suite", "Full")]
-public sealed class StoreFaultTests(TestServers servers)
+public sealed class StoreFaultTests(DatabaseServersFixture servers)
 {
-    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Theory]
     [InlineData("utf8mb3", "InvalidOperationException: Keine Tür ?")]
     [InlineData("ascii", "See the log.")]
     public async Task An_error_is_stored_without_the_characters_that_its_column_does_not_support(string charset, string stored)
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.MariaDb).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.MariaDb).StartAsync(replicas: 1);
         await ExecuteAsync(site, $"ALTER TABLE CatgaWork CONVERT TO CHARACTER SET {charset}");
         site.Act = static call => call.Text == "sound" ? Task.CompletedTask : throw new InvalidOperationException("Keine Tür 😀");
 
@@ -34,7 +34,7 @@ public sealed class StoreFaultTests(TestServers servers)
     [Fact]
     public async Task Services_that_store_the_declared_jobs_at_the_same_time_log_no_error()
     {
-        await using TwoReplicaSite site = new(servers, StoreKind.Postgres)
+        await using TwoReplicaTestApplication site = new(servers, StoreKind.Postgres)
         {
             More = static services => services.AddSchedule(new Mail("nightly"), new JobSchedule("0 3 * * *")),
         };
@@ -53,7 +53,7 @@ public sealed class StoreFaultTests(TestServers servers)
     [Fact]
     public async Task A_run_whose_result_cannot_be_stored_blocks_nothing_and_is_reported_until_it_is_stopped()
     {
-        await using TwoReplicaSite site = new(servers, StoreKind.Postgres) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        await using TwoReplicaTestApplication site = new(servers, StoreKind.Postgres) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
         await site.StartAsync(replicas: 1);
         await ExecuteAsync(site, """ALTER TABLE "CatgaWork" ADD CHECK ("Error" NOT LIKE '%forbidden%')""");
         site.Act = static call => call.Text == "sound" ? Task.CompletedTask : throw new InvalidOperationException("forbidden");
@@ -72,7 +72,7 @@ public sealed class StoreFaultTests(TestServers servers)
     [Fact]
     public async Task Runs_that_keep_starting_without_finishing_are_counted_and_reported()
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Postgres).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Postgres).StartAsync(replicas: 1);
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
         Guid id = await site.EnqueueAsync(new Book("long"));
 
@@ -109,7 +109,7 @@ public sealed class StoreFaultTests(TestServers servers)
         }
 
         PointTo(old.Connection);
-        await using TwoReplicaSite site = new(servers, StoreKind.MariaDb) { Connection = $"Server={address};Protocol=unix;User ID={name};Database={name}" };
+        await using TwoReplicaTestApplication site = new(servers, StoreKind.MariaDb) { Connection = $"Server={address};Protocol=unix;User ID={name};Database={name}" };
         await site.StartAsync(replicas: 1);
         Assert.True(await TryBookAsync());
 
@@ -129,7 +129,7 @@ public sealed class StoreFaultTests(TestServers servers)
         {
             try
             {
-                return (await EnqueueManyContract.SendAsync(site, new Book("order"))).IsSuccess;
+                return (await EnqueueManyContractTests.SendAsync(site, new Book("order"))).IsSuccess;
             }
             catch (Exception failure) when (failure.GetBaseException() is DbException)
             {
@@ -143,7 +143,7 @@ public sealed class StoreFaultTests(TestServers servers)
     {
         string database = $"{servers.Postgres};Database=idle_{Guid.NewGuid():N}";
         (await Faults.WorkerProcess.CreateClientAsync(database)).Dispose();
-        await using TwoReplicaSite site = new(servers, StoreKind.Postgres)
+        await using TwoReplicaTestApplication site = new(servers, StoreKind.Postgres)
         {
             Connection = $"{database};Options=-c idle_in_transaction_session_timeout=1000",
         };
@@ -155,7 +155,7 @@ public sealed class StoreFaultTests(TestServers servers)
         await site.StartAsync(replicas: 1);
 
         // This second service shares the Entity Framework model, but its database has no idle timeout.
-        await using TwoReplicaSite neighbour = await new TwoReplicaSite(servers, StoreKind.Postgres).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication neighbour = await new TwoReplicaTestApplication(servers, StoreKind.Postgres).StartAsync(replicas: 1);
         Guid id = await site.EnqueueAsync(new Book("slow"));
         await site.UntilAsync("the failure", async () => (await site.FindAsync(id)).Error is not null);
 
@@ -169,14 +169,14 @@ public sealed class StoreFaultTests(TestServers servers)
     {
         string name = $"guest_{Guid.NewGuid():N}"[..30];
         string owner = $"{(store == StoreKind.Postgres ? servers.Postgres : servers.MariaDb)};Database={name}";
-        await using (TwoReplicaSite first = await new TwoReplicaSite(servers, store) { Connection = owner }.StartAsync(replicas: 1))
+        await using (TwoReplicaTestApplication first = await new TwoReplicaTestApplication(servers, store) { Connection = owner }.StartAsync(replicas: 1))
         {
             await ExecuteAsync(first, store == StoreKind.Postgres
                 ? $"CREATE USER {name}"
                 : $"CREATE USER '{name}'@'localhost'; GRANT SELECT ON Effect TO '{name}'@'localhost'");
         }
 
-        await using TwoReplicaSite site = new(servers, store)
+        await using TwoReplicaTestApplication site = new(servers, store)
         {
             Connection = $"{owner};{(store == StoreKind.Postgres ? "Username" : "User ID")}={name}",
         };
@@ -186,7 +186,7 @@ public sealed class StoreFaultTests(TestServers servers)
         Assert.DoesNotContain("migration", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static Task<int> ExecuteAsync(TwoReplicaSite site, string statement) =>
+    private static Task<int> ExecuteAsync(TwoReplicaTestApplication site, string statement) =>
         site.InScopeAsync(services => services.GetRequiredService<WorkContext>().Database.ExecuteSqlRawAsync(statement, TestToken));
 
     private static async Task ExecuteAsync(string server, string statements)
@@ -197,7 +197,7 @@ public sealed class StoreFaultTests(TestServers servers)
         await command.ExecuteNonQueryAsync(TestToken);
     }
 
-    private static Task WaitForHealthAsync(TwoReplicaSite site, string text) => site.AdvanceUntilAsync(text, async () =>
+    private static Task WaitForHealthAsync(TwoReplicaTestApplication site, string text) => site.AdvanceUntilAsync(text, async () =>
         (await site.Replicas[0].GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken))
             .Entries["catga-work"].Description!.Contains(text, StringComparison.Ordinal));
 }

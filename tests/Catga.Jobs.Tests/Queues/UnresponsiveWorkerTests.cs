@@ -6,7 +6,7 @@ using WorkNode;
 namespace Catga.Jobs.Tests.Queues;
 
 [Trait("Suite", "Full")]
-public sealed class UnresponsiveWorkerTests(TestServers servers)
+public sealed class UnresponsiveWorkerTests(DatabaseServersFixture servers)
 {
     [Theory]
     [InlineData(1, false)]
@@ -14,7 +14,7 @@ public sealed class UnresponsiveWorkerTests(TestServers servers)
     public async Task Only_the_version_2_defaults_delay_the_takeover_of_a_run_until_a_long_lease_expires(int defaults, bool waits)
     {
         TimeSpan lease = waits ? TimeSpan.FromSeconds(30) : TimeSpan.FromDays(1);
-        await using TwoReplicaSite site = new(servers, StoreKind.Postgres)
+        await using TwoReplicaTestApplication site = new(servers, StoreKind.Postgres)
         {
             More = services => services.UseDefaults(defaults)
                 .PostConfigure<EntityFrameworkOptions>(options => options.RelayLease = lease),
@@ -35,11 +35,11 @@ public sealed class UnresponsiveWorkerTests(TestServers servers)
     [Fact]
     public async Task A_process_records_its_leases_as_soon_as_it_acquires_them()
     {
-        await using TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Postgres, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Postgres, defaults: 2).StartAsync(replicas: 1);
 
         await site.UntilAsync("the rows of the process name both leases", () => site.InScopeAsync(async services =>
             await services.GetRequiredService<WorkContext>().Database
                 .SqlQuery<long>($"""SELECT "Token" AS "Value" FROM "CatgaFences" WHERE "Resource" LIKE 'process/%'""")
-                .ToArrayAsync(TwoReplicaSite.TestToken) is [1, 1]));
+                .ToArrayAsync(TwoReplicaTestApplication.TestToken) is [1, 1]));
     }
 }

@@ -6,16 +6,16 @@ using WorkNode;
 namespace Catga.Jobs.Tests.Scheduling;
 
 /// <summary>A replica plans a job while its clock is ahead.</summary>
-public sealed class ClockSkewTests(TestServers servers)
+public sealed class ClockSkewTests(DatabaseServersFixture servers)
 {
-    private static CancellationToken TestToken => TwoReplicaSite.TestToken;
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Theory]
     [InlineData("*/10 * * * * *", JobRunState.Succeeded, Traits = ["Suite", "Full"])]
     [InlineData("00:00:10", JobRunState.Waiting, Traits = ["Suite", "Full"])]
     public async Task The_job_continues_and_each_due_time_runs_once(string schedule, JobRunState early)
     {
-        await using TwoReplicaSite site = await StartAsync(schedule);
+        await using TwoReplicaTestApplication site = await StartAsync(schedule);
         IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
         JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
         DateTimeOffset ahead = site.Clock.GetUtcNow().AddSeconds(125);
@@ -41,7 +41,7 @@ public sealed class ClockSkewTests(TestServers servers)
     [Fact]
     public async Task A_next_run_that_is_later_than_the_schedule_only_logs_a_warning_if_no_run_was_missed()
     {
-        await using TwoReplicaSite site = await StartAsync("00:00:10");
+        await using TwoReplicaTestApplication site = await StartAsync("00:00:10");
         IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
         JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
         Assert.True(await store.SaveAsync(new() { Jobs = [job with { NextRun = job.NextRun!.Value.AddHours(2) }] }, TestToken));
@@ -52,9 +52,9 @@ public sealed class ClockSkewTests(TestServers servers)
         Assert.Empty(site.Calls);
     }
 
-    private async Task<TwoReplicaSite> StartAsync(string schedule)
+    private async Task<TwoReplicaTestApplication> StartAsync(string schedule)
     {
-        TwoReplicaSite site = await new TwoReplicaSite(servers, StoreKind.Sqlite, defaults: 2).StartAsync(replicas: 1);
+        TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Sqlite, defaults: 2).StartAsync(replicas: 1);
         JobSchedule times = new(schedule);
         (await site.Jobs.SaveJobAsync("sweep", new Book("sweep"), times, TestToken)).GetValueOrThrow();
         return site;

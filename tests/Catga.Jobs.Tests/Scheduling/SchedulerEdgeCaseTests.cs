@@ -8,18 +8,18 @@ using Microsoft.AspNetCore.Builder;
 namespace Catga.Jobs.Tests.Scheduling;
 
 /// <summary>The scheduler reports success only for work that took effect, and reports every failure.</summary>
-public sealed class SchedulerEdgeCaseTests(TestServers servers)
+public sealed class SchedulerEdgeCaseTests(DatabaseServersFixture servers)
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     private readonly string _file = Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db");
 
-    private static CancellationToken TestToken => OfficeApplication.TestToken;
+    private static CancellationToken TestToken => SchedulerTestApplication.TestToken;
 
     [Fact]
     public async Task An_id_that_was_cancelled_can_be_scheduled_again()
     {
-        await using OfficeApplication office = await new OfficeApplication(Sqlite).StartAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(Sqlite).StartAsync();
         Guid id = await office.SendLaterAsync(new Note("old"), Hour);
         Assert.True((await office.Jobs.CancelAsync(id, TestToken)).IsSuccess);
 
@@ -33,7 +33,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task On_a_follower_changes_of_jobs_are_undone_with_their_transaction()
     {
-        await using OfficeApplication office = await new OfficeApplication(Postgres).StartClusterAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(Postgres).StartClusterAsync();
         Guid reminder = await office.SendLaterAsync(new Note("reminder"), Hour);
         office.Act = async (_, token) =>
         {
@@ -55,7 +55,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [InlineData(false)]
     public async Task A_transaction_can_cancel_what_it_has_scheduled(bool hasDatabase)
     {
-        await using OfficeApplication office = await new OfficeApplication(hasDatabase ? Postgres : null).StartClusterAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(hasDatabase ? Postgres : null).StartClusterAsync();
         var id = Guid.NewGuid();
         office.Act = async (_, token) =>
         {
@@ -77,7 +77,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [Fact]
     public async Task Trimming_the_history_keeps_a_failed_command_and_removes_canceled_ones()
     {
-        await using OfficeApplication office = new(Sqlite)
+        await using SchedulerTestApplication office = new(Sqlite)
         {
             More = static services => services.AddJobs(jobs => jobs.KeptDelayedCommands = 1),
         };
@@ -107,7 +107,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [InlineData(false)]
     public async Task The_inbox_does_not_treat_the_runs_of_a_job_as_duplicates(bool hasDatabase)
     {
-        await using OfficeApplication office = await new OfficeApplication(hasDatabase ? Sqlite : null).StartClusterAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(hasDatabase ? Sqlite : null).StartClusterAsync();
 
         (await office.Jobs.SaveJobAsync("bills", new Bill(Guid.NewGuid(), 5), new("00:00:01"), TestToken))
             .GetValueOrThrow();
@@ -122,7 +122,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [InlineData("03:00", "or \"0 3 * * *\" for every day at this time")]
     public async Task An_ambiguous_schedule_is_reported_in_the_log(string schedule, string expected)
     {
-        await using OfficeApplication office = await new OfficeApplication(null).StartAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(null).StartAsync();
 
         Assert.True((await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule), TestToken)).IsSuccess);
 
@@ -136,7 +136,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [InlineData(null, "It is empty.")]
     public async Task Saving_a_job_with_an_invalid_schedule_returns_a_failed_result(string? schedule, string expected)
     {
-        await using OfficeApplication office = await new OfficeApplication(null).StartAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(null).StartAsync();
 
         CatgaResult<Unit> saved =
             await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule!), TestToken);
@@ -147,7 +147,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [Fact]
     public async Task A_run_fails_if_a_member_was_renamed_but_not_if_one_was_only_removed()
     {
-        await using OfficeApplication office = await new OfficeApplication(Sqlite).StartAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(Sqlite).StartAsync();
         JobRun renamed = office.Stored("office.bill", $$"""{"messageId":"{{Guid.NewGuid()}}","cents":500}""");
         JobRun removed =
             office.Stored("office.bill", $$"""{"messageId":"{{Guid.NewGuid()}}","amountInCents":7,"note":"x"}""");
@@ -166,7 +166,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [Fact]
     public async Task A_permanent_failure_and_a_hanging_job_are_logged()
     {
-        await using OfficeApplication office = new(Sqlite)
+        await using SchedulerTestApplication office = new(Sqlite)
         {
             More = static services => services.AddSchedule(new Note("long"), TimeSpan.FromSeconds(10), "hangs"),
         };
@@ -184,7 +184,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
     [Trait("Suite", "Full")]
     public async Task A_command_that_is_already_due_starts_after_the_commit_without_the_clock_advancing()
     {
-        await using OfficeApplication office = await new OfficeApplication(Postgres).StartAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(Postgres).StartAsync();
         office.Act = async (text, _) =>
         {
             if (text == "order")
@@ -213,7 +213,7 @@ public sealed class SchedulerEdgeCaseTests(TestServers servers)
         string address = $"http://localhost:{FreePorts.Choose(1)[0]}";
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
             [$"--urls={address}", $"--Cluster:LocalNodeEndpoint={address}", "--Logging:LogLevel:Default=None"]);
-        await using OfficeApplication office = new(null);
+        await using SchedulerTestApplication office = new(null);
         builder.Services.AddSingleton(office).AddRequestHandler<Note, Unit, OfficeHandler>().AddCatgaCluster()
             .AddReplicatedStore().AddJobs();
         await using WebApplication app = builder.Build();

@@ -4,17 +4,17 @@ using Catga.TestKit.Databases;
 namespace Catga.Jobs.Tests.Scheduling;
 
 /// <summary>No accepted command and no failure may stall the jobs and delayed commands.</summary>
-public sealed class SchedulerResilienceTests(TestServers servers)
+public sealed class SchedulerResilienceTests(DatabaseServersFixture servers)
 {
     private readonly string _file = Path.Combine(servers.Folder, $"{Guid.NewGuid():N}.db");
 
-    private static CancellationToken TestToken => OfficeApplication.TestToken;
+    private static CancellationToken TestToken => SchedulerTestApplication.TestToken;
 
     [Fact]
     [Trait("Suite", "Full")]
     public async Task Commands_with_an_unknown_name_hold_no_others_up()
     {
-        await using OfficeApplication office = await new OfficeApplication(Sqlite).StartAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(Sqlite).StartAsync();
         await office.Store.SaveAsync(
             new() { Runs = [.. Enumerable.Range(0, 150).Select(_ => office.Stored("office.old", "{}"))] }, TestToken);
 
@@ -30,7 +30,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     public async Task A_process_reports_a_job_that_the_process_with_the_scheduler_does_not_declare()
     {
         int node = 0;
-        await using OfficeApplication office = new(Sqlite)
+        await using SchedulerTestApplication office = new(Sqlite)
         {
             More = services => services.AddSchedule(new Note("tick"), TimeSpan.FromDays(1), $"job{node++}"),
         };
@@ -43,7 +43,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task Sixty_large_commands_with_the_same_due_time_run_on_the_replicated_store()
     {
-        await using OfficeApplication office = new(null)
+        await using SchedulerTestApplication office = new(null)
         {
             More = static services => services.AddJobs(jobs => jobs.MaxParallelRuns = 100),
         };
@@ -63,7 +63,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task The_largest_command_can_fail_with_a_huge_error_and_a_larger_one_is_refused()
     {
-        await using OfficeApplication office = await new OfficeApplication(null).StartClusterAsync();
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(null).StartClusterAsync();
         office.Act = static (_, _) => throw new InvalidOperationException(new('ü', 2_000_000));
 
         CatgaResult<Guid> larger = await office.Jobs.SendAtAsync(
@@ -85,8 +85,8 @@ public sealed class SchedulerResilienceTests(TestServers servers)
         await using (PostgresServer server = new(folder.FullName))
         {
             await server.StartAsync();
-            await using OfficeApplication office =
-                await new OfficeApplication(options => options.UseNpgsql($"{server.Connection};Database=office")).StartAsync();
+            await using SchedulerTestApplication office =
+                await new SchedulerTestApplication(options => options.UseNpgsql($"{server.Connection};Database=office")).StartAsync();
             await office.SendLaterAsync(new Note("long"));
             await office.WaitForAsync("long");
             await office.SendLaterAsync(new Note("short"), TimeSpan.FromSeconds(1));
@@ -105,7 +105,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task Only_commands_within_the_concurrency_limit_count_as_running_and_a_job_does_not_wait_behind_them()
     {
-        await using OfficeApplication office = new(Sqlite)
+        await using SchedulerTestApplication office = new(Sqlite)
         {
             More = static services => services.AddSchedule(new Note("tick"), TimeSpan.FromSeconds(1), "tick"),
         };
@@ -128,7 +128,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task A_running_job_can_end_while_its_process_stops()
     {
-        await using OfficeApplication office = new(Sqlite)
+        await using SchedulerTestApplication office = new(Sqlite)
         {
             More = static services => services.Configure<JobOptions>(Patiently),
         };
@@ -146,7 +146,7 @@ public sealed class SchedulerResilienceTests(TestServers servers)
     [Fact]
     public async Task A_running_job_can_end_while_leadership_is_handed_over()
     {
-        await using OfficeApplication office = new(null)
+        await using SchedulerTestApplication office = new(null)
         {
             More = static services => services.Configure<RaftClusterConfiguration>(
                 node => node.HandOverTimeout = TimeSpan.FromMinutes(5)),

@@ -36,24 +36,24 @@ internal static class Program
         (int first, int count) = only is null ? (options.GetValue("from", 1), options.GetValue("seeds", 300)) : (only.Value, 1);
         (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
         (string subject, int refused) = (options["subject"] ?? "work", 0);
-        (Tally<OwnerCoverageCounter> ofOwners, Tally<WorkCoverageCounter> ofWork) = (new(), new());
+        (SimulationCoverageStatistics<KeyOwnerCoverageCounter> ofOwners, SimulationCoverageStatistics<WorkCoverageCounter> ofWork) = (new(), new());
         for (; done < count && failures < options.GetValue("failures", 20); done++)
         {
-            World world = new(first + (done * options.GetValue("step", 1)));
+            SimulationContext world = new(first + (done * options.GetValue("step", 1)));
             if (subject == "keys")
             {
-                KeyScenario keys = new(world);
+                KeyedTaskScenario keys = new(world);
                 await keys.RunAsync();
                 refused += keys.Refused;
             }
             else if (subject == "owners")
             {
-                await new OwnerScenario(world, ofOwners).RunAsync();
+                await new KeyOwnerScenario(world, ofOwners).RunAsync();
             }
             else
             {
-                await using MemoryDeployment deployment = new(world);
-                await new Scenario(world, deployment, ofWork).RunAsync();
+                await using InMemoryDeployment deployment = new(world);
+                await new JobSimulationScenario(world, deployment, ofWork).RunAsync();
                 ofWork.AddIf(deployment.ImmediateClaims > 0, WorkCoverageCounter.ImmediateClaims);
                 ofWork.AddIf(deployment.DirectEvents > 0, WorkCoverageCounter.DirectEvents);
             }

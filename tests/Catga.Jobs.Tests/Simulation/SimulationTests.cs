@@ -7,7 +7,7 @@ using Catga.TestKit.Processes;
 namespace Catga.Jobs.Tests.Simulation;
 
 [Trait("Suite", "Full")]
-public sealed class SimulationTests(TestServers servers)
+public sealed class SimulationTests(DatabaseServersFixture servers)
 {
     [Theory]
     [InlineData("1", "30")]
@@ -20,7 +20,7 @@ public sealed class SimulationTests(TestServers servers)
         // Without these situations, the histories would prove nothing.
         Assert.StartsWith($"{count} seeds, 0 with", output, StringComparison.Ordinal);
         Assert.All(Enum.GetValues<WorkCoverageCounter>(),
-            covered => Assert.True(Tally<WorkCoverageCounter>.Read(output, covered) > 0, output));
+            covered => Assert.True(SimulationCoverageStatistics<WorkCoverageCounter>.Read(output, covered) > 0, output));
     }
 
     [Fact]
@@ -46,10 +46,10 @@ public sealed class SimulationTests(TestServers servers)
     {
         // SQLite blocks a thread for each writer that waits.
         Assert.True(ThreadPool.SetMinThreads(100, 100));
-        World world = new(seed);
+        SimulationContext world = new(seed);
         string name = $"simulation_{seed}";
-        await using Deployment deployment = store == "replicated"
-            ? new ClusterDeployment(world)
+        await using SimulationDeployment deployment = store == "replicated"
+            ? new ReplicatedStoreDeployment(world)
             : new DatabaseDeployment(world, store switch
             {
                 "PostgreSQL" => (options, pool) => options.UseNpgsql($"{servers.Postgres};Database={name};Application Name={pool}"),
@@ -57,7 +57,7 @@ public sealed class SimulationTests(TestServers servers)
                 _ => (options, _) => options.UseSqlite($"Data Source={Path.Combine(servers.Folder, name)}"),
             });
 
-        await Task.Run(new Scenario(world, deployment, new()).RunAsync, TestContext.Current.CancellationToken);
+        await Task.Run(new JobSimulationScenario(world, deployment, new()).RunAsync, TestContext.Current.CancellationToken);
 
         Assert.True(world.Violation is null, $"Seed {seed}: {world.Violation}\n{world.History}");
         Assert.NotEmpty(await deployment.ReadEffectsAsync());
@@ -66,7 +66,7 @@ public sealed class SimulationTests(TestServers servers)
     private static async Task<string> SimulateAsync(params string[] options)
     {
         (int exitCode, string output) =
-            await Command.TryLongAsync("dotnet", ["exec", typeof(Program).Assembly.Location, "simulate", .. options]);
+            await ExternalCommand.TryLongAsync("dotnet", ["exec", typeof(Program).Assembly.Location, "simulate", .. options]);
         Assert.True(exitCode == 0, output);
         return output;
     }

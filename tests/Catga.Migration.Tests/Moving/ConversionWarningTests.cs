@@ -123,10 +123,10 @@ public sealed class ConversionWarningTests
     [InlineData("#if OTHER\nclass Use(ISender sender);\n#endif", "conditional code")]
     public async Task A_declaration_is_flagged_once(string line, string advice)
     {
-        Application before = Application.Of($"{Usings}{line}\n", Usings + Shared);
+        InMemorySourceProject before = InMemorySourceProject.Of($"{Usings}{line}\n", Usings + Shared);
 
         Diagnostic reported = Assert.Single(await before.AnalyzeAsync("CATGA202"));
-        Application after = await before.MoveAsync();
+        InMemorySourceProject after = await before.MoveAsync();
 
         Assert.Contains(advice, reported.GetMessage(formatProvider: null), StringComparison.Ordinal);
         Assert.Equal(("Shop0.cs", 1), (reported.Location.SourceTree!.FilePath, reported.Location.GetLineSpan().StartLinePosition.Line));
@@ -146,7 +146,7 @@ public sealed class ConversionWarningTests
     [InlineData(Mocking + "mock.Setup(it => it.Send(new Pay(), default)).Returns(Task.CompletedTask); "
         + "mock.Verify(it => it.Send(new Pay(), default)); } }")]
     public async Task Equivalent_code_is_not_flagged(string line) =>
-        Assert.Empty(await Application.Of($"{Usings}{line}\n", Usings + Shared).AnalyzeAsync("CATGA202"));
+        Assert.Empty(await InMemorySourceProject.Of($"{Usings}{line}\n", Usings + Shared).AnalyzeAsync("CATGA202"));
 
     [Fact]
     public async Task A_class_with_two_processor_interfaces_is_flagged_and_the_setup_refers_to_no_missing_behavior()
@@ -157,7 +157,7 @@ public sealed class ConversionWarningTests
             class Use { void Go(IServiceCollection all) => all.AddMediatR(c => {{Scan}}.AddRequestPostProcessor<Both>()); }
             """;
 
-        string after = await (await Application.Of(Usings + Code, Usings + Shared).MoveAsync()).ReadTextAsync();
+        string after = await (await InMemorySourceProject.Of(Usings + Code, Usings + Shared).MoveAsync()).ReadTextAsync();
 
         Assert.Contains("call it from a behavior", after, StringComparison.Ordinal);
         Assert.DoesNotContain("Both.AfterHandler", after, StringComparison.Ordinal);
@@ -168,7 +168,7 @@ public sealed class ConversionWarningTests
     {
         const string Job = "System.Linq.Expressions.Expression<Func<Task>> Job => () => sender.Send(new Close(), default);";
 
-        Application after = await Application.Of($"{Usings}class Use(ISender sender) {{\n{Job}\n}}", Usings + Shared).MoveAsync();
+        InMemorySourceProject after = await InMemorySourceProject.Of($"{Usings}class Use(ISender sender) {{\n{Job}\n}}", Usings + Shared).MoveAsync();
 
         Assert.Contains(Job, await after.ReadTextAsync(), StringComparison.Ordinal);
         Assert.Equal(await after.ReadTextAsync(), await (await after.MoveAsync()).ReadTextAsync());
@@ -181,7 +181,7 @@ public sealed class ConversionWarningTests
     [InlineData("c.RegisterServicesFromAssemblies(Anchor.Assembly, System.Reflection.Assembly.GetExecutingAssembly())", "", null)]
     public async Task The_fix_compares_the_projects_of_a_solution(string scan, string handler, string? advice)
     {
-        Application before = Application
+        InMemorySourceProject before = InMemorySourceProject
             .Of(Usings + Shared + """
 
                 static class Anchor
@@ -199,12 +199,12 @@ public sealed class ConversionWarningTests
         Assert.All(warnings, warning => Assert.Contains(advice!, warning, StringComparison.Ordinal));
     }
 
-    // Catga.Package.Tests.MediatRGuideTests converts the output of the real Razor compiler.
+    // Catga.Package.Tests.MediatRMigrationGuideTests converts the output of the real Razor compiler.
     [Fact]
     public async Task A_Razor_file_is_converted_and_its_warnings_point_to_its_lines()
     {
         const string Code = "Task A(ISender it) => it.Send(new Close());\nTask B(ISender it) => it.Send((object)1);";
-        Application before = Application.Of(Usings + Shared).WithRazor(
+        InMemorySourceProject before = InMemorySourceProject.Of(Usings + Shared).WithRazor(
             "/Page.razor",
             $"@using MediatR\n@code {{\n{Code}\n}}\n",
             $$"""

@@ -22,9 +22,9 @@ public sealed partial class MediatRConversionTests
     [InlineData("Styled")]
     public async Task A_converted_program_behaves_as_before_and_keeps_its_comments(string name)
     {
-        Application before = Application.Read("Catga.Migration.Tests/Samples", $"{name}*.cs");
+        InMemorySourceProject before = InMemorySourceProject.Read("Catga.Migration.Tests/Samples", $"{name}*.cs");
 
-        Application after = await before.MoveAsync();
+        InMemorySourceProject after = await before.MoveAsync();
 
         string[] expected = await RunAsync(await before.LoadAsync(isMoved: false));
         Assert.NotEmpty(expected);
@@ -82,7 +82,7 @@ public sealed partial class MediatRConversionTests
             """;
         const string Other = "\npublic record Other : MediatR.INotification;";
 
-        Application moved = await Application.Of(Save(Before), Other).MoveFirstFileAsync();
+        InMemorySourceProject moved = await InMemorySourceProject.Of(Save(Before), Other).MoveFirstFileAsync();
 
         Assert.Equal(Save(After) + Other, await moved.ReadTextAsync());
 
@@ -98,9 +98,9 @@ public sealed partial class MediatRConversionTests
                 .Where(type => type.IsDefined(typeof(DiagnosticAnalyzerAttribute)))
                 .Select(type => (DiagnosticAnalyzer)Activator.CreateInstance(type, nonPublic: true)!),
         ];
-        Application before = Application.Read("Catga.Migration.Tests/Samples", "Styled*.cs");
+        InMemorySourceProject before = InMemorySourceProject.Read("Catga.Migration.Tests/Samples", "Styled*.cs");
 
-        Application after = await before.MoveAsync();
+        InMemorySourceProject after = await before.MoveAsync();
 
         // The sample has several types in each file, and its file names are lost.
         string[] ignored = ["SA1402", "SA1649", "SA1633"];

@@ -14,7 +14,7 @@ internal sealed class RedisServer : IAsyncDisposable
 
     internal RedisServer() => _process = Start();
 
-    internal static bool IsInstalled => Command.Exists(Program);
+    internal static bool IsInstalled => ExternalCommand.Exists(Program);
 
     /// <summary>What a client needs to connect, also while the server does not run.</summary>
     internal string Address => $"127.0.0.1:{_port},abortConnect=false";

@@ -21,7 +21,7 @@ internal sealed class TestService(IHost host, string name) : IAsyncDisposable
     internal IServiceProvider Services => host.Services;
 
     internal static async Task<TestService> StartAsync(
-        TestBroker broker,
+        RabbitMqFixture broker,
         Action<RabbitMqOptions>? configure = null,
         Action<IServiceCollection>? more = null,
         string? name = null)
@@ -29,11 +29,11 @@ internal sealed class TestService(IHost host, string name) : IAsyncDisposable
         name ??= $"shop-{Guid.NewGuid():N}";
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = name });
         builder.Services.AddLogging(logging => logging
-            .AddProvider(new TestLog(name))
+            .AddProvider(new TestOutputLoggerProvider(name))
             .AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning));
         builder.Services.AddCatga();
         more?.Invoke(builder.Services);
-        builder.Services.TryAddSingleton<CallLog>();
+        builder.Services.TryAddSingleton<HandlerCallRecorder>();
         builder.Services.TryAddSingleton<Bank>();
         if (builder.Services.All(service => service.ServiceType != typeof(IOutboxStore)))
             builder.Services.AddInMemoryOutbox();
@@ -45,7 +45,7 @@ internal sealed class TestService(IHost host, string name) : IAsyncDisposable
             bus.StopTimeout = TimeSpan.Zero;
             configure?.Invoke(bus);
             if (bus.UsesMassTransit)
-                SharedExchanges.Require();
+                SharedExchangeCollection.Require();
         });
         builder.Services.AddHealthChecks().AddRabbitMqHealthCheck();
         IHost host = builder.Build();

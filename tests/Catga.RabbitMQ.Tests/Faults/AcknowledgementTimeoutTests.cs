@@ -8,11 +8,11 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.RabbitMQ.Tests.Faults;
 
 /// <summary>A handler takes longer than the broker waits for an acknowledgement.</summary>
-[Collection(nameof(RestartTests))]
-public sealed class AcknowledgementTimeoutTests(TestBroker shared) : IAsyncLifetime
+[Collection(nameof(BrokerRestartTests))]
+public sealed class AcknowledgementTimeoutTests(RabbitMqFixture shared) : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-slow-").FullName;
-    private BrokerServer? _broker;
+    private RabbitMqServer? _broker;
 
     public async ValueTask InitializeAsync()
     {
@@ -28,7 +28,7 @@ public sealed class AcknowledgementTimeoutTests(TestBroker shared) : IAsyncLifet
         TaskCompletionSource opening = new();
         await using TestService shop = await TestService.StartAsync(
             shared,
-            bus => bus.Broker = _broker!.AddressOf(BrokerServer.User),
+            bus => bus.Broker = _broker!.AddressOf(RabbitMqServer.User),
             services => services.AddSingleton(new Bank { Opening = opening.Task }));
         BrokerSession first = await shop.Get<BrokerConnection>()
             .GetSessionAsync(TestContext.Current.CancellationToken);
@@ -39,8 +39,8 @@ public sealed class AcknowledgementTimeoutTests(TestBroker shared) : IAsyncLifet
         opening.SetResult();
         await shop.PublishAsync(new Step("a2"), key: "a");
 
-        await Poll.UntilAsync("the next message", () => shop.Get<CallLog>().Lines.Contains("a2"));
-        Assert.Equal(["a1", "a2"], shop.Get<CallLog>().Lines.Distinct());
+        await Poll.UntilAsync("the next message", () => shop.Get<HandlerCallRecorder>().Lines.Contains("a2"));
+        Assert.Equal(["a1", "a2"], shop.Get<HandlerCallRecorder>().Lines.Distinct());
         Assert.StartsWith("The broker timed out waiting for a handler to finish", reason.Message);
     }
 

@@ -9,7 +9,7 @@ namespace Catga.RabbitMQ.Tests.Faults;
 
 /// <summary>A worker is started again whenever a poison message has killed it.</summary>
 [Trait("Suite", "Full")]
-public sealed class PoisonMessageCrashTests(TestBroker broker) : IDisposable
+public sealed class PoisonMessageCrashTests(RabbitMqFixture broker) : IDisposable
 {
     private const int Sound = 40;
 
@@ -36,7 +36,7 @@ public sealed class PoisonMessageCrashTests(TestBroker broker) : IDisposable
         await FillAsync(channel, kind, [1, 2, 3, .. Enumerable.Range(-poison, poison), .. Enumerable.Range(4, Sound - 3)], keepsOrder);
         string[] settings =
             [$"Broker={broker.Address}", $"Queue={_queue}", "Exchange=amq.topic", "DeclaresTopology=false", $"KeepsOrder={keepsOrder}"];
-        await using Replica worker = new(_log, ["crash", .. settings.Select(each => $"Catga:RabbitMq:{each}")]);
+        await using AccountNodeProcess worker = new(_log, ["crash", .. settings.Select(each => $"Catga:RabbitMq:{each}")]);
         int crashes = 0;
 
         worker.Start(writers: 0);

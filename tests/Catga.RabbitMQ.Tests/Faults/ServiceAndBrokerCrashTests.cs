@@ -12,17 +12,17 @@ namespace Catga.RabbitMQ.Tests.Faults;
 /// Two services with two replicas each book entries and publish them to each other. Meanwhile, the replicas are killed in turn,
 /// the broker is stopped, and the database crashes.
 /// </summary>
-[Collection(nameof(RestartTests))]
+[Collection(nameof(BrokerRestartTests))]
 public sealed class ServiceAndBrokerCrashTests : IAsyncLifetime
 {
     private static readonly string[] Services = ["bank", "shop"];
-    private static readonly int Kills = Rounds.Of(brief: 8, extended: 8, soak: 30);
+    private static readonly int Kills = IterationCount.Of(brief: 8, extended: 8, soak: 30);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-faults-").FullName;
     private readonly PostgresServer _database;
-    private readonly BrokerServer _broker;
-    private readonly List<Replica> _replicas = [];
+    private readonly RabbitMqServer _broker;
+    private readonly List<AccountNodeProcess> _replicas = [];
 
     public ServiceAndBrokerCrashTests()
     {
@@ -34,7 +34,7 @@ public sealed class ServiceAndBrokerCrashTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Assert.SkipUnless(PostgresServer.IsInstalled && BrokerServer.IsInstalled, "A server is not installed.");
+        Assert.SkipUnless(PostgresServer.IsInstalled && RabbitMqServer.IsInstalled, "A server is not installed.");
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(_folder, (UnixFileMode)0b111_101_101);
         _broker.Start();
@@ -51,7 +51,7 @@ public sealed class ServiceAndBrokerCrashTests : IAsyncLifetime
     [InlineData(false, Traits = ["Suite", "Soak"])]
     public async Task No_entry_is_lost_or_copied_twice_and_each_account_keeps_its_order(bool killsOnTime)
     {
-        WireTap wire = new(_broker, "catga");
+        PublishedMessageRecorder wire = new(_broker, "catga");
         await wire.OpenAsync();
         foreach (string service in Services)
             await CreateAsync(service);
@@ -61,7 +61,7 @@ public sealed class ServiceAndBrokerCrashTests : IAsyncLifetime
         long begin = Stopwatch.GetTimestamp();
         await Task.WhenAll(KillInTurnsAsync(killsOnTime), StopBrokerAsync(), CrashDatabaseAsync());
         TimeSpan faults = Stopwatch.GetElapsedTime(begin);
-        foreach (Replica replica in _replicas)
+        foreach (AccountNodeProcess replica in _replicas)
         {
             await replica.KillAsync();
             replica.Start(writers: 0);
@@ -94,7 +94,7 @@ public sealed class ServiceAndBrokerCrashTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (Replica replica in _replicas)
+        foreach (AccountNodeProcess replica in _replicas)
             await replica.DisposeAsync();
         await _broker.DisposeAsync();
         await _database.DisposeAsync();
@@ -114,7 +114,7 @@ public sealed class ServiceAndBrokerCrashTests : IAsyncLifetime
         for (int number = 1; number <= 2; number++)
         {
             string log = Path.Combine(_folder, $"{service}-{number}.log");
-            _replicas.Add(new(log, service, ConnectionOf(service), $"{_broker.AddressOf(BrokerServer.User)}"));
+            _replicas.Add(new(log, service, ConnectionOf(service), $"{_broker.AddressOf(RabbitMqServer.User)}"));
         }
     }
 
@@ -135,7 +135,7 @@ public sealed class ServiceAndBrokerCrashTests : IAsyncLifetime
             await timer.WaitForNextTickAsync(TestToken);
 
             // Alternate between the services and between their replicas.
-            Replica replica = _replicas[(kill * 2 % 4) + (kill / 2 % 2)];
+            AccountNodeProcess replica = _replicas[(kill * 2 % 4) + (kill / 2 % 2)];
             await replica.KillAsync();
             replica.Start(writers: 2);
         }

@@ -22,13 +22,13 @@ internal sealed record PlacedOrder(int OrderId, decimal Total, Payment Payment) 
 [MessageName(Names.ItemShipped)]
 internal sealed record MarkShipped(int OrderId, decimal Weight, Payment Payment, string? Parcel) : ICommand;
 
-internal sealed class MarkShippedHandler(CallLog callLog) : IRequestHandler<MarkShipped, Unit>
+internal sealed class MarkShippedHandler(HandlerCallRecorder callLog) : IRequestHandler<MarkShipped, Unit>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(MarkShipped request, CancellationToken cancellationToken)
     {
-        if (OrderNumbers.AlwaysFails(request.OrderId))
+        if (FailingOrderNumbers.AlwaysFails(request.OrderId))
             return new(CatgaError.NotFound("order"));
-        if (OrderNumbers.FailsOnce(request.OrderId) && callLog.WriteOnce($"busy {request.OrderId}"))
+        if (FailingOrderNumbers.FailsOnce(request.OrderId) && callLog.WriteOnce($"busy {request.OrderId}"))
             return new(CatgaError.Unavailable("The shop is busy."));
         callLog.Write($"shipped {request}");
         return new(Unit.Value);
@@ -42,7 +42,7 @@ internal sealed record OrderFailed(PlacedOrder Message, IReadOnlyList<OrderFaile
     internal sealed record Error(string Message);
 }
 
-internal sealed class OrderFailedHandler(CallLog callLog) : INotificationHandler<OrderFailed>
+internal sealed class OrderFailedHandler(HandlerCallRecorder callLog) : INotificationHandler<OrderFailed>
 {
     public ValueTask HandleAsync(OrderFailed notification, CancellationToken cancellationToken)
     {
@@ -61,7 +61,7 @@ internal sealed record Apologize(int OrderId) : ICommand;
 [MessageName(Names.ParcelNews)]
 internal sealed record ParcelNews(string Parcel) : INotification;
 
-internal sealed class ParcelHandler(CallLog callLog) : IRequestHandler<Apologize, Unit>, INotificationHandler<ParcelNews>
+internal sealed class ParcelHandler(HandlerCallRecorder callLog) : IRequestHandler<Apologize, Unit>, INotificationHandler<ParcelNews>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Apologize request, CancellationToken cancellationToken)
     {

@@ -11,16 +11,16 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Catga.RabbitMQ.Tests.Interop;
 
 /// <summary>A service with Catga and a service with MassTransit exchange messages.</summary>
-[Collection(nameof(SharedExchanges))]
-public sealed class MassTransitTests(TestBroker broker)
+[Collection(nameof(SharedExchangeCollection))]
+public sealed class MassTransitTests(RabbitMqFixture broker)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Messages_arrive_whole_in_both_directions_and_each_side_retries_them_and_reports_failures()
     {
-        int[] orders = [.. Enumerable.Range(1, Rounds.Of(brief: 200, extended: 1_000, soak: 10_000))];
-        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
+        int[] orders = [.. Enumerable.Range(1, IterationCount.Of(brief: 200, extended: 1_000, soak: 10_000))];
+        await using MassTransitConsumerService warehouse = await MassTransitConsumerService.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 
         await Parallel.ForEachAsync(orders, TestToken, async (order, cancellationToken) =>
@@ -34,28 +34,28 @@ public sealed class MassTransitTests(TestBroker broker)
                 cancellationToken);
         });
 
-        await ExpectAsync(shop.Get<CallLog>(), orders.SelectMany(LinesOfTheShop));
+        await ExpectAsync(shop.Get<HandlerCallRecorder>(), orders.SelectMany(LinesOfTheShop));
         await ExpectAsync(warehouse.CallLog, orders.SelectMany(LinesOfTheWarehouse));
         await Poll.UntilAsync("the failed messages are put aside", async () =>
-            await shop.Get<IFailedDeliveries>().CountAsync(TestToken) == orders.Count(OrderNumbers.AlwaysFails));
+            await shop.Get<IFailedDeliveries>().CountAsync(TestToken) == orders.Count(FailingOrderNumbers.AlwaysFails));
     }
 
     [Fact]
     public async Task A_message_reaches_the_handlers_of_its_base_class_and_of_its_interface()
     {
-        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
+        await using MassTransitConsumerService warehouse = await MassTransitConsumerService.StartAsync(broker);
         await using TestService shop = await StartShopAsync();
 
         await warehouse.Bus.Publish(new ParcelLost { OrderId = 7, Parcel = "B-7" }, TestToken);
 
-        await ExpectAsync(shop.Get<CallLog>(), ["sorry 7", "news B-7"]);
+        await ExpectAsync(shop.Get<HandlerCallRecorder>(), ["sorry 7", "news B-7"]);
     }
 
     [Fact]
     public async Task With_a_queue_for_each_type_a_message_reaches_the_handler_of_that_queue_also_after_failures()
     {
         TwoQueues receiver = new();
-        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
+        await using MassTransitConsumerService warehouse = await MassTransitConsumerService.StartAsync(broker);
         await using TestService shop = await TestService.StartAsync(
             broker,
             bus => (bus.UsesMassTransit, bus.RetryDelays) = (true, [TimeSpan.FromSeconds(1)]),
@@ -77,7 +77,7 @@ public sealed class MassTransitTests(TestBroker broker)
             typeof(OrderPlaced), typeof(IOrderEvent), typeof(Orders.Cancelled), typeof(Changed<OrderPlaced>),
             typeof(Replaced<OrderPlaced, Orders.Cancelled>), typeof(Fault<OrderPlaced>),
         ];
-        await using MassTransitWarehouse warehouse = await MassTransitWarehouse.StartAsync(broker);
+        await using MassTransitConsumerService warehouse = await MassTransitConsumerService.StartAsync(broker);
 
         Assert.All(types, type =>
         {
@@ -94,9 +94,9 @@ public sealed class MassTransitTests(TestBroker broker)
 
     private static IEnumerable<string> LinesOfTheShop(int order)
     {
-        if (OrderNumbers.FailsOnce(order))
+        if (FailingOrderNumbers.FailsOnce(order))
             yield return $"busy {order}";
-        yield return OrderNumbers.AlwaysFails(order)
+        yield return FailingOrderNumbers.AlwaysFails(order)
             ? $"{order}: Sold out."
             : $"shipped {new MarkShipped(order, AmountOf(order), PaymentOf(order), $"Zürich \"{order}\"")}";
     }
@@ -106,14 +106,14 @@ public sealed class MassTransitTests(TestBroker broker)
         // Both messages have the interface.
         yield return $"event {order}";
         yield return $"event {order}";
-        if (OrderNumbers.FailsOnce(order))
+        if (FailingOrderNumbers.FailsOnce(order))
             yield return $"busy {order}";
-        yield return OrderNumbers.AlwaysFails(order)
+        yield return FailingOrderNumbers.AlwaysFails(order)
             ? $"failure {order}: {CatgaError.NotFound("order")}"
             : $"placed {order}, {AmountOf(order)}, {PaymentOf(order)}";
     }
 
-    private static async Task ExpectAsync(CallLog callLog, IEnumerable<string> lines)
+    private static async Task ExpectAsync(HandlerCallRecorder callLog, IEnumerable<string> lines)
     {
         string[] expected = [.. lines.Order(StringComparer.Ordinal)];
         await Poll.UntilAsync("all messages", () => callLog.Lines.Length >= expected.Length);
@@ -131,7 +131,7 @@ public sealed class MassTransitTests(TestBroker broker)
     /// <summary>A service that had a consumer for a base class, and one for an interface, which fails twice.</summary>
     private sealed class TwoQueues : IMessageReceiver
     {
-        internal CallLog CallLog { get; } = new();
+        internal HandlerCallRecorder CallLog { get; } = new();
 
         public IReadOnlyCollection<IncomingMessage> Messages { get; } =
         [

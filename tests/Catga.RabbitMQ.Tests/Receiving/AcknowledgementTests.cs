@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.RabbitMQ.Tests.Receiving;
 
-public sealed class AcknowledgementTests(TestBroker broker)
+public sealed class AcknowledgementTests(RabbitMqFixture broker)
 {
     [Theory]
     [InlineData(0)]

@@ -8,7 +8,7 @@ using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Tests.Receiving;
 
-public sealed class CrashCountTests(TestBroker broker)
+public sealed class CrashCountTests(RabbitMqFixture broker)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -10,12 +10,12 @@ using RabbitMQ.Client.Exceptions;
 namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>A queue with a delivery limit deletes a message that is requeued too often.</summary>
-public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
+public sealed class DeliveryLimitTests(RabbitMqFixture broker) : IAsyncLifetime
 {
     private const int Messages = 6;
     private const int Looks = 8;
 
-    private readonly string _queue = $"{BrokerServer.LimitedPrefix}{Guid.NewGuid():N}";
+    private readonly string _queue = $"{RabbitMqServer.LimitedPrefix}{Guid.NewGuid():N}";
     private readonly ShortDelayClock _clock = new();
     private IConnection _connection = null!;
     private IChannel _channel = null!;
@@ -97,7 +97,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         await DeclareAsync(_queue, []);
         await DeclareAsync(Failed, [new("x-delivery-limit", 0)]);
         await using TestService shop =
-            await StartAsync(bus => bus.Broker = broker.AddressOf(BrokerServer.UserWithoutMoving));
+            await StartAsync(bus => bus.Broker = broker.AddressOf(RabbitMqServer.UserWithoutMoving));
         await SendAsync(Failed, 1);
 
         await Assert.ThrowsAnyAsync<OperationInterruptedException>(() => ReadAsync(shop));
@@ -112,7 +112,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         await DeclareSmallAsync(Failed);
         await FillAsync(Failed);
         await using TestService shop = await StartAsync();
-        CallLog callLog = shop.Get<CallLog>();
+        HandlerCallRecorder callLog = shop.Get<HandlerCallRecorder>();
         Guid[] sent = await SendAsync(_queue, Messages);
         await Poll.UntilAsync(
             "more moves than the limit", () => _clock.Pauses > Messages * Looks || callLog.Lines.Length > Messages);
@@ -142,7 +142,7 @@ public sealed class DeliveryLimitTests(TestBroker broker) : IAsyncLifetime
         await DeclareSmallAsync($"{_queue}.retry.60s");
         await FillAsync($"{_queue}.retry.60s");
         await using TestService shop = await StartAsync(bus => bus.RetryDelays = [TimeSpan.FromMinutes(1)]);
-        CallLog callLog = shop.Get<CallLog>();
+        HandlerCallRecorder callLog = shop.Get<HandlerCallRecorder>();
 
         Guid[] sent = await SendAsync(_queue, 1);
 

@@ -13,7 +13,7 @@ namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>A service with a database sends a message for each order, and receives it.</summary>
 [Trait("Suite", "Full")]
-public sealed class LostConnectionTests(TestBroker broker) : IDisposable
+public sealed class LostConnectionTests(RabbitMqFixture broker) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-mq-db-").FullName;
 
@@ -22,7 +22,7 @@ public sealed class LostConnectionTests(TestBroker broker) : IDisposable
     [Fact]
     public async Task Each_order_gets_one_parcel_although_the_connection_is_lost_again_and_again()
     {
-        int orders = Rounds.Of(brief: 100, extended: 200, soak: 5_000);
+        int orders = IterationCount.Of(brief: 100, extended: 200, soak: 5_000);
         await using TestService shop = await TestService.StartAsync(
             broker,
             bus =>

@@ -11,8 +11,8 @@ using RabbitMQ.Client;
 namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>No message may close the connection, because all other messages would be redelivered with it.</summary>
-[Collection(nameof(SharedExchanges))]
-public sealed class MalformedEnvelopeTests(TestBroker broker)
+[Collection(nameof(SharedExchangeCollection))]
+public sealed class MalformedEnvelopeTests(RabbitMqFixture broker)
 {
     private const string Id = "0199a0a0-0000-7000-8000-000000000007";
     private const string Paid = """["urn:message:bank.paid"]""";

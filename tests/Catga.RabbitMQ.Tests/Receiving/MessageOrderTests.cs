@@ -6,8 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.RabbitMQ.Tests.Receiving;
 
 /// <summary>Messages with the same key take effect in the order in which they were published.</summary>
-[Collection(nameof(SharedExchanges))]
-public sealed class MessageOrderTests(TestBroker broker)
+[Collection(nameof(SharedExchangeCollection))]
+public sealed class MessageOrderTests(RabbitMqFixture broker)
 {
     private static readonly TimeSpan[] Later = [TimeSpan.FromSeconds(1)];
 
@@ -67,7 +67,7 @@ public sealed class MessageOrderTests(TestBroker broker)
     private Task<TestService> StartAsync(Bank bank, Action<RabbitMqOptions> configure, string? name = null) =>
         TestService.StartAsync(broker, configure, services => services.AddSingleton(bank), name);
 
-    private static string[] StepsOf(TestService shop) => shop.Get<CallLog>().Lines;
+    private static string[] StepsOf(TestService shop) => shop.Get<HandlerCallRecorder>().Lines;
 
     private static async Task PublishAsync(TestService shop, params string[] steps)
     {
@@ -81,7 +81,7 @@ public sealed class MessageOrderTests(TestBroker broker)
 internal sealed record Step(string Name) : INotification;
 
 /// <summary>Only the step "a1" needs the bank.</summary>
-internal sealed class StepHandler(Bank bank, CallLog callLog) : INotificationHandler<Step>
+internal sealed class StepHandler(Bank bank, HandlerCallRecorder callLog) : INotificationHandler<Step>
 {
     public async ValueTask HandleAsync(Step notification, CancellationToken cancellationToken)
     {

@@ -28,7 +28,7 @@ internal sealed class Bank
     internal void Repair() => Volatile.Write(ref _failures, 0);
 }
 
-internal sealed class MarkPaidHandler(CommandScope commands, Bank bank, CallLog callLog)
+internal sealed class MarkPaidHandler(CommandScope commands, Bank bank, HandlerCallRecorder callLog)
     : IRequestHandler<MarkPaid, Unit>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(MarkPaid request, CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ internal sealed class MarkPaidHandler(CommandScope commands, Bank bank, CallLog 
 [MessageName("bank.closed")]
 internal sealed record MonthClosed(string Month) : INotification;
 
-internal sealed class MonthClosedHandler(ReceivedMessage message, CallLog callLog) : INotificationHandler<MonthClosed>
+internal sealed class MonthClosedHandler(ReceivedMessage message, HandlerCallRecorder callLog) : INotificationHandler<MonthClosed>
 {
     public ValueTask HandleAsync(MonthClosed notification, CancellationToken cancellationToken)
     {
@@ -62,7 +62,7 @@ internal sealed class MonthClosedHandler(ReceivedMessage message, CallLog callLo
 [FromBus]
 internal sealed record Reminder(int Number) : INotification;
 
-internal sealed class ReminderHandler(Bank bank, CallLog callLog) : INotificationHandler<Reminder>
+internal sealed class ReminderHandler(Bank bank, HandlerCallRecorder callLog) : INotificationHandler<Reminder>
 {
     public ValueTask HandleAsync(Reminder notification, CancellationToken cancellationToken)
     {

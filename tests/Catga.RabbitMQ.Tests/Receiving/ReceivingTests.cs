@@ -13,12 +13,12 @@ using RabbitMQ.Client.Events;
 
 namespace Catga.RabbitMQ.Tests.Receiving;
 
-public sealed class ReceivingTests(TestBroker broker)
+public sealed class ReceivingTests(RabbitMqFixture broker)
 {
     private static readonly TimeSpan[] Short = [TimeSpan.Zero, TimeSpan.FromSeconds(1)];
 
     // The broker checks this name, also when the service copies the message to another queue.
-    private const string Sender = BrokerServer.UserWithoutDeclaring;
+    private const string Sender = RabbitMqServer.UserWithoutDeclaring;
 
     private readonly Guid _id = Guid.NewGuid();
 
@@ -33,10 +33,10 @@ public sealed class ReceivingTests(TestBroker broker)
 
         await SendAsync(shop, name, content);
 
-        await Poll.UntilAsync("the message", () => shop.Get<CallLog>().Lines.Length == 1);
+        await Poll.UntilAsync("the message", () => shop.Get<HandlerCallRecorder>().Lines.Length == 1);
         string line = expected
             .Replace("{0}", $"{_id}", StringComparison.Ordinal).Replace("{1}", shop.Name, StringComparison.Ordinal);
-        Assert.Equal([line], shop.Get<CallLog>().Lines);
+        Assert.Equal([line], shop.Get<HandlerCallRecorder>().Lines);
     }
 
     [Fact]
@@ -53,8 +53,8 @@ public sealed class ReceivingTests(TestBroker broker)
         await SendAsync(
             shop, name: null, $$"""{"Id":"{{_id}}","Month":"May"}""", routingKey: nameof(MonthClosed), hasId: false);
 
-        await Poll.UntilAsync("the message", () => shop.Get<CallLog>().Lines.Length == 1);
-        Assert.Equal([$"May {_id}"], shop.Get<CallLog>().Lines);
+        await Poll.UntilAsync("the message", () => shop.Get<HandlerCallRecorder>().Lines.Length == 1);
+        Assert.Equal([$"May {_id}"], shop.Get<HandlerCallRecorder>().Lines);
     }
 
     [Fact]
@@ -64,8 +64,8 @@ public sealed class ReceivingTests(TestBroker broker)
 
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Poll.UntilAsync("the third attempt", () => shop.Get<CallLog>().Lines.Length == 3);
-        Assert.Equal(["failed", "failed"], shop.Get<CallLog>().Lines[..2]);
+        await Poll.UntilAsync("the third attempt", () => shop.Get<HandlerCallRecorder>().Lines.Length == 3);
+        Assert.Equal(["failed", "failed"], shop.Get<HandlerCallRecorder>().Lines[..2]);
         Assert.Equal(0, await shop.Get<IFailedDeliveries>().CountAsync(TestToken));
     }
 
@@ -77,7 +77,7 @@ public sealed class ReceivingTests(TestBroker broker)
 
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Poll.UntilAsync("the third attempt", () => shop.Get<CallLog>().Lines.Length == 3);
+        await Poll.UntilAsync("the third attempt", () => shop.Get<HandlerCallRecorder>().Lines.Length == 3);
     }
 
     [Fact]
@@ -90,10 +90,10 @@ public sealed class ReceivingTests(TestBroker broker)
         await WaitForFailedAsync(failed, 1);
         shop.Get<Bank>().Repair();
         int sent = await failed.SendAgainAsync(cancellationToken: TestToken);
-        await Poll.UntilAsync("the message that was sent again", () => shop.Get<CallLog>().Lines.Length == 3);
+        await Poll.UntilAsync("the message that was sent again", () => shop.Get<HandlerCallRecorder>().Lines.Length == 3);
 
         Assert.Equal(1, sent);
-        Assert.StartsWith("7 ", shop.Get<CallLog>().Lines[^1]);
+        Assert.StartsWith("7 ", shop.Get<HandlerCallRecorder>().Lines[^1]);
         Assert.Equal(0, await failed.CountAsync(TestToken));
     }
 
@@ -108,7 +108,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await SendAsync(shop, "bank.paid", content, hasId: hasId);
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Poll.UntilAsync("the second message", () => shop.Get<CallLog>().Lines.Length == 1);
+        await Poll.UntilAsync("the second message", () => shop.Get<HandlerCallRecorder>().Lines.Length == 1);
         await WaitForFailedAsync(shop.Get<IFailedDeliveries>(), 1);
     }
 
@@ -165,7 +165,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await shop.WaitForHealthAsync(HealthStatus.Healthy);
         await shop.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: TestToken);
 
-        await Poll.UntilAsync("the message that was sent again", () => shop.Get<CallLog>().Lines.Length == 1);
+        await Poll.UntilAsync("the message that was sent again", () => shop.Get<HandlerCallRecorder>().Lines.Length == 1);
         Assert.Equal(21, deliveries);
     }
 
@@ -183,7 +183,7 @@ public sealed class ReceivingTests(TestBroker broker)
         await shop.WaitForSessionAfterAsync(first);
         await SendAsync(shop, "bank.paid", """{"orderId":7}""");
 
-        await Poll.UntilAsync("the message", () => shop.Get<CallLog>().Lines.Length == 1);
+        await Poll.UntilAsync("the message", () => shop.Get<HandlerCallRecorder>().Lines.Length == 1);
         Assert.Contains("deleted", reason.Message);
     }
 

@@ -11,7 +11,7 @@ using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Tests.Sending;
 
-public sealed class SendingTests(TestBroker broker)
+public sealed class SendingTests(RabbitMqFixture broker)
 {
     private const string Name = "shop.order-placed";
 
@@ -21,7 +21,7 @@ public sealed class SendingTests(TestBroker broker)
     public async Task A_message_of_the_outbox_arrives_as_JSON_with_its_metadata_as_properties()
     {
         await using TestService shop = await TestService.StartAsync(broker);
-        await using Receiver receiver = await Receiver.StartAsync(broker, shop, Name);
+        await using ExternalConsumerQueue receiver = await ExternalConsumerQueue.StartAsync(broker, shop, Name);
         using Activity request = new Activity("request").Start();
 
         _ = await shop.Get<IMediator>().SendAsync(new PlaceOrder(7), TestToken);
@@ -54,7 +54,7 @@ public sealed class SendingTests(TestBroker broker)
                 bus.UsesDeclaredNames = true;
             },
             name: exchange);
-        await using Receiver receiver = await Receiver.StartAsync(broker, shop, nameof(OrderPlaced));
+        await using ExternalConsumerQueue receiver = await ExternalConsumerQueue.StartAsync(broker, shop, nameof(OrderPlaced));
 
         await shop.PublishAsync(new OrderPlaced(7, 9.99m));
         BasicGetResult message = await receiver.ReceiveAsync();
@@ -96,7 +96,7 @@ public sealed class SendingTests(TestBroker broker)
     {
         await using TestService shop = await TestService.StartAsync(broker, bus => bus.RequiresQueue = false);
         BrokerSession session = await shop.Get<BrokerConnection>().GetSessionAsync(TestToken);
-        MonthClosed large = new(new('a', TestBroker.MaxMessageBytes));
+        MonthClosed large = new(new('a', RabbitMqFixture.MaxMessageBytes));
 
         InvalidOperationException[] refusals =
         [
@@ -105,14 +105,14 @@ public sealed class SendingTests(TestBroker broker)
         ];
         await shop.PublishAsync(new MonthClosed("May"));
 
-        Assert.All(refusals, refusal => Assert.Contains($"{TestBroker.MaxMessageBytes}", refusal.Message));
+        Assert.All(refusals, refusal => Assert.Contains($"{RabbitMqFixture.MaxMessageBytes}", refusal.Message));
         Assert.False(session.Ended.IsCompleted);
     }
 
     [Fact]
     public async Task A_user_who_may_not_send_still_receives_and_can_send_as_soon_as_it_is_allowed()
     {
-        Uri address = broker.AddressOf(BrokerServer.UserWithoutSending);
+        Uri address = broker.AddressOf(RabbitMqServer.UserWithoutSending);
         await using TestService shop = await TestService.StartAsync(broker, bus =>
         {
             bus.Broker = address;
@@ -124,7 +124,7 @@ public sealed class SendingTests(TestBroker broker)
         BusUnavailableException refusal =
             await Assert.ThrowsAsync<BusUnavailableException>(() => shop.PublishAsync(new MonthClosed("May")));
         await shop.WaitForHealthAsync(HealthStatus.Unhealthy, "lacks a permission");
-        await broker.AllowAllAsync(BrokerServer.UserWithoutSending);
+        await broker.AllowAllAsync(RabbitMqServer.UserWithoutSending);
         await Poll.UntilAsync("The message is sent", async () => await TrySendAsync(shop));
 
         Assert.Contains("lacks a permission", refusal.Message);
@@ -153,8 +153,8 @@ public sealed class SendingTests(TestBroker broker)
     public async Task A_user_who_may_not_declare_can_use_what_others_have_declared()
     {
         await using TestService owner = await TestService.StartAsync(broker);
-        await using Receiver receiver = await Receiver.StartAsync(broker, owner, Name);
-        Uri address = broker.AddressOf(BrokerServer.UserWithoutDeclaring);
+        await using ExternalConsumerQueue receiver = await ExternalConsumerQueue.StartAsync(broker, owner, Name);
+        Uri address = broker.AddressOf(RabbitMqServer.UserWithoutDeclaring);
 
         await using TestService refused =
             await TestService.StartAsync(broker, bus => bus.Broker = address, name: owner.Name);

@@ -9,7 +9,7 @@ namespace Catga.RabbitMQ.Tests.Sending;
 
 /// <summary>A message that reached the broker but is not recorded as published would be sent a second time.</summary>
 [Trait("Kind", "RealTime")]
-public sealed class ShutdownDuringSendTests(TestBroker broker)
+public sealed class ShutdownDuringSendTests(RabbitMqFixture broker)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -111,7 +111,7 @@ public sealed class ElectionTests
     [Fact]
     public void No_other_node_becomes_leader_while_a_lease_is_valid_4_2_3()
     {
-        Assert.Null(DirectedHistories.VoteWithinALease(new RaftSafetyPolicy()));
+        Assert.Null(ScriptedSafetyScenarios.VoteWithinALease(new RaftSafetyPolicy()));
     }
 
     [Fact]

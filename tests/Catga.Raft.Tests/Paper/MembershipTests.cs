@@ -162,7 +162,7 @@ public sealed class MembershipTests
     [Fact]
     public void Leaders_of_two_terms_never_create_configurations_with_disjoint_quorums_4_1_corrected()
     {
-        Assert.Null(DirectedHistories.MembersOverTwoTerms(new RaftSafetyPolicy()));
+        Assert.Null(ScriptedSafetyScenarios.MembersOverTwoTerms(new RaftSafetyPolicy()));
     }
 
     [Fact]

@@ -9,12 +9,12 @@ public sealed class PersistentStateTests
     [Fact]
     public void A_vote_outlives_a_restart_5_2()
     {
-        Assert.Null(DirectedHistories.VoteOverARestart(effect => effect));
+        Assert.Null(ScriptedSafetyScenarios.VoteOverARestart(effect => effect));
     }
 
     [Fact]
     public void A_node_that_lost_its_disk_returns_as_a_new_incarnation_whose_vote_does_not_count()
     {
-        Assert.Null(DirectedHistories.EmptyReturn(incarnation: 2));
+        Assert.Null(ScriptedSafetyScenarios.EmptyReturn(incarnation: 2));
     }
 }

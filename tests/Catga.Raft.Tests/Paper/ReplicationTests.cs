@@ -112,7 +112,7 @@ public sealed class ReplicationTests
     [Fact]
     public void Figure_8_an_old_terms_entry_on_a_quorum_is_not_committed_by_counting_5_4_2()
     {
-        Assert.Null(DirectedHistories.FigureEight(new RaftSafetyPolicy()));
+        Assert.Null(ScriptedSafetyScenarios.FigureEight(new RaftSafetyPolicy()));
     }
 
     private static LogEntry Entry(long index, long term) =>

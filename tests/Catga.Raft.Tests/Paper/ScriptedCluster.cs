@@ -13,7 +13,7 @@ internal sealed class ScriptedCluster
     public static readonly TimeSpan ElectionTimeout = TimeSpan.FromMilliseconds(150);
     private readonly Dictionary<string, Actor> _actors = [];
     private readonly List<(MemberId From, MemberId To, RaftMessage Message)> _waiting = [];
-    private readonly Transcript _transcript = new(isOn: true);
+    private readonly SimulationTranscript _transcript = new(isOn: true);
     private readonly RaftSafetyPolicy _rules;
     private readonly RaftSettings _settings;
     private readonly string _standby;
@@ -84,10 +84,10 @@ internal sealed class ScriptedCluster
         Restart(name);
     }
 
-    public StoredState CopyDisk(string name) => _actors[name].Disk.State.Copy();
+    public PersistedStateModel CopyDisk(string name) => _actors[name].Disk.State.Copy();
 
     /// <summary>Crashes a node and restarts it with a copy of its disk.</summary>
-    public void RestartWith(string name, StoredState copy)
+    public void RestartWith(string name, PersistedStateModel copy)
     {
         _actors[name].Disk = new ScriptedDisk(copy.Copy());
         Restart(name);

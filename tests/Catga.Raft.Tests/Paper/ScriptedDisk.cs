@@ -4,17 +4,17 @@ using Catga.Raft.Tests.Simulation.Disks;
 namespace Catga.Raft.Tests.Paper;
 
 /// <summary>A storage that, after a crash, keeps all synced writes and a prefix of the others.</summary>
-internal sealed class ScriptedDisk(StoredState state) : IRaftStorage
+internal sealed class ScriptedDisk(PersistedStateModel state) : IRaftStorage
 {
     private readonly List<RaftEffect> _unsynced = [];
     private MemoryStream? _saving;
 
     public StoredIdentity? Identity { get; private set; }
 
-    public StoredState State { get; } = state;
+    public PersistedStateModel State { get; } = state;
 
     public static ScriptedDisk For(ClusterConfiguration configuration) =>
-        new(new StoredState(new SnapshotPoint(LogIndex.Zero, Term.Zero, configuration)));
+        new(new PersistedStateModel(new SnapshotPoint(LogIndex.Zero, Term.Zero, configuration)));
 
     public void SaveIdentity(StoredIdentity identity) => Identity = identity;
 

@@ -64,7 +64,7 @@ public sealed class SnapshotTests
     [Fact]
     public void A_duplicate_snapshot_does_not_remove_a_committed_entry_from_its_quorum_7()
     {
-        Assert.Null(DirectedHistories.SnapshotAfterAppends(new RaftSafetyPolicy()));
+        Assert.Null(ScriptedSafetyScenarios.SnapshotAfterAppends(new RaftSafetyPolicy()));
     }
 
     [Fact]

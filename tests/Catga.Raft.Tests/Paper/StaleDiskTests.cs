@@ -70,8 +70,8 @@ public sealed class StaleDiskTests
     {
         ScriptedCluster cluster = new("abc");
         cluster.Lead("a", "bc");
-        StoredState oldB = cluster.CopyDisk("b");
-        StoredState oldC = cluster.CopyDisk("c");
+        PersistedStateModel oldB = cluster.CopyDisk("b");
+        PersistedStateModel oldC = cluster.CopyDisk("c");
         StandInVain(cluster, "a", "b");
         StandInVain(cluster, "a", "b");
         Assert.True(cluster.Stand("a", "b"));
@@ -96,7 +96,7 @@ public sealed class StaleDiskTests
     {
         ScriptedCluster cluster = new("abc");
         cluster.Lead("a", "bc");
-        StoredState old = cluster.CopyDisk("b");
+        PersistedStateModel old = cluster.CopyDisk("b");
         cluster.Propose("a", "lost");
         cluster.Talk("ab");
         cluster.Propose("a", "written after the first was committed");
@@ -140,7 +140,7 @@ public sealed class StaleDiskTests
     private static LogEntry[] Restore(ScriptedCluster cluster, string name)
     {
         cluster.Lead("a", "bc");
-        StoredState copy = cluster.CopyDisk(name);
+        PersistedStateModel copy = cluster.CopyDisk(name);
         cluster.Propose("a");
         cluster.Talk("a" + name);
         cluster.Lose();

@@ -4,9 +4,9 @@ namespace Catga.Raft.Tests.Simulation;
 /// The committed log of the cluster, and the state that results from it. Every node must commit the same entries and
 /// reach the same state (Raft, figure 3: state machine safety).
 /// </summary>
-internal sealed class CommittedLog(ICountingState state)
+internal sealed class CommittedLog(ICounterStateMachine state)
 {
-    private readonly List<(LogEntry Entry, Term InTerm, Answer Answer)> _committed = [];
+    private readonly List<(LogEntry Entry, Term InTerm, AppliedCommandResult Answer)> _committed = [];
     private readonly HashSet<long> _counted = [];
 
     public int Count => _committed.Count;
@@ -52,12 +52,12 @@ internal sealed class CommittedLog(ICountingState state)
         }
     }
 
-    public void Applied(MemberId node, LogEntry entry, Answer answer)
+    public void Applied(MemberId node, LogEntry entry, AppliedCommandResult answer)
     {
         if (!Holds(entry.Index))
             throw Broken("State machine safety", $"{node} applies {entry}, which nobody has committed");
 
-        Answer expected = _committed[(int)entry.Index.Value - 1].Answer;
+        AppliedCommandResult expected = _committed[(int)entry.Index.Value - 1].Answer;
         if (answer != expected)
             throw Broken("State machine safety", $"{node} makes {answer} of {entry}, not {expected}");
     }
@@ -70,17 +70,17 @@ internal sealed class CommittedLog(ICountingState state)
             throw Broken("State machine safety", $"{node} commits {entry} after {_committed.Count}");
         if (entry.Kind != EntryKind.Command)
         {
-            _committed.Add((entry, inTerm, Answer.Nothing));
+            _committed.Add((entry, inTerm, AppliedCommandResult.Nothing));
             return;
         }
 
-        Answer answer = (Answer)state.Apply(entry.Index, entry.Command)!;
+        AppliedCommandResult answer = (AppliedCommandResult)state.Apply(entry.Index, entry.Command)!;
         _committed.Add((entry, inTerm, answer));
-        if (answer.Outcome == Outcome.Repeated)
+        if (answer.Outcome == AppliedCommandOutcome.Repeated)
             Repeats++;
-        else if (answer.Outcome == Outcome.Counted && !_counted.Add(answer.Count.LastOperation))
+        else if (answer.Outcome == AppliedCommandOutcome.Counted && !_counted.Add(answer.Count.LastOperation))
             throw Broken("Exactly once", $"{answer.Count.LastOperation} counts a second time at {entry.Index}");
     }
 
-    private static SimulationException Broken(string promise, string how) => new($"{promise}: {how}");
+    private static InvariantViolationException Broken(string promise, string how) => new($"{promise}: {how}");
 }

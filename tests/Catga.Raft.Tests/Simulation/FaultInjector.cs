@@ -5,7 +5,7 @@ internal sealed class FaultInjector(SimulatedCluster world)
 {
     public void Begin()
     {
-        Repeat(world.Profile.PartitionEvery, () => Partition.Break(world));
+        Repeat(world.Profile.PartitionEvery, () => SimulatedNetworkPartition.Break(world));
         Repeat(world.Profile.CrashEvery, () => world.CrashForAWhile(world.Random.Pick(world.Nodes)));
         Repeat(world.Profile.OutageEvery, Outage);
         Repeat(world.Profile.BlackoutEvery, Blackout);

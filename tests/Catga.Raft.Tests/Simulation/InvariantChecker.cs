@@ -48,13 +48,13 @@ internal sealed class InvariantChecker(SimulatedCluster world)
     }
 
     /// <summary>Called with the result of each applied entry.</summary>
-    public void Applied(SimulatedNode node, LogEntry entry, Answer answer) =>
+    public void Applied(SimulatedNode node, LogEntry entry, AppliedCommandResult answer) =>
         _ledger.Applied(node.Self, entry, answer);
 
     /// <summary>Checks that no rejected operation has taken effect.</summary>
-    public void CheckRefused(IEnumerable<Operation> history)
+    public void CheckRefused(IEnumerable<ClientOperation> history)
     {
-        foreach (Operation operation in history)
+        foreach (ClientOperation operation in history)
         {
             if (operation.IsVoid && _ledger.HasCounted(operation.Id))
                 throw Broken("Refused is refused", $"{operation.Id} was refused, and counted");
@@ -124,5 +124,5 @@ internal sealed class InvariantChecker(SimulatedCluster world)
             throw Broken("State machine safety", $"{node.Self} installs what was never committed");
     }
 
-    private static SimulationException Broken(string promise, string how) => new($"{promise}: {how}");
+    private static InvariantViolationException Broken(string promise, string how) => new($"{promise}: {how}");
 }

@@ -10,26 +10,26 @@ internal sealed class SimulatedCluster
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan LongestElectionTimeout = TimeSpan.FromMilliseconds(150);
     private readonly int _seed;
-    private readonly Transcript _transcript;
+    private readonly SimulationTranscript _transcript;
 
     public SimulatedCluster(
         int seed,
         int nodes,
         FaultProfile profile,
-        PlantedBug? bug = null,
+        InjectedBug? bug = null,
         bool withTranscript = false,
-        Func<ICountingState>? newState = null)
+        Func<ICounterStateMachine>? newState = null)
     {
         _seed = seed;
         Random = new Random(seed);
         Profile = profile;
-        Bug = bug ?? PlantedBug.None;
-        NewState = newState ?? (() => new CounterMap(Bug.ForgetsAnswers, profile.CommandPadding, profile.SnapshotPadding));
+        Bug = bug ?? InjectedBug.None;
+        NewState = newState ?? (() => new CounterStateMachine(Bug.ForgetsAnswers, profile.CommandPadding, profile.SnapshotPadding));
         IsOtherState = newState is not null;
-        _transcript = new Transcript(withTranscript);
+        _transcript = new SimulationTranscript(withTranscript);
         Network = new SimulatedNetwork(Schedule, Random, profile);
         InvariantChecker = new InvariantChecker(this);
-        Clients = new Clients(this);
+        Clients = new SimulatedClients(this);
         ClusterConfiguration founders = new([.. Enumerable.Range(0, nodes).Select(Name)]);
         Founding = new Founding(new SnapshotPoint(LogIndex.Zero, Term.Zero, founders), Former: null);
         Nodes = [.. founders.Voters.Select(member => new SimulatedNode(this, member))];
@@ -39,21 +39,21 @@ internal sealed class SimulatedCluster
 
     public FaultProfile Profile { get; }
 
-    public PlantedBug Bug { get; }
+    public InjectedBug Bug { get; }
 
     /// <summary>Creates the replicated state as it is before the first entry.</summary>
-    public Func<ICountingState> NewState { get; }
+    public Func<ICounterStateMachine> NewState { get; }
 
     /// <summary>Whether the replicated state differs from the simulator's default.</summary>
     public bool IsOtherState { get; }
 
-    public Schedule Schedule { get; } = new();
+    public VirtualTimeScheduler Schedule { get; } = new();
 
     public SimulatedNetwork Network { get; }
 
     public InvariantChecker InvariantChecker { get; }
 
-    public Clients Clients { get; }
+    public SimulatedClients Clients { get; }
 
     /// <summary>The initial configuration of the cluster. Every node stores it, even one that joins later.</summary>
     public Founding Founding { get; }
@@ -78,7 +78,7 @@ internal sealed class SimulatedCluster
 
     /// <summary>Runs a simulation. If it fails, runs it again with a transcript.</summary>
     public static SimulatedCluster Run(
-        int seed, int nodes, FaultProfile profile, TimeSpan duration, Func<ICountingState>? newState = null)
+        int seed, int nodes, FaultProfile profile, TimeSpan duration, Func<ICounterStateMachine>? newState = null)
     {
         SimulatedCluster simulation = new(seed, nodes, profile, newState: newState);
         try
@@ -86,11 +86,11 @@ internal sealed class SimulatedCluster
             simulation.Run(duration);
             return simulation;
         }
-        catch (Exception failure) when (failure is SimulationException or BrokenInvariantException)
+        catch (Exception failure) when (failure is InvariantViolationException or BrokenInvariantException)
         {
             SimulatedCluster replay = new(seed, nodes, profile, withTranscript: true, newState: newState);
             string message = replay.FirstFailure(duration) ?? "The replay ran well: something is not deterministic!";
-            throw new SimulationException(
+            throw new InvariantViolationException(
                 $"{message}\n{simulation}: {simulation.ReplayCommand(duration)}\n"
                 + replay._transcript.Tell(lines: 150));
         }
@@ -104,7 +104,7 @@ internal sealed class SimulatedCluster
             Run(duration);
             return null;
         }
-        catch (Exception failure) when (failure is SimulationException or BrokenInvariantException)
+        catch (Exception failure) when (failure is InvariantViolationException or BrokenInvariantException)
         {
             return failure.Message;
         }
@@ -116,7 +116,7 @@ internal sealed class SimulatedCluster
 
     public SimulatedNode Find(NodeId node) => Nodes.Find(one => one.Self.Node == node)!;
 
-    public SimulatedFiles NewDisk() => new() { LeftOut = Bug.LeavesOutSync };
+    public SimulatedFileSystem NewDisk() => new() { LeftOut = Bug.LeavesOutSync };
 
     /// <summary>True if every node, even one that is down, knows a member in its final role.</summary>
     public bool IsMember(MemberId member) => Nodes.TrueForAll(node => IsObserver(member.Node)
@@ -208,7 +208,7 @@ internal sealed class SimulatedCluster
 
         Recover();
         InvariantChecker.CheckRefused(Clients.History);
-        Linearizability.Check(Clients.History);
+        LinearizabilityChecker.Check(Clients.History);
     }
 
     /// <summary>
@@ -234,19 +234,19 @@ internal sealed class SimulatedCluster
         SimulatedNode leader = Nodes
             .Where(node => node.ConsensusRunner.Status.Leader == node.Self)
             .MaxBy(node => node.ConsensusRunner.Term.Value)
-            ?? throw new SimulationException($"Progress: nobody leads {Recovery.TotalSeconds} s after all was healed");
+            ?? throw new InvariantViolationException($"Progress: nobody leads {Recovery.TotalSeconds} s after all was healed");
 
-        Operation count = Clients.Invoke(leader, isRead: false);
-        Operation read = Clients.Invoke(leader, isRead: true);
+        ClientOperation count = Clients.Invoke(leader, isRead: false);
+        ClientOperation read = Clients.Invoke(leader, isRead: true);
         Schedule.RunUntil(Schedule.Now + TimeSpan.FromSeconds(1));
         if (!count.IsAnswered || !read.IsAnswered)
-            throw new SimulationException($"Progress: {leader.Self} leads and does not answer");
+            throw new InvariantViolationException($"Progress: {leader.Self} leads and does not answer");
 
         foreach (MemberId member in leader.ConsensusRunner.Configuration.Members)
         {
             SimulatedNode node = Find(member.Node);
             if (node.Self == member && node.Applied != leader.Applied)
-                throw new SimulationException($"Progress: {member} has {node.Applied}, the leader {leader.Applied}");
+                throw new InvariantViolationException($"Progress: {member} has {node.Applied}, the leader {leader.Applied}");
         }
     }
 
@@ -262,7 +262,7 @@ internal sealed class SimulatedCluster
         }
 
         if (behind.Count > 0)
-            throw new SimulationException($"Progress: {behind[0].Self} has {behind[0].Applied} of {InvariantChecker.Committed} after 20 s of writes");
+            throw new InvariantViolationException($"Progress: {behind[0].Self} has {behind[0].Applied} of {InvariantChecker.Committed} after 20 s of writes");
     }
 
     private static MemberId Name(int number) => new(((char)('a' + number)).ToString(), 1);

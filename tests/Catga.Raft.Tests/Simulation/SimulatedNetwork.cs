@@ -1,17 +1,17 @@
 namespace Catga.Raft.Tests.Simulation;
 
 /// <summary>Links that lose, delay, repeat and reorder, and that break in one direction or in both.</summary>
-internal sealed class SimulatedNetwork(Schedule schedule, Random random, FaultProfile profile)
+internal sealed class SimulatedNetwork(VirtualTimeScheduler schedule, Random random, FaultProfile profile)
 {
     private static readonly TimeSpan Healthy = TimeSpan.FromMilliseconds(8);
     private readonly HashSet<(NodeId From, NodeId To)> _broken = [];
     private readonly Dictionary<(NodeId From, NodeId To), TimeSpan> _lastArrival = [];
-    private readonly Dictionary<(NodeId From, NodeId To), SlowLink> _slowLinks = [];
+    private readonly Dictionary<(NodeId From, NodeId To), BandwidthLimitedLink> _slowLinks = [];
 
     public bool IsHealed { get; private set; }
 
     /// <summary>Bounds the bytes on slow links; null if the profile has none.</summary>
-    public RepeatedBytesRule? RepeatedBytes { get; } =
+    public RetransmissionLimitChecker? RepeatedBytes { get; } =
         profile.HasSlowLinks ? new(SimulatedCluster.MaxInFlight * profile.SnapshotChunkBytes) : null;
 
     public void Send(NodeId from, NodeId to, RaftMessage message, Action deliver)
@@ -61,12 +61,12 @@ internal sealed class SimulatedNetwork(Schedule schedule, Random random, FaultPr
     }
 
     // The node "a" is far away. The others are close enough to elect a leader among themselves.
-    private SlowLink FindSlowLink(NodeId from, NodeId to)
+    private BandwidthLimitedLink FindSlowLink(NodeId from, NodeId to)
     {
-        if (_slowLinks.TryGetValue((from, to), out SlowLink? link))
+        if (_slowLinks.TryGetValue((from, to), out BandwidthLimitedLink? link))
             return link;
 
         TimeSpan latency = random.Between(profile.MinDelay, from.Value == "a" || to.Value == "a" ? profile.MaxDelay : Healthy);
-        return _slowLinks[(from, to)] = new SlowLink(schedule, random.Next(profile.BytesPerSecond, 3 * profile.BytesPerSecond), latency);
+        return _slowLinks[(from, to)] = new BandwidthLimitedLink(schedule, random.Next(profile.BytesPerSecond, 3 * profile.BytesPerSecond), latency);
     }
 }

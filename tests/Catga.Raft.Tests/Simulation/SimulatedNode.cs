@@ -9,9 +9,9 @@ internal sealed class SimulatedNode
     private readonly SimulatedCluster _world;
     private readonly double _clockRate;
     private readonly Queue<Action> _inbox = new();
-    private SimulatedFiles _disk;
+    private SimulatedFileSystem _disk;
     private DurabilityChecker _witness;
-    private (SimulatedFiles Disk, DurabilityChecker Witness)? _copy;
+    private (SimulatedFileSystem Disk, DurabilityChecker Witness)? _copy;
     private (MemberId From, Reminder Message)? _reminder;
     private SimulatedProcess _life;
     private RaftNode? _formerCore;
@@ -33,7 +33,7 @@ internal sealed class SimulatedNode
     public LogIndex Applied => _life.Applied;
 
     /// <summary>The in-memory state of the node's current run.</summary>
-    public NodeMemory Memory => _life.Memory;
+    public VolatileNodeState Memory => _life.Memory;
 
     public bool IsUp => !_life.IsOver;
 
@@ -160,7 +160,7 @@ internal sealed class SimulatedNode
     private void Format()
     {
         _disk = _world.NewDisk();
-        _witness = new DurabilityChecker(Self, new StoredState(_world.Founding.Start));
+        _witness = new DurabilityChecker(Self, new PersistedStateModel(_world.Founding.Start));
     }
 
     private SimulatedProcess NewLife() => new(_world, this, _disk, _witness);

@@ -20,7 +20,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
     private readonly IFileSystem _files;
     private readonly DurabilityChecker _witness;
     private readonly DiskQueue _disk;
-    private readonly NodeMemory _memory;
+    private readonly VolatileNodeState _memory;
     private IRaftStorage _storage = null!;
     private RaftDriver? _driver;
     private bool _isSaving;
@@ -40,7 +40,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
         _witness = witness;
         _files = disk;
         _disk = new DiskQueue(After);
-        _memory = new NodeMemory(world, node);
+        _memory = new VolatileNodeState(world, node);
     }
 
     /// <summary>The Raft core; null until the storage is loaded.</summary>
@@ -50,7 +50,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
 
     public LogIndex Applied => _memory.Applied;
 
-    public NodeMemory Memory => _memory;
+    public VolatileNodeState Memory => _memory;
 
     public TimeSpan Now => _node.Clock;
 
@@ -204,7 +204,7 @@ internal sealed class SimulatedProcess : IDriverEnvironment
     {
         SimulatedVirusScanner scanner = new(_world, _node);
         _storage = DurabilityCheckedStorage.Open(
-            new ProcessFiles(scanner.Watch(_files), DiesInStorage), StorageSettings, _witness, scanner.Retry);
+            new CrashInjectingFileSystem(scanner.Watch(_files), DiesInStorage), StorageSettings, _witness, scanner.Retry);
         if (_storage.Identity is null)
             _storage.SaveIdentity(new StoredIdentity(_node.Self, BornAt: 0, _world.Founding));
         DurableState durable = _storage.Load();

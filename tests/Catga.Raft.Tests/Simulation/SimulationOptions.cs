@@ -28,7 +28,7 @@ internal sealed record SimulationOptions
     public bool HasPlantedBugs { get; init; }
 
     /// <summary>Creates the replicated state; null for the simulator's default.</summary>
-    public Func<ICountingState>? NewState { get; init; }
+    public Func<ICounterStateMachine>? NewState { get; init; }
 
     public IReadOnlyList<FaultProfile> Profiles { get; init; } = [];
 
@@ -67,7 +67,7 @@ internal sealed record SimulationOptions
         "--nodes" => throw new FormatException("--nodes is 3, 5 or 7"),
         "--seconds" => this with { Duration = TimeSpan.FromSeconds(Number(name, value)) },
         "--bugs" when value == "planted" => this with { HasPlantedBugs = true },
-        "--state" when value == "store" => this with { NewState = () => new CounterStore() },
+        "--state" when value == "store" => this with { NewState = () => new StoreBackedCounterStateMachine() },
         "--jobs" => this with { Jobs = Number(name, value) },
         _ => throw new FormatException($"{name} is not known"),
     };

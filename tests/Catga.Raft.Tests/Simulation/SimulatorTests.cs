@@ -39,31 +39,31 @@ public sealed class SimulatorTests
     [Fact]
     public void Responses_that_one_sequential_order_explains_are_linearizable()
     {
-        Operation first = Counted(1, from: 0, to: 10, value: 1);
-        Operation lost = Asked(2, isRead: false, at: 5);
-        Operation read = Read(3, from: 20, to: 30, new Count(2, 2));
+        ClientOperation first = Counted(1, from: 0, to: 10, value: 1);
+        ClientOperation lost = Asked(2, isRead: false, at: 5);
+        ClientOperation read = Read(3, from: 20, to: 30, new CounterValue(2, 2));
 
-        Linearizability.Check([first, lost, read]);
+        LinearizabilityChecker.Check([first, lost, read]);
     }
 
     [Fact]
     public void A_stale_read_is_not_linearizable()
     {
-        Operation first = Counted(1, from: 0, to: 10, value: 1);
-        Operation second = Counted(2, from: 11, to: 20, value: 2);
-        Operation stale = Read(3, from: 21, to: 30, new Count(1, 1));
+        ClientOperation first = Counted(1, from: 0, to: 10, value: 1);
+        ClientOperation second = Counted(2, from: 11, to: 20, value: 2);
+        ClientOperation stale = Read(3, from: 21, to: 30, new CounterValue(1, 1));
 
-        Assert.Throws<SimulationException>(() => Linearizability.Check([first, second, stale]));
+        Assert.Throws<InvariantViolationException>(() => LinearizabilityChecker.Check([first, second, stale]));
     }
 
     [Fact]
     public void A_read_of_a_write_that_later_disappears_is_not_linearizable()
     {
-        Operation lost = Asked(1, isRead: false, at: 0);
-        Operation seen = Read(2, from: 10, to: 20, new Count(1, 1));
-        Operation gone = Read(3, from: 30, to: 40, default);
+        ClientOperation lost = Asked(1, isRead: false, at: 0);
+        ClientOperation seen = Read(2, from: 10, to: 20, new CounterValue(1, 1));
+        ClientOperation gone = Read(3, from: 30, to: 40, default);
 
-        Assert.Throws<SimulationException>(() => Linearizability.Check([lost, seen, gone]));
+        Assert.Throws<InvariantViolationException>(() => LinearizabilityChecker.Check([lost, seen, gone]));
     }
 
     private static string Story(int seed)
@@ -75,23 +75,23 @@ public sealed class SimulatorTests
 
     private static TimeSpan At(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 
-    private static Operation Asked(long id, bool isRead, int at)
+    private static ClientOperation Asked(long id, bool isRead, int at)
     {
-        Operation operation = new(id, key: 0, isRead, At(at));
+        ClientOperation operation = new(id, key: 0, isRead, At(at));
         operation.Ask(At(at), new NodeId("a"));
         return operation;
     }
 
-    private static Operation Counted(long id, int from, int to, long value)
+    private static ClientOperation Counted(long id, int from, int to, long value)
     {
-        Operation operation = Asked(id, isRead: false, from);
-        operation.Return(At(to), new Count(value, id));
+        ClientOperation operation = Asked(id, isRead: false, from);
+        operation.Return(At(to), new CounterValue(value, id));
         return operation;
     }
 
-    private static Operation Read(long id, int from, int to, Count result)
+    private static ClientOperation Read(long id, int from, int to, CounterValue result)
     {
-        Operation operation = Asked(id, isRead: true, from);
+        ClientOperation operation = Asked(id, isRead: true, from);
         operation.Return(At(to), result);
         return operation;
     }

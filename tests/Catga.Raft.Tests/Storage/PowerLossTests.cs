@@ -58,7 +58,7 @@ public sealed class PowerLossTests(ITestOutputHelper output)
             Run(seed, operation, leftOut);
             return false;
         }
-        catch (Exception exception) when (exception is SimulationException or NodeStorageException)
+        catch (Exception exception) when (exception is InvariantViolationException or NodeStorageException)
         {
             return true;
         }
@@ -67,8 +67,8 @@ public sealed class PowerLossTests(ITestOutputHelper output)
     // Runs a history with one power cut, and then restarts that end with a random kill or power cut.
     private static int Run(int seed, int? cutBefore, DiskSyncReason? leftOut)
     {
-        SimulatedFiles files = new() { CutBefore = cutBefore, LeftOut = leftOut };
-        StorageHistory history = new(files, new Random(seed));
+        SimulatedFileSystem files = new() { CutBefore = cutBefore, LeftOut = leftOut };
+        RandomStorageWorkload history = new(files, new Random(seed));
         Random chance = new((seed * 100_000) + (cutBefore ?? -1));
         try
         {
@@ -89,13 +89,13 @@ public sealed class PowerLossTests(ITestOutputHelper output)
             Live(history, 1);
             return files.Operations;
         }
-        catch (Exception exception) when (leftOut is null && exception is not PowerCutException)
+        catch (Exception exception) when (leftOut is null && exception is not SimulatedPowerLossException)
         {
-            throw new SimulationException($"Seed {seed}, power cut before {cutBefore}: {exception}");
+            throw new InvariantViolationException($"Seed {seed}, power cut before {cutBefore}: {exception}");
         }
     }
 
-    private static void Live(StorageHistory history, int steps)
+    private static void Live(RandomStorageWorkload history, int steps)
     {
         try
         {
@@ -103,13 +103,13 @@ public sealed class PowerLossTests(ITestOutputHelper output)
             for (int step = 0; step < steps; step++)
                 history.Step();
         }
-        catch (PowerCutException)
+        catch (SimulatedPowerLossException)
         {
             // The crash follows.
         }
     }
 
-    private static void End(SimulatedFiles files, Random chance)
+    private static void End(SimulatedFileSystem files, Random chance)
     {
         files.CutBefore = null;
         if (chance.Next(3) == 0)

@@ -5,18 +5,18 @@ using Catga.TestKit.Waiting;
 namespace Catga.Service.Tests.Clusters;
 
 [Trait("Kind", "RealTime")]
-public sealed class ClusterOperationsTests(Databases databases)
+public sealed class ClusterOperationsTests(TestDatabaseFixture databases)
 {
-    // CustomRelayTests is the faster counterpart.
+    // CustomOutboxProcessorTests is the faster counterpart.
     [Theory(Explicit = true)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_custom_relay_publishes_every_message_in_order_although_the_leader_is_killed(bool isPostgres)
     {
-        await using RelayCluster cluster = new(databases, isPostgres, "Bus:Latency=00:00:00.030", "Cluster:ElectionTimeout=00:00:01");
+        await using CustomOutboxProcessorCluster cluster = new(databases, isPostgres, "Bus:Latency=00:00:00.030", "Cluster:ElectionTimeout=00:00:01");
         await cluster.StartAsync();
-        Replica leader = await cluster.FindLeaderAsync();
-        Replica[] others = [.. cluster.Nodes.Where(node => node != leader)];
+        RestartableServiceProcess leader = await cluster.FindLeaderAsync();
+        RestartableServiceProcess[] others = [.. cluster.Nodes.Where(node => node != leader)];
 
         Task sending = AnnounceAsync(others, first: 0, count: 200);
         await Poll.UntilAsync(() => cluster.ReadPublished().Length >= 50);
@@ -29,7 +29,7 @@ public sealed class ClusterOperationsTests(Databases databases)
         TestContext.Current.SendDiagnosticMessage("{0} publications, {1} of them before the kill", published.Length, beforeKill);
         Assert.Equal(Enumerable.Range(0, 200), published.Distinct());
         Assert.InRange(published.Length, 200, 201);
-        foreach (Replica node in cluster.Nodes)
+        foreach (RestartableServiceProcess node in cluster.Nodes)
             Assert.DoesNotMatch(@"CATGA\d|Messages are waiting", await node.ReadLogAsync());
     }
 
@@ -37,11 +37,11 @@ public sealed class ClusterOperationsTests(Databases databases)
     [Fact(Explicit = true)]
     public async Task Nodes_with_a_timeout_of_100_ms_and_heartbeats_of_50_ms_keep_their_leader_under_load()
     {
-        await using RelayCluster cluster = new(
+        await using CustomOutboxProcessorCluster cluster = new(
             databases, isPostgres: false, "Cluster:ElectionTimeout=00:00:00.100", "Cluster:HeartbeatInterval=00:00:00.050");
         await cluster.StartAsync();
         await AnnounceAsync(cluster.Nodes, first: 0, count: 30);
-        Replica leader = await cluster.FindLeaderAsync();
+        RestartableServiceProcess leader = await cluster.FindLeaderAsync();
         long term = await leader.ReadAsync<long>("/term");
         long start = Stopwatch.GetTimestamp();
         int sent = 0;
@@ -63,7 +63,7 @@ public sealed class ClusterOperationsTests(Databases databases)
     [Fact(Explicit = true)]
     public async Task Copies_of_all_stopped_folders_restore_the_cluster()
     {
-        await using RelayCluster cluster = await StopWithTenMessagesAsync();
+        await using CustomOutboxProcessorCluster cluster = await StopWithTenMessagesAsync();
         string copy = $"{cluster.State}-copy";
         foreach (string file in Directory.GetFiles(cluster.State, "*", SearchOption.AllDirectories))
         {
@@ -83,11 +83,11 @@ public sealed class ClusterOperationsTests(Databases databases)
         await AssertTenMessagesAsync(cluster);
     }
 
-    // ReplacementTests is the faster counterpart.
+    // MemberReplacementAndRemovalTests is the faster counterpart.
     [Fact(Explicit = true)]
     public async Task A_node_whose_folder_is_deleted_while_all_are_stopped_gets_the_data_from_the_others()
     {
-        await using RelayCluster cluster = await StopWithTenMessagesAsync();
+        await using CustomOutboxProcessorCluster cluster = await StopWithTenMessagesAsync();
 
         Directory.Delete(Path.Combine(cluster.State, "node0"), recursive: true);
         await cluster.StartAsync();
@@ -95,17 +95,17 @@ public sealed class ClusterOperationsTests(Databases databases)
         await AssertTenMessagesAsync(cluster);
     }
 
-    private static async Task AnnounceAsync(IReadOnlyList<Replica> nodes, int first, int count)
+    private static async Task AnnounceAsync(IReadOnlyList<RestartableServiceProcess> nodes, int first, int count)
     {
         foreach (int number in Enumerable.Range(first, count))
-            await RelayCluster.AnnounceAsync(nodes[number % nodes.Count], number);
+            await CustomOutboxProcessorCluster.AnnounceAsync(nodes[number % nodes.Count], number);
     }
 
-    private static async Task AssertTenMessagesAsync(RelayCluster cluster)
+    private static async Task AssertTenMessagesAsync(CustomOutboxProcessorCluster cluster)
     {
         // One more command shows that the cluster accepts writes.
-        await RelayCluster.AnnounceAsync(cluster.Nodes[0], number: 100);
-        foreach (Replica node in cluster.Nodes)
+        await CustomOutboxProcessorCluster.AnnounceAsync(cluster.Nodes[0], number: 100);
+        foreach (RestartableServiceProcess node in cluster.Nodes)
         {
             await Poll.UntilAsync("the messages", async () => (await node.ReadAsync<OutboxStatus>("/outbox")).Pending >= 11);
             Assert.Equal(11, (await node.ReadAsync<OutboxStatus>("/outbox")).Pending);
@@ -113,9 +113,9 @@ public sealed class ClusterOperationsTests(Databases databases)
     }
 
     // The bus is so slow that the messages stay in the outbox.
-    private async Task<RelayCluster> StopWithTenMessagesAsync()
+    private async Task<CustomOutboxProcessorCluster> StopWithTenMessagesAsync()
     {
-        RelayCluster cluster = new(databases, isPostgres: false, "Bus:Latency=01:00:00");
+        CustomOutboxProcessorCluster cluster = new(databases, isPostgres: false, "Bus:Latency=01:00:00");
         try
         {
             await cluster.StartAsync();

@@ -8,7 +8,7 @@ using Catga.TestKit.Waiting;
 
 namespace Catga.Service.Tests.OneCall;
 
-public sealed class BackgroundEndpointTests(Databases databases)
+public sealed class BackgroundEndpointTests(TestDatabaseFixture databases)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Catga.Service.Tests.OneCall;
 
 /// <summary>Endpoints that do something other than their code suggests.</summary>
-public sealed class EndpointWarningTests(Databases databases)
+public sealed class EndpointWarningTests(TestDatabaseFixture databases)
 {
     [Theory]
     [InlineData("Catga:Defaults=2", 2, 1)]
@@ -19,7 +19,7 @@ public sealed class EndpointWarningTests(Databases databases)
     public async Task The_status_endpoint_gets_own_attributes_with_a_warning_unless_the_application_chooses(
         string setting, int metered, int warnings)
     {
-        await using TestService web = await BackgroundApp.Create(
+        await using TestService web = await BackgroundEndpointTestApplication.Create(
             databases.Create(),
             static services => services.AddAuthorization().AddRequestHandler<Export, Unit, Handler<Export>>(),
             static app => app.MapBackground<Export>("/exports"),

@@ -4,7 +4,7 @@ using Catga.Service.Tests.Shop;
 
 namespace Catga.Service.Tests.OneCall;
 
-public sealed class MessageIdAndIdempotencyKeyTests(Databases databases)
+public sealed class MessageIdAndIdempotencyKeyTests(TestDatabaseFixture databases)
 {
     private const string Refuses = "Catga:WarningsAsErrors=CATGA7509";
 
@@ -65,9 +65,9 @@ public sealed class MessageIdAndIdempotencyKeyTests(Databases databases)
     private static string WithNewId() => $$"""{"messageId":"{{Guid.NewGuid()}}","invoice":7}""";
 
     private TestService Create<TCommand>(params string[] settings)
-        where TCommand : ICommand<string> => BackgroundApp.Create(
+        where TCommand : ICommand<string> => BackgroundEndpointTestApplication.Create(
         databases.Create(),
-        static services => services.AddRequestHandler<TCommand, string, BackgroundInputTests.CallLoggingHandler<TCommand>>(),
+        static services => services.AddRequestHandler<TCommand, string, BackgroundEndpointValidationTests.CallLoggingHandler<TCommand>>(),
         static app =>
         {
             app.MapPost<TCommand>("/now");

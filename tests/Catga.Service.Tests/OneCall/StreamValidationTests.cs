@@ -8,7 +8,7 @@ using FluentValidation;
 
 namespace Catga.Service.Tests.OneCall;
 
-public sealed class StreamValidationTests(Databases databases)
+public sealed class StreamValidationTests(TestDatabaseFixture databases)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

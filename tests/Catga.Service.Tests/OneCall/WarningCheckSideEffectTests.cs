@@ -6,7 +6,7 @@ using Catga.Service.Tests.Shop;
 namespace Catga.Service.Tests.OneCall;
 
 /// <summary>A check that only feeds a warning changes no result.</summary>
-public sealed class WarningCheckSideEffectTests(Databases databases)
+public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Service.Tests.Samples;
 
-/// <summary>The code that the guides show. <c>SampleTests</c> compares it with the pages.</summary>
+/// <summary>The code that the guides show. <c>CodeSampleSourceTests</c> compares it with the pages.</summary>
 internal static class GuideSamples
 {
     internal static void SetUpDatabase(WebApplicationBuilder builder, string connection)

@@ -3,7 +3,7 @@ using Catga.Service.Tests.Shop;
 
 namespace Catga.Service.Tests.Settings;
 
-public sealed class NoWarnTests(Databases databases)
+public sealed class NoWarnTests(TestDatabaseFixture databases)
 {
     private const string UnknownName = "Catga:Theme=dark";
     private const string UnusedSection = "Catga:RabbitMq:Queue=shop";

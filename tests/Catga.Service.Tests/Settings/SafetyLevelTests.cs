@@ -15,7 +15,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Service.Tests.Settings;
 
-public sealed class SafetyLevelTests(Databases databases)
+public sealed class SafetyLevelTests(TestDatabaseFixture databases)
 {
     // A released level never changes, so neither do these lists.
     private static readonly int[] ErrorsOfLevel1 =

@@ -9,7 +9,7 @@ namespace Catga.Service.Tests.Shop;
 /// <summary>A web application on a real port, or a worker. Its environment is Production unless a setting says so.</summary>
 internal sealed class TestService(params string[] settings) : IAsyncDisposable
 {
-    private readonly LogLines _log = new();
+    private readonly LogLineRecorder _log = new();
     private IHost? _host;
 
     internal required Action<IServiceCollection> Register { get; init; }

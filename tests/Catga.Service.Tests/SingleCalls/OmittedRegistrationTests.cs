@@ -15,7 +15,7 @@ using Catga.Service.Tests.Shop;
 namespace Catga.Service.Tests.SingleCalls;
 
 /// <summary>Builds the shop from the individual calls and attributes, and omits one of them in each case.</summary>
-public sealed class OmittedRegistrationTests(Databases databases)
+public sealed class OmittedRegistrationTests(TestDatabaseFixture databases)
 {
     private static readonly (string Name, Action<IServiceCollection> Add)[] Steps =
     [

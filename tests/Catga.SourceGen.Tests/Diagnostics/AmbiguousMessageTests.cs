@@ -6,14 +6,14 @@ public sealed class AmbiguousMessageTests
 {
     [Fact]
     public Task A_request_with_two_response_types_is_reported_at_its_name() =>
-        AnalyzerTest<AmbiguousMessageAnalyzer>.ExpectAsync(
+        AnalyzerVerifier<AmbiguousMessageAnalyzer>.ExpectAsync(
             "public sealed record [|GetOrder|] : IQuery<string>, ICommand<int>;",
             "'GetOrder' implements IRequest<int> and IRequest<string>. "
             + "A message must have one kind and one response type, so write a type for each.");
 
     [Fact]
     public Task A_request_that_is_also_a_notification_or_a_stream_is_reported() =>
-        AnalyzerTest<AmbiguousMessageAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<AmbiguousMessageAnalyzer>.ExpectAsync("""
             public sealed class [|Noisy|] : ICommand, INotification;
             public readonly record struct [|Flowing|] : IQuery<int>, IStreamRequest<int>;
             public static class Outer
@@ -24,7 +24,7 @@ public sealed class AmbiguousMessageTests
 
     [Fact]
     public Task A_derived_message_is_reported_if_it_adds_a_second_kind() =>
-        AnalyzerTest<AmbiguousMessageAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<AmbiguousMessageAnalyzer>.ExpectAsync("""
             public record GetOrder : IQuery<string>;
             public record [|Loud|] : GetOrder, INotification;
             public record Louder : Loud;
@@ -35,7 +35,7 @@ public sealed class AmbiguousMessageTests
 
     [Fact]
     public Task Several_interfaces_with_the_same_response_type_are_not_reported() =>
-        AnalyzerTest<AmbiguousMessageAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<AmbiguousMessageAnalyzer>.ExpectAsync("""
             public sealed record Pay : ICommand, ICommand<Unit>, IRequest<Unit>;
             public partial record Get : IQuery<string?>;
             public partial record Get : IRequest<string?>;

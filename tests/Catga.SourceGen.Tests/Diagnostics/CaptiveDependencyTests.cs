@@ -23,7 +23,7 @@ public sealed class CaptiveDependencyTests
 
     [Fact]
     public Task A_service_that_the_project_registers_as_scoped_is_reported_at_the_parameter() =>
-        AnalyzerTest<CaptiveDependencyAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<CaptiveDependencyAnalyzer>.ExpectAsync("""
             [Lifetime(ServiceLifetime.Singleton)]
             public sealed class GetOrderHandler(IClock clock, IStore [|store|]) : GetOrderBase;
 
@@ -38,7 +38,7 @@ public sealed class CaptiveDependencyTests
 
     [Fact]
     public Task Registrations_by_type_by_factory_and_of_open_generics_are_known() =>
-        AnalyzerTest<CaptiveDependencyAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<CaptiveDependencyAnalyzer>.ExpectAsync("""
             [Lifetime(ServiceLifetime.Singleton)]
             public sealed class GetOrderHandler(
                 IStore [|store|], IRepository<GetOrder> [|orders|], Store [|concrete|]) : GetOrderBase;
@@ -54,7 +54,7 @@ public sealed class CaptiveDependencyTests
 
     [Fact]
     public Task A_database_context_is_scoped_wherever_it_is_registered() =>
-        AnalyzerTest<CaptiveDependencyAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<CaptiveDependencyAnalyzer>.ExpectAsync("""
             namespace Microsoft.EntityFrameworkCore
             {
                 public class DbContext;
@@ -74,7 +74,7 @@ public sealed class CaptiveDependencyTests
 
     [Fact]
     public Task A_behavior_that_takes_a_scoped_handler_is_reported() =>
-        AnalyzerTest<CaptiveDependencyAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<CaptiveDependencyAnalyzer>.ExpectAsync("""
             public sealed class GetOrderHandler(IStore store) : GetOrderBase;
 
             [Lifetime(ServiceLifetime.Singleton)]
@@ -88,7 +88,7 @@ public sealed class CaptiveDependencyTests
 
     [Fact]
     public Task A_singleton_can_inject_a_handler_without_constructor_parameters() =>
-        AnalyzerTest<CaptiveDependencyAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<CaptiveDependencyAnalyzer>.ExpectAsync("""
             public sealed class GetOrderHandler : GetOrderBase;
 
             [Lifetime(ServiceLifetime.Singleton), NotRegistered]
@@ -98,7 +98,7 @@ public sealed class CaptiveDependencyTests
 
     [Fact]
     public Task Only_singletons_are_checked() =>
-        AnalyzerTest<CaptiveDependencyAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<CaptiveDependencyAnalyzer>.ExpectAsync("""
             public sealed class ByRule(IStore store) : GetOrderBase;
 
             [Lifetime(ServiceLifetime.Transient)]
@@ -115,7 +115,7 @@ public sealed class CaptiveDependencyTests
 
     [Fact]
     public Task The_fix_removes_the_lifetime() =>
-        CodeFixTest<CaptiveDependencyAnalyzer, RemoveAttributeFix>.ExpectAsync(
+        CodeFixVerifier<CaptiveDependencyAnalyzer, RemoveAttributeFix>.ExpectAsync(
             """
             /// <summary>Reads orders.</summary>
             [Lifetime(ServiceLifetime.Singleton)]

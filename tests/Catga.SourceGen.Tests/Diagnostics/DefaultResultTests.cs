@@ -14,7 +14,7 @@ public sealed class DefaultResultTests
 
     [Fact]
     public Task A_default_result_is_reported_where_a_handler_returns_it() =>
-        AnalyzerTest<DefaultResultAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<DefaultResultAnalyzer>.ExpectAsync("""
             public sealed class CancelOrderHandler : IRequestHandler<CancelOrder, bool>
             {
                 public async ValueTask<CatgaResult<bool>> HandleAsync(CancelOrder request, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ public sealed class DefaultResultTests
 
     [Fact]
     public Task Default_values_and_other_methods_are_not_reported() =>
-        AnalyzerTest<DefaultResultAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<DefaultResultAnalyzer>.ExpectAsync("""
             public sealed class CancelOrderHandler : IRequestHandler<CancelOrder, bool>
             {
                 public async ValueTask<CatgaResult<bool>> HandleAsync(CancelOrder request, CancellationToken cancellationToken)
@@ -71,7 +71,7 @@ public sealed class DefaultResultTests
 
     [Fact]
     public Task Handlers_of_a_test_project_are_not_reported() =>
-        new AnalyzerTest<DefaultResultAnalyzer>
+        new AnalyzerVerifier<DefaultResultAnalyzer>
         {
             Options = new Dictionary<string, string> { ["build_property.IsTestProject"] = "true" },
         }.RunAsync("""
@@ -98,14 +98,14 @@ public sealed class DefaultResultTests
             }
             """ + Messages;
 
-        return CodeFixTest<DefaultResultAnalyzer, ReturnValueFix>.ExpectAsync(
+        return CodeFixVerifier<DefaultResultAnalyzer, ReturnValueFix>.ExpectAsync(
             handler.Replace("BODY", before, StringComparison.Ordinal),
             handler.Replace("BODY", after, StringComparison.Ordinal));
     }
 
     [Fact]
     public Task No_fix_is_offered_if_the_response_would_be_null() =>
-        CodeFixTest<DefaultResultAnalyzer, ReturnValueFix>.ExpectNoFixAsync("""
+        CodeFixVerifier<DefaultResultAnalyzer, ReturnValueFix>.ExpectNoFixAsync("""
             public sealed class GetNameHandler : IRequestHandler<GetName, string?>
             {
                 public ValueTask<CatgaResult<string?>> HandleAsync(GetName request, CancellationToken cancellationToken) =>

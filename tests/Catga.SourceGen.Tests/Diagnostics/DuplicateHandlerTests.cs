@@ -7,7 +7,7 @@ public sealed class DuplicateHandlerTests
 {
     [Fact]
     public Task The_second_handler_by_name_is_reported() =>
-        AnalyzerTest<DuplicateHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<DuplicateHandlerAnalyzer>.ExpectAsync("""
             namespace Shop;
 
             public sealed record GetOrder : IQuery<string>;
@@ -27,7 +27,7 @@ public sealed class DuplicateHandlerTests
 
     [Fact]
     public Task Two_handlers_of_a_stream_are_reported_and_each_after_the_first() =>
-        AnalyzerTest<DuplicateHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<DuplicateHandlerAnalyzer>.ExpectAsync("""
             public readonly record struct WatchOrders : IStreamRequest<int>;
 
             public class First : IStreamRequestHandler<WatchOrders, int>
@@ -41,7 +41,7 @@ public sealed class DuplicateHandlerTests
 
     [Fact]
     public Task One_class_for_many_requests_and_many_handlers_of_a_notification_are_not_reported() =>
-        AnalyzerTest<DuplicateHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<DuplicateHandlerAnalyzer>.ExpectAsync("""
             public sealed record GetOrder : IQuery<string>;
             public sealed record GetPrice : IQuery<int>;
             public sealed record OrderPlaced : INotification;
@@ -65,7 +65,7 @@ public sealed class DuplicateHandlerTests
 
     [Fact]
     public Task A_handler_that_the_generator_skips_does_not_count_as_a_second_one() =>
-        AnalyzerTest<DuplicateHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<DuplicateHandlerAnalyzer>.ExpectAsync("""
             public sealed record GetOrder : IQuery<string>;
 
             public abstract class Common : IRequestHandler<GetOrder, string>
@@ -83,14 +83,14 @@ public sealed class DuplicateHandlerTests
 
     [Fact]
     public Task A_handler_of_a_request_that_a_referenced_project_handles_is_reported() =>
-        new AnalyzerTest<DuplicateHandlerAnalyzer> { References = [Billing("Billing")] }.RunAsync(
+        new AnalyzerVerifier<DuplicateHandlerAnalyzer> { References = [Billing("Billing")] }.RunAsync(
             HandlerOfRefund("[|RefundHandler|]"),
             "'Billing.Refund' is handled by the project 'Billing' and by 'Shop.RefundHandler'. "
             + "Remove one of them, or mark it [NotRegistered] and register it manually.");
 
     [Fact]
     public Task A_test_project_can_have_its_own_handler_for_a_request_of_the_tested_project() =>
-        new AnalyzerTest<DuplicateHandlerAnalyzer>
+        new AnalyzerVerifier<DuplicateHandlerAnalyzer>
         {
             References = [Billing("Billing")],
             Options = new Dictionary<string, string> { ["build_property.IsTestProject"] = "true" },
@@ -98,7 +98,7 @@ public sealed class DuplicateHandlerTests
 
     [Fact]
     public Task Two_handlers_within_one_test_project_are_reported() =>
-        new AnalyzerTest<DuplicateHandlerAnalyzer>
+        new AnalyzerVerifier<DuplicateHandlerAnalyzer>
         {
             References = [Billing("Billing")],
             Options = new Dictionary<string, string> { ["build_property.IsTestProject"] = "true" },
@@ -115,7 +115,7 @@ public sealed class DuplicateHandlerTests
 
     [Fact]
     public Task Two_referenced_projects_that_handle_the_same_request_are_reported_at_AddCatga() =>
-        new AnalyzerTest<DuplicateHandlerAnalyzer> { References = TwoProjectsThatRefund }.RunAsync("""
+        new AnalyzerVerifier<DuplicateHandlerAnalyzer> { References = TwoProjectsThatRefund }.RunAsync("""
             public static class Start
             {
                 public static void Configure(IServiceCollection services) => [|services.AddCatga()|];
@@ -126,7 +126,7 @@ public sealed class DuplicateHandlerTests
 
     [Fact]
     public Task Without_AddCatga_two_referenced_projects_are_not_reported() =>
-        new AnalyzerTest<DuplicateHandlerAnalyzer> { References = TwoProjectsThatRefund }.RunAsync(
+        new AnalyzerVerifier<DuplicateHandlerAnalyzer> { References = TwoProjectsThatRefund }.RunAsync(
             "public sealed class Nothing;");
 
     private static string HandlerOfRefund(string name) => $$"""

@@ -24,7 +24,7 @@ public sealed class InvalidBehaviorTests
 
     [Fact]
     public Task A_type_that_implements_no_behavior_interface_is_reported_inside_typeof() =>
-        AnalyzerTest<InvalidBehaviorAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<InvalidBehaviorAnalyzer>.ExpectAsync("""
             [assembly: PipelineBehavior(typeof([|List<>|]))]
 
             [PipelineBehavior(typeof([|string|]), Order = 1), PipelineBehavior(typeof([|ISender|]))]
@@ -36,7 +36,7 @@ public sealed class InvalidBehaviorTests
 
     [Fact]
     public Task A_behavior_that_cannot_be_created_or_accessed_is_reported() =>
-        AnalyzerTest<InvalidBehaviorAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<InvalidBehaviorAnalyzer>.ExpectAsync("""
             public static class Orders
             {
                 [PipelineBehavior(typeof([|Behavior<,>|]))]
@@ -62,7 +62,7 @@ public sealed class InvalidBehaviorTests
 
     [Fact]
     public Task Open_closed_nested_and_stream_behaviors_are_not_reported() =>
-        AnalyzerTest<InvalidBehaviorAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<InvalidBehaviorAnalyzer>.ExpectAsync("""
             [assembly: PipelineBehavior(typeof(Audit<,>))]
 
             [PipelineBehavior(typeof(Audit<GetOrder, string>))]

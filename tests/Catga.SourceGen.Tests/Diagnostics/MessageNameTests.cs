@@ -6,7 +6,7 @@ public sealed class MessageNameTests
 {
     [Fact]
     public Task Two_messages_with_the_same_name_are_reported_at_the_second_name() =>
-        AnalyzerTest<MessageNameAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MessageNameAnalyzer>.ExpectAsync("""
             namespace Shop;
 
             [MessageName("orders.placed")]
@@ -20,7 +20,7 @@ public sealed class MessageNameTests
 
     [Fact]
     public Task A_name_that_is_the_full_name_of_another_message_is_reported() =>
-        AnalyzerTest<MessageNameAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MessageNameAnalyzer>.ExpectAsync("""
             namespace Shop;
 
             [MessageName([|"Shop.Outer+GetOrder"|])]
@@ -34,7 +34,7 @@ public sealed class MessageNameTests
 
     [Fact]
     public Task An_empty_name_is_reported() =>
-        AnalyzerTest<MessageNameAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MessageNameAnalyzer>.ExpectAsync("""
             [MessageName([|""|])]
             public sealed record GetOrder : IQuery<string>;
 
@@ -46,7 +46,7 @@ public sealed class MessageNameTests
 
     [Fact]
     public Task Different_names_and_default_names_are_not_reported() =>
-        AnalyzerTest<MessageNameAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MessageNameAnalyzer>.ExpectAsync("""
             namespace Shop
             {
                 [MessageName("orders.get.v1")]

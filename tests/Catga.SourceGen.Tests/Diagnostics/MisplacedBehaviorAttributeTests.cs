@@ -18,7 +18,7 @@ public sealed class MisplacedBehaviorAttributeTests
 
     [Fact]
     public Task The_attribute_is_reported_on_messages_notification_handlers_and_other_classes() =>
-        AnalyzerTest<MisplacedBehaviorAttributeAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MisplacedBehaviorAttributeAnalyzer>.ExpectAsync("""
             [[|PipelineBehavior(typeof(Audit<,>))|]]
             public sealed record GetOrder : IQuery<string>;
 
@@ -44,7 +44,7 @@ public sealed class MisplacedBehaviorAttributeTests
 
     [Fact]
     public Task The_attribute_is_reported_on_an_abstract_handler() =>
-        AnalyzerTest<MisplacedBehaviorAttributeAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MisplacedBehaviorAttributeAnalyzer>.ExpectAsync("""
             public sealed record GetOrder : IQuery<string>;
 
             [[|PipelineBehavior(typeof(Audit<,>))|]]
@@ -59,7 +59,7 @@ public sealed class MisplacedBehaviorAttributeTests
 
     [Fact]
     public Task The_attribute_is_not_reported_on_handlers_attributes_and_the_assembly() =>
-        AnalyzerTest<MisplacedBehaviorAttributeAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MisplacedBehaviorAttributeAnalyzer>.ExpectAsync("""
             [assembly: PipelineBehavior(typeof(Audit<,>))]
 
             public sealed record GetOrder : IQuery<string>;
@@ -85,7 +85,7 @@ public sealed class MisplacedBehaviorAttributeTests
 
     [Fact]
     public Task The_fix_removes_only_this_attribute() =>
-        CodeFixTest<MisplacedBehaviorAttributeAnalyzer, RemoveAttributeFix>.ExpectAsync(
+        CodeFixVerifier<MisplacedBehaviorAttributeAnalyzer, RemoveAttributeFix>.ExpectAsync(
             """
             [Serializable, PipelineBehavior(typeof(Audit<,>))]
             public sealed record GetOrder : IQuery<string>;

@@ -16,7 +16,7 @@ public sealed class MissingAddCatgaTests
 
     [Fact]
     public Task A_program_with_handlers_that_does_not_call_AddCatga_is_reported_where_it_builds_its_services() =>
-        AnalyzerTest<ForgottenAddCatgaAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<ForgottenAddCatgaAnalyzer>.ExpectAsync("""
             public static class Start
             {
                 public static IServiceProvider Run() => [|new ServiceCollection().BuildServiceProvider()|];
@@ -29,7 +29,7 @@ public sealed class MissingAddCatgaTests
     [InlineData("new ServiceCollection().AddCatga()")]
     [InlineData("new ServiceCollection().AddRequestHandler<GetOrder, string, GetOrderHandler>()")]
     public Task Nothing_is_reported_if_the_handlers_are_registered(string services) =>
-        AnalyzerTest<ForgottenAddCatgaAnalyzer>.ExpectAsync($$"""
+        AnalyzerVerifier<ForgottenAddCatgaAnalyzer>.ExpectAsync($$"""
             public static class Start
             {
                 public static IServiceProvider Run() => {{services}}.BuildServiceProvider();
@@ -38,11 +38,11 @@ public sealed class MissingAddCatgaTests
 
     [Fact]
     public Task Nothing_is_reported_in_a_library_that_builds_no_services() =>
-        AnalyzerTest<ForgottenAddCatgaAnalyzer>.ExpectAsync(Handler);
+        AnalyzerVerifier<ForgottenAddCatgaAnalyzer>.ExpectAsync(Handler);
 
     [Fact]
     public Task Nothing_is_reported_in_a_program_without_handlers() =>
-        AnalyzerTest<ForgottenAddCatgaAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<ForgottenAddCatgaAnalyzer>.ExpectAsync("""
             public static class Start
             {
                 public static IServiceProvider Run() => new ServiceCollection().BuildServiceProvider();
@@ -51,7 +51,7 @@ public sealed class MissingAddCatgaTests
 
     [Fact]
     public Task Nothing_is_reported_in_a_test_project() =>
-        new AnalyzerTest<ForgottenAddCatgaAnalyzer>
+        new AnalyzerVerifier<ForgottenAddCatgaAnalyzer>
         {
             Options = new Dictionary<string, string> { ["build_property.IsTestProject"] = "true" },
         }.RunAsync("""

@@ -12,7 +12,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task A_request_without_a_handler_is_reported_where_AddCatga_is_called() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             namespace Shop;
 
             public sealed record GetOrder(int Id) : IQuery<string>;
@@ -26,7 +26,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task Each_request_is_reported_once_at_the_first_of_several_calls() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             namespace Shop;
 
             public sealed class PayOrder : ICommand;
@@ -43,11 +43,11 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task Nothing_is_reported_in_a_project_that_does_not_call_AddCatga() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync(Orders);
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync(Orders);
 
     [Fact]
     public Task Notifications_abstract_and_generic_requests_need_no_handler() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             public sealed record OrderPlaced : INotification;
             public abstract record OrderQuery : IQuery<string>;
             public interface IOrderCommand : ICommand;
@@ -61,7 +61,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task Inherited_and_partial_handlers_count() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             public sealed record GetOrder : IQuery<string>;
             public readonly record struct PayOrder : ICommand;
             public sealed record WatchOrders : IStreamRequest<int>;
@@ -97,7 +97,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task A_request_that_derives_from_a_handled_one_is_handled() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             public record GetOrder : IQuery<string>;
             public sealed record GetOrderWithLines : GetOrder;
 
@@ -114,7 +114,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task A_handler_that_the_generator_skips_does_not_count() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             public sealed record GetOrder : IQuery<string>;
 
             [NotRegistered]
@@ -131,7 +131,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task Handlers_that_are_registered_by_hand_count() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             public sealed record GetOrder : IQuery<string>;
             public sealed record GetCustomer : IQuery<string>;
             public sealed record GetInvoice : IQuery<string>;
@@ -164,7 +164,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task Public_requests_of_referenced_projects_need_a_handler_too() =>
-        new AnalyzerTest<MissingHandlerAnalyzer>
+        new AnalyzerVerifier<MissingHandlerAnalyzer>
         {
             References =
             [
@@ -212,7 +212,7 @@ public sealed class MissingHandlerTests
     [InlineData("Shop.GetOrder")]
     [InlineData("Billing, Shop")]
     public Task Requests_that_editorconfig_lists_need_no_handler(string names) =>
-        new AnalyzerTest<MissingHandlerAnalyzer>
+        new AnalyzerVerifier<MissingHandlerAnalyzer>
         {
             Options = new Dictionary<string, string> { ["catga_handled_elsewhere"] = names },
         }.RunAsync(Orders + """
@@ -225,7 +225,7 @@ public sealed class MissingHandlerTests
 
     [Fact]
     public Task Another_method_with_the_name_AddCatga_is_ignored() =>
-        AnalyzerTest<MissingHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
             namespace Shop;
 
             public sealed record GetOrder : IQuery<string>;

@@ -22,7 +22,7 @@ public sealed class RazorHandlerTests
 
     [Fact]
     public Task A_handler_in_a_Razor_file_is_reported_at_its_mapped_line() =>
-        AnalyzerTest<RazorHandlerAnalyzer>.ExpectAsync(Razor + """
+        AnalyzerVerifier<RazorHandlerAnalyzer>.ExpectAsync(Razor + """
             #line 7 "/Poll.razor"
             public sealed class Tally : [|Counter|];
             #line default
@@ -35,7 +35,7 @@ public sealed class RazorHandlerTests
 
     [Fact]
     public Task A_component_that_is_a_handler_is_reported() =>
-        AnalyzerTest<RazorHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<RazorHandlerAnalyzer>.ExpectAsync("""
             public sealed class [|Poll|] : Microsoft.AspNetCore.Components.ComponentBase, INotificationHandler<Voted>
             {
                 public ValueTask HandleAsync(Voted notification, CancellationToken token) => default;

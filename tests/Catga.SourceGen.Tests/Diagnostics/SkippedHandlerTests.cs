@@ -19,7 +19,7 @@ public sealed class SkippedHandlerTests
 
     [Fact]
     public Task An_open_generic_handler_is_reported() =>
-        AnalyzerTest<SkippedHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<SkippedHandlerAnalyzer>.ExpectAsync("""
             public sealed class [|GetHandler|]<T> : Handler<T, string> where T : IRequest<string>;
 
             public sealed class [|Logger|]<T> : INotificationHandler<T> where T : INotification
@@ -34,7 +34,7 @@ public sealed class SkippedHandlerTests
 
     [Fact]
     public Task A_handler_that_generated_code_cannot_access_is_reported() =>
-        AnalyzerTest<SkippedHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<SkippedHandlerAnalyzer>.ExpectAsync("""
             file sealed class [|InFile|] : Handler<GetOrder, string>;
 
             public class Outer
@@ -51,7 +51,7 @@ public sealed class SkippedHandlerTests
 
     [Fact]
     public Task A_handler_of_a_private_message_is_reported() =>
-        AnalyzerTest<SkippedHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<SkippedHandlerAnalyzer>.ExpectAsync("""
             internal sealed class [|ProbeHandler|] : IRequestHandler<ProbeHandler.Probe, string>
             {
                 private sealed record Probe : IQuery<string>;
@@ -65,7 +65,7 @@ public sealed class SkippedHandlerTests
 
     [Fact]
     public Task A_handler_that_the_container_cannot_create_is_reported() =>
-        AnalyzerTest<SkippedHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<SkippedHandlerAnalyzer>.ExpectAsync("""
             public sealed class [|GetOrderHandler|] : Handler<GetOrder, string>
             {
                 internal GetOrderHandler()
@@ -85,7 +85,7 @@ public sealed class SkippedHandlerTests
 
     [Fact]
     public Task Registered_handlers_and_handlers_with_NotRegistered_are_not_reported() =>
-        AnalyzerTest<SkippedHandlerAnalyzer>.ExpectAsync("""
+        AnalyzerVerifier<SkippedHandlerAnalyzer>.ExpectAsync("""
             internal sealed class GetOrderHandler(IMediator mediator) : Handler<GetOrder, string>;
             internal sealed record RecordHandler : INotificationHandler<OrderPlaced>
             {
@@ -106,7 +106,7 @@ public sealed class SkippedHandlerTests
 
     [Fact]
     public Task The_fix_makes_a_nested_handler_internal() =>
-        CodeFixTest<SkippedHandlerAnalyzer, MakeHandlerInternalFix>.ExpectAsync(
+        CodeFixVerifier<SkippedHandlerAnalyzer, MakeHandlerInternalFix>.ExpectAsync(
             """
             public static class Orders
             {
@@ -124,13 +124,13 @@ public sealed class SkippedHandlerTests
 
     [Fact]
     public Task The_fix_makes_a_file_local_handler_internal() =>
-        CodeFixTest<SkippedHandlerAnalyzer, MakeHandlerInternalFix>.ExpectAsync(
+        CodeFixVerifier<SkippedHandlerAnalyzer, MakeHandlerInternalFix>.ExpectAsync(
             "file sealed class GetOrderHandler : Handler<GetOrder, string>;" + Around,
             "internal sealed class GetOrderHandler : Handler<GetOrder, string>;" + Around);
 
     [Fact]
     public Task No_fix_is_offered_if_the_containing_class_is_private() =>
-        CodeFixTest<SkippedHandlerAnalyzer, MakeHandlerInternalFix>.ExpectNoFixAsync("""
+        CodeFixVerifier<SkippedHandlerAnalyzer, MakeHandlerInternalFix>.ExpectNoFixAsync("""
             public static class Orders
             {
                 private static class Reading

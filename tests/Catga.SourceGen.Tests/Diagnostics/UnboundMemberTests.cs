@@ -88,7 +88,7 @@ public sealed class UnboundMemberTests
             """);
 
     private static Task RunAsync(string source, params string[] messages) =>
-        new AnalyzerTest<UnboundMemberAnalyzer>
+        new AnalyzerVerifier<UnboundMemberAnalyzer>
         {
             References = [MetadataReference.CreateFromFile(typeof(FromServicesAttribute).Assembly.Location)],
         }.RunAsync(Messages + source, messages);

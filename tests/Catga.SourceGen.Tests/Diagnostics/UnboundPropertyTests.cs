@@ -23,14 +23,14 @@ public sealed class UnboundPropertyTests
             """, []);
 
         IReadOnlyList<Diagnostic> reported =
-            await AnalyzerTest<UnboundMemberAnalyzer>.DiagnosticsOf(shop, new Dictionary<string, string>());
+            await AnalyzerVerifier<UnboundMemberAnalyzer>.DiagnosticsOf(shop, new Dictionary<string, string>());
 
         Assert.Equal(expected, Assert.Single(reported).Severity);
     }
 
     [Fact]
     public Task An_optional_property_without_a_source_is_reported_unless_it_is_hidden() =>
-        new AnalyzerTest<UnboundMemberAnalyzer>().RunAsync("""
+        new AnalyzerVerifier<UnboundMemberAnalyzer>().RunAsync("""
             using Catga.AspNetCore;
             using Microsoft.AspNetCore.Routing;
 

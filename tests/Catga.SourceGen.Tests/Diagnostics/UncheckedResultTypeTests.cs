@@ -43,13 +43,13 @@ public sealed class UncheckedResultTypeTests
 
     [Fact]
     public Task A_project_that_has_opted_out_is_not_reported() =>
-        AnalyzerTest<UncheckedResultTypeAnalyzer>.ExpectAsync($"""
+        AnalyzerVerifier<UncheckedResultTypeAnalyzer>.ExpectAsync($"""
             [assembly: RecognizeResultType(false)]
             {Around("await sender.SendAsync(new Pay()).GetValueOrThrowAsync(); Get<IResultType>().GetValueOrThrow();")}
             """);
 
     private static Task ExpectAsync(string code, params string[] messages) =>
-        AnalyzerTest<UncheckedResultTypeAnalyzer>.ExpectAsync(Around(code), messages);
+        AnalyzerVerifier<UncheckedResultTypeAnalyzer>.ExpectAsync(Around(code), messages);
 
     private static string Around(string code) => $$"""
         namespace ErrorOr

@@ -54,7 +54,7 @@ public sealed class UnregisteredProjectTests
     {
         MetadataReference application = Compile("Application", Event + Handler);
         using MemoryStream image = new();
-        Assert.True(GeneratorTest.Run(GeneratorTest.Project([Registration], "Composition", [application])).Output.Emit(
+        Assert.True(GeneratorVerifier.Run(GeneratorVerifier.Project([Registration], "Composition", [application])).Output.Emit(
             image, options: new(metadataOnly: true, includePrivateMembers: false), cancellationToken: TestContext.Current.CancellationToken).Success);
 
         await CheckAsync(Unmarked(Host), [application, MetadataReference.CreateFromImage(image.ToArray())]);
@@ -64,15 +64,15 @@ public sealed class UnregisteredProjectTests
     public Task Nothing_is_reported_if_no_project_is_known_to_make_the_call() =>
         CheckAsync(Unmarked(Host), [Compile("Application", Event + Handler)]);
 
-    private static string Unmarked(string source) => MarkedSource.From(source).Code;
+    private static string Unmarked(string source) => DiagnosticMarkupSource.From(source).Code;
 
     private static string Message(string project) =>
         $"The handler 'Mailer' in {project} is not registered, because AddCatga() covers only the project that calls it "
         + "and its references. Call AddCatga() in this project.";
 
     private static MetadataReference Compile(string name, string source, params MetadataReference[] references) =>
-        GeneratorTest.Run(GeneratorTest.Project([source], name, references)).ToReference();
+        GeneratorVerifier.Run(GeneratorVerifier.Project([source], name, references)).ToReference();
 
     private static Task CheckAsync(string host, MetadataReference[] references, params string[] messages) =>
-        new AnalyzerTest<UnregisteredProjectAnalyzer> { References = references }.RunAsync(host, messages);
+        new AnalyzerVerifier<UnregisteredProjectAnalyzer> { References = references }.RunAsync(host, messages);
 }

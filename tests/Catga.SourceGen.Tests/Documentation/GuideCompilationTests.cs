@@ -29,30 +29,30 @@ public class GuideCompilationTests
 
         """;
 
-    private static readonly Block[] All = [.. Pages.WithCode.SelectMany(Block.In)];
+    private static readonly MarkdownCodeBlock[] All = [.. DocumentationPages.WithCode.SelectMany(MarkdownCodeBlock.In)];
 
-    public static TheoryData<Block> Written => [.. All.Where(block => !block.IsGenerated)];
+    public static TheoryData<MarkdownCodeBlock> Written => [.. All.Where(block => !block.IsGenerated)];
 
-    public static TheoryData<Block> Generated => [.. All.Where(block => block.IsGenerated)];
+    public static TheoryData<MarkdownCodeBlock> Generated => [.. All.Where(block => block.IsGenerated)];
 
     [Theory]
     [MemberData(nameof(Written), DisableDiscoveryEnumeration = true)]
-    public async Task Every_code_block_compiles_without_diagnostics(Block block)
+    public async Task Every_code_block_compiles_without_diagnostics(MarkdownCodeBlock block)
     {
-        CSharpCompilation project = Project(block.Code, [ImplicitUsings, UsingsOfGuides, .. block.Stubs.Select(Stubs.Of)]);
+        CSharpCompilation project = Project(block.Code, [ImplicitUsings, UsingsOfGuides, .. block.Stubs.Select(CodeBlockStubs.Of)]);
 
-        GeneratorRun run = GeneratorTest.Run(project);
+        GeneratorTestResult run = GeneratorVerifier.Run(project);
 
         Assert.Empty(await AllAnalyzers.SayAboutAsync(run.Output));
     }
 
     [Theory]
     [MemberData(nameof(Generated), DisableDiscoveryEnumeration = true)]
-    public void A_block_that_is_marked_as_generated_shows_the_generated_code_of_the_previous_block(Block block)
+    public void A_block_that_is_marked_as_generated_shows_the_generated_code_of_the_previous_block(MarkdownCodeBlock block)
     {
-        Block source = All[Array.IndexOf(All, block) - 1];
-        GeneratorRun run = GeneratorTest.Run(
-            Project(source.Code, [ImplicitUsings, UsingsOfGuides, .. source.Stubs.Select(Stubs.Of)]));
+        MarkdownCodeBlock source = All[Array.IndexOf(All, block) - 1];
+        GeneratorTestResult run = GeneratorVerifier.Run(
+            Project(source.Code, [ImplicitUsings, UsingsOfGuides, .. source.Stubs.Select(CodeBlockStubs.Of)]));
 
         Assert.Contains(run.Files().Select(run.File), file => Shows(block.Code, file));
     }
@@ -60,9 +60,9 @@ public class GuideCompilationTests
     [Fact]
     public async Task The_first_block_of_the_README_is_a_complete_program()
     {
-        CSharpCompilation project = Project(Block.In("README.md").First().Code, [ImplicitUsings]);
+        CSharpCompilation project = Project(MarkdownCodeBlock.In("README.md").First().Code, [ImplicitUsings]);
 
-        string output = await RunAsync(GeneratorTest.Run(project).Output);
+        string output = await RunAsync(GeneratorVerifier.Run(project).Output);
 
         Assert.Equal($"Hello, Ada!{Environment.NewLine}", output);
     }
@@ -87,10 +87,10 @@ public class GuideCompilationTests
         SyntaxTree[] trees =
         [
             .. others.Prepend(code).Select((source, index) => CSharpSyntaxTree.ParseText(
-                source, GeneratorTest.Parsing, index == 0 ? "Program.cs" : $"Stub{index}.cs", System.Text.Encoding.UTF8)),
+                source, GeneratorVerifier.Parsing, index == 0 ? "Program.cs" : $"Stub{index}.cs", System.Text.Encoding.UTF8)),
         ];
         bool isProgram = trees[0].GetCompilationUnitRoot().Members.Any(member => member is GlobalStatementSyntax);
-        CSharpCompilation project = GeneratorTest.Project([]).AddSyntaxTrees(trees);
+        CSharpCompilation project = GeneratorVerifier.Project([]).AddSyntaxTrees(trees);
         return isProgram
             ? project.WithOptions(project.Options.WithOutputKind(OutputKind.ConsoleApplication))
             : project;

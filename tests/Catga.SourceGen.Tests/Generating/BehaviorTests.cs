@@ -27,10 +27,10 @@ public class BehaviorTests
     [InlineData("public sealed record Message(int Id) : IRequest<List<string>>;", "List<string>", "ForAll ForClasses ForLists ForEnumerable")]
     public void Constraints_select_the_requests_of_a_behavior(string message, string response, string expected)
     {
-        GeneratorRun run = GeneratorTest.Run(
+        GeneratorTestResult run = GeneratorVerifier.Run(
             AllOnTheAssembly,
-            Shop.Behaviors,
-            $"using Shop.Behaviors; namespace Shop; {message} {Shop.Handler("Message", response)}");
+            SampleShopSources.Behaviors,
+            $"using Shop.Behaviors; namespace Shop; {message} {SampleShopSources.Handler("Message", response)}");
 
         Assert.Equal(expected.Split(' '), BehaviorsOf(run));
     }
@@ -38,8 +38,8 @@ public class BehaviorTests
     [Fact]
     public void Behaviors_run_by_order_then_by_source_then_as_written()
     {
-        GeneratorRun run = GeneratorTest.Run(
-            Shop.Behaviors,
+        GeneratorTestResult run = GeneratorVerifier.Run(
+            SampleShopSources.Behaviors,
             """
             using Shop.Behaviors;
             [assembly: PipelineBehavior(typeof(ForAll<,>))]
@@ -52,7 +52,7 @@ public class BehaviorTests
 
             [PipelineBehavior(typeof(ForUnmanaged<,>))]
             public class MeasuredAttribute : Attribute;
-            """ + Shop.Handler(
+            """ + SampleShopSources.Handler(
                 "Message",
                 "int",
                 "[PipelineBehavior(typeof(ForClasses<,>))] [Audited] [PipelineBehavior(typeof(ForNew<,>))] [PipelineBehavior(typeof(ForCommands<,>), Order = -1)]"));
@@ -63,15 +63,15 @@ public class BehaviorTests
     [Fact]
     public void A_behavior_that_is_declared_twice_runs_once_with_the_order_of_the_most_specific_declaration()
     {
-        GeneratorRun run = GeneratorTest.Run(
-            Shop.Behaviors,
+        GeneratorTestResult run = GeneratorVerifier.Run(
+            SampleShopSources.Behaviors,
             """
             using Shop.Behaviors;
             [assembly: PipelineBehavior(typeof(ForAll<,>), Order = -10)]
             [assembly: PipelineBehavior(typeof(ForClasses<,>))]
             namespace Shop;
             public sealed record Message : ICommand<int>;
-            """ + Shop.Handler("Message", "int", "[PipelineBehavior(typeof(ForAll<,>), Order = 10)]"));
+            """ + SampleShopSources.Handler("Message", "int", "[PipelineBehavior(typeof(ForAll<,>), Order = 10)]"));
 
         Assert.Equal(["ForClasses", "ForAll"], BehaviorsOf(run));
         Assert.Contains("ForAll (order 10, from the handler)", run.Code("Shop.Message.g.cs"), StringComparison.Ordinal);
@@ -80,8 +80,8 @@ public class BehaviorTests
     [Fact]
     public void A_derived_attribute_inherits_the_behavior_of_its_base()
     {
-        GeneratorRun run = GeneratorTest.Run(
-            Shop.Behaviors,
+        GeneratorTestResult run = GeneratorVerifier.Run(
+            SampleShopSources.Behaviors,
             """
             using Shop.Behaviors;
             namespace Shop;
@@ -91,7 +91,7 @@ public class BehaviorTests
             public class AuditedAttribute : Attribute;
 
             public sealed class StrictlyAuditedAttribute : AuditedAttribute;
-            """ + Shop.Handler("Message", "int", "[StrictlyAudited]"));
+            """ + SampleShopSources.Handler("Message", "int", "[StrictlyAudited]"));
 
         Assert.Equal(["ForAll"], BehaviorsOf(run));
     }
@@ -99,8 +99,8 @@ public class BehaviorTests
     [Fact]
     public void A_closed_behavior_applies_only_to_its_request()
     {
-        GeneratorRun run = GeneratorTest.Run(
-            Shop.Behaviors,
+        GeneratorTestResult run = GeneratorVerifier.Run(
+            SampleShopSources.Behaviors,
             """
             using Shop.Behaviors;
             [assembly: PipelineBehavior(typeof(Shop.OnlyForMessage))]
@@ -108,7 +108,7 @@ public class BehaviorTests
             public sealed record Message : ICommand<int>;
             public sealed record Other : ICommand<int>;
             public sealed class OnlyForMessage : Passing<Message, int>;
-            """ + Shop.Handler("Message", "int") + Shop.Handler("Other", "int"));
+            """ + SampleShopSources.Handler("Message", "int") + SampleShopSources.Handler("Other", "int"));
 
         Assert.Equal(["OnlyForMessage"], BehaviorsOf(run));
         Assert.Contains("Shop.Other", Assert.Single(run.Plain()), StringComparison.Ordinal);
@@ -117,7 +117,7 @@ public class BehaviorTests
     [Fact]
     public void Behaviors_with_unusual_names_or_explicit_implementations_compile()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
             public sealed record Message : ICommand<int>;
 
@@ -153,7 +153,7 @@ public class BehaviorTests
     }
 
     /// <summary>The behaviors of a chain, in the order in which the route lists them.</summary>
-    private static IEnumerable<string> BehaviorsOf(GeneratorRun run) =>
+    private static IEnumerable<string> BehaviorsOf(GeneratorTestResult run) =>
         run.Code("Shop.Message.g.cs").Split('\n')
             .Where(line => line.Contains("new BehaviorPart(", StringComparison.Ordinal))
             .Select(line => line.Split("typeof(")[1].Split(')')[0]);

@@ -19,7 +19,7 @@ public class InterceptionTests
     [Fact]
     public void An_interceptor_contains_a_single_bound_call()
     {
-        GeneratorRun run = RunWithCalls("await mediator.SendAsync(new Open(), token);");
+        GeneratorTestResult run = RunWithCalls("await mediator.SendAsync(new Open(), token);");
 
         Assert.Equal(
             """
@@ -33,7 +33,7 @@ public class InterceptionTests
     [Fact]
     public void A_call_with_explicit_type_arguments_has_its_own_interceptor()
     {
-        GeneratorRun run = RunWithCalls("await mediator.SendAsync<Point, int>(new Point(1));");
+        GeneratorTestResult run = RunWithCalls("await mediator.SendAsync<Point, int>(new Point(1));");
 
         Assert.Equal(
             """
@@ -50,7 +50,7 @@ public class InterceptionTests
     [InlineData("await mediator.PublishAsync(new Happened());", "PublishHappened1", "PublishAsync<global::Shop.Happened>")]
     public void Each_kind_of_call_has_its_own_interceptor(string call, string interceptor, string bound)
     {
-        GeneratorRun run = RunWithCalls(call);
+        GeneratorTestResult run = RunWithCalls(call);
 
         Assert.Contains($"BoundCall.{bound}(receiver, message, cancellationToken);", Method(run, interceptor), StringComparison.Ordinal);
     }
@@ -69,7 +69,7 @@ public class InterceptionTests
     [InlineData("var open = new Open(); await mediator.SendAsync(open);", "SendOpen1")]
     public void Calls_with_a_known_message_type_are_intercepted(string call, string interceptor)
     {
-        GeneratorRun run = RunWithCalls(call);
+        GeneratorTestResult run = RunWithCalls(call);
 
         Assert.Contains($" {interceptor}(", run.File("Catga.Interceptors.g.cs"), StringComparison.Ordinal);
     }
@@ -83,7 +83,7 @@ public class InterceptionTests
     [InlineData("var changed = new Changed<string?>(null); await mediator.PublishAsync(changed);", "global::Shop.Changed<string?> message")]
     public void An_interceptor_has_the_same_nullable_annotations_as_the_call(string call, string parameter)
     {
-        GeneratorRun run = RunWithCalls(call);
+        GeneratorTestResult run = RunWithCalls(call);
 
         Assert.Contains($" {parameter},", run.File("Catga.Interceptors.g.cs"), StringComparison.Ordinal);
     }
@@ -98,7 +98,7 @@ public class InterceptionTests
     [InlineData("await new Other().SendAsync(new Sealed());")]
     public void Calls_with_an_unknown_message_type_are_not_intercepted(string call)
     {
-        GeneratorRun run = RunWithCalls(call);
+        GeneratorTestResult run = RunWithCalls(call);
 
         Assert.DoesNotContain("Catga.Interceptors.g.cs", run.Files());
     }
@@ -106,7 +106,7 @@ public class InterceptionTests
     [Fact]
     public void Calls_with_the_same_message_type_share_one_interceptor()
     {
-        GeneratorRun run = RunWithCalls("await mediator.SendAsync(new Sealed());\nawait mediator.SendAsync(new Sealed());");
+        GeneratorTestResult run = RunWithCalls("await mediator.SendAsync(new Sealed());\nawait mediator.SendAsync(new Sealed());");
 
         string code = run.File("Catga.Interceptors.g.cs");
         Assert.Contains(")] // File1.cs, line 9", code, StringComparison.Ordinal);
@@ -117,13 +117,13 @@ public class InterceptionTests
     [Fact]
     public void Interception_can_be_turned_off()
     {
-        GeneratorRun run = GeneratorTest.Run(
-            GeneratorTest.Project([Messages, Calls("await mediator.SendAsync(new Sealed());")]), intercept: false);
+        GeneratorTestResult run = GeneratorVerifier.Run(
+            GeneratorVerifier.Project([Messages, Calls("await mediator.SendAsync(new Sealed());")]), intercept: false);
 
         Assert.DoesNotContain("Catga.Interceptors.g.cs", run.Files());
     }
 
-    private static GeneratorRun RunWithCalls(string calls) => GeneratorTest.Run(Messages, Calls(calls));
+    private static GeneratorTestResult RunWithCalls(string calls) => GeneratorVerifier.Run(Messages, Calls(calls));
 
     private static string Calls(string calls) => $$"""
         namespace Shop;
@@ -139,7 +139,7 @@ public class InterceptionTests
         """;
 
     // Gets one generated method.
-    private static string Method(GeneratorRun run, string name)
+    private static string Method(GeneratorTestResult run, string name)
     {
         string[] lines = [.. run.File("Catga.Interceptors.g.cs").Split('\n').Select(line => line.Length > 8 ? line[8..] : "")];
         int signature = Array.FindIndex(lines, line => line.Contains($" {name}(", StringComparison.Ordinal));

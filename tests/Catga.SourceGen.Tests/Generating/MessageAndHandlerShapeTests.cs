@@ -18,10 +18,10 @@ public class MessageAndHandlerShapeTests
     [InlineData("public sealed class Message : IRequest<Action>;", "Action")]
     public void All_kinds_of_messages_and_responses_compile(string message, string response)
     {
-        string source = $"namespace Shop; {message} {Shop.Handler("Message", response)}";
+        string source = $"namespace Shop; {message} {SampleShopSources.Handler("Message", response)}";
 
-        GeneratorRun alone = GeneratorTest.Run(source);
-        GeneratorRun run = GeneratorTest.Run(source, Shop.BehaviorForAll);
+        GeneratorTestResult alone = GeneratorVerifier.Run(source);
+        GeneratorTestResult run = GeneratorVerifier.Run(source, SampleShopSources.BehaviorForAll);
 
         Assert.Single(alone.Plain());
         Assert.Equal(["Shop.Message.g.cs"], run.Files());
@@ -36,10 +36,10 @@ public class MessageAndHandlerShapeTests
     public void Messages_in_all_kinds_of_namespaces_compile(string message, string file)
     {
         string name = message.Split("class ")[1].Split(' ')[0];
-        string source = message + Shop.Handler(name, "int");
+        string source = message + SampleShopSources.Handler(name, "int");
 
-        GeneratorRun alone = GeneratorTest.Run(source);
-        GeneratorRun run = GeneratorTest.Run(source, Shop.BehaviorForAll);
+        GeneratorTestResult alone = GeneratorVerifier.Run(source);
+        GeneratorTestResult run = GeneratorVerifier.Run(source, SampleShopSources.BehaviorForAll);
 
         Assert.Single(alone.Plain());
         Assert.Equal([file], run.Files());
@@ -48,9 +48,9 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void Messages_with_the_same_name_in_different_places_compile()
     {
-        GeneratorRun run = GeneratorTest.Run(
-            "namespace A; public sealed class Get : IRequest<int>;" + Shop.Handler("Get", "int"),
-            "namespace B; public sealed class Get : IRequest<int>;" + Shop.Handler("Get", "int"),
+        GeneratorTestResult run = GeneratorVerifier.Run(
+            "namespace A; public sealed class Get : IRequest<int>;" + SampleShopSources.Handler("Get", "int"),
+            "namespace B; public sealed class Get : IRequest<int>;" + SampleShopSources.Handler("Get", "int"),
             """
             namespace A;
             public static class Outer { public sealed class Get : IRequest<int>; }
@@ -59,7 +59,7 @@ public class MessageAndHandlerShapeTests
                 public ValueTask<CatgaResult<int>> HandleAsync(Outer.Get request, CancellationToken cancellationToken) => default;
             }
             """,
-            Shop.BehaviorForAll);
+            SampleShopSources.BehaviorForAll);
 
         Assert.Equal(["A.Get.g.cs", "A.Outer_Get.g.cs", "B.Get.g.cs"], run.Files());
     }
@@ -67,7 +67,7 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void Each_closed_generic_message_has_its_own_chain()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
             public sealed record Get<T>(int Id) : IQuery<T>;
             internal sealed class GetHandler : IRequestHandler<Get<string>, string>, IRequestHandler<Get<List<int>>, List<int>>
@@ -76,7 +76,7 @@ public class MessageAndHandlerShapeTests
                 public ValueTask<CatgaResult<List<int>>> HandleAsync(Get<List<int>> request, CancellationToken cancellationToken) => default;
             }
             """,
-            Shop.BehaviorForAll);
+            SampleShopSources.BehaviorForAll);
 
         string[] files = [.. run.Files()];
         Assert.Equal(2, files.Length);
@@ -89,7 +89,7 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void All_kinds_of_handler_classes_compile()
     {
-        GeneratorRun run = GeneratorTest.Run(
+        GeneratorTestResult run = GeneratorVerifier.Run(
             """
             namespace Shop;
             public sealed record One : ICommand;
@@ -130,7 +130,7 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void Each_stream_request_has_its_own_chain()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             [assembly: PipelineBehavior(typeof(Shop.Counting<,>))]
             namespace Shop;
             public sealed record Numbers(int Count) : IStreamRequest<int>;
@@ -186,7 +186,7 @@ public class MessageAndHandlerShapeTests
     [InlineData("file sealed class H : IRequestHandler<Message, int>")]
     public void Generic_abstract_and_NotRegistered_handlers_are_skipped(string handler)
     {
-        GeneratorRun run = GeneratorTest.Run($$"""
+        GeneratorTestResult run = GeneratorVerifier.Run($$"""
             namespace Shop;
             public sealed class Message : IRequest<int>;
             {{handler}}
@@ -201,7 +201,7 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void Private_handlers_and_handlers_without_a_public_constructor_are_skipped()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
             public sealed class Message : IRequest<int>;
             public static class Outer
@@ -226,7 +226,7 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void The_first_of_two_handlers_by_name_is_used()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
             public sealed class Message : IRequest<int>;
             internal sealed class Second : IRequestHandler<Message, int>
@@ -245,7 +245,7 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void A_message_with_two_kinds_does_not_stop_the_generator()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
             public sealed class Both : IRequest<int>, INotification;
             internal sealed class H : IRequestHandler<Both, int>, INotificationHandler<Both>
@@ -262,7 +262,7 @@ public class MessageAndHandlerShapeTests
     [Fact]
     public void The_message_name_is_the_value_of_the_attribute_or_the_full_type_name()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
             public static class Outer { public sealed class Plain : IRequest<int>; }
             [MessageName("orders.\"named\".v1")] public sealed class Named : IRequest<int>;

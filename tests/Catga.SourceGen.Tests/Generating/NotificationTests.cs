@@ -5,7 +5,7 @@ public class NotificationTests
     [Fact]
     public void Handlers_of_a_notification_are_called_one_after_the_other()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
 
             public sealed record OrderPlaced(int Id) : INotification;
@@ -71,7 +71,7 @@ public class NotificationTests
     [Fact]
     public void A_class_that_handles_a_notification_and_its_base_type_is_called_once()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
 
             public abstract record DomainEvent : INotification;
@@ -98,7 +98,7 @@ public class NotificationTests
     [Fact]
     public void A_message_with_only_a_handler_of_its_base_type_is_registered()
     {
-        GeneratorRun run = GeneratorTest.Run("""
+        GeneratorTestResult run = GeneratorVerifier.Run("""
             namespace Shop;
 
             public abstract record DomainEvent : INotification;

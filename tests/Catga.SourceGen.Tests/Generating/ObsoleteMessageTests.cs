@@ -27,10 +27,10 @@ public class ObsoleteMessageTests
             {
                 public static ValueTask<CatgaResult<Answer>> CallAsync(IMediator mediator) => mediator.SendAsync(new Get());
             }
-            """ + Shop.Handler("Get", "Answer");
+            """ + SampleShopSources.Handler("Get", "Answer");
 
-        GeneratorRun plain = GeneratorTest.Run(shop);
-        GeneratorRun withBehavior = GeneratorTest.Run(shop, Shop.BehaviorForAll);
+        GeneratorTestResult plain = GeneratorVerifier.Run(shop);
+        GeneratorTestResult withBehavior = GeneratorVerifier.Run(shop, SampleShopSources.BehaviorForAll);
 
         Assert.Single(plain.Plain());
         Assert.Contains("Shop.Get.g.cs", withBehavior.Files());

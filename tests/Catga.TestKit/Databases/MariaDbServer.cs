@@ -19,7 +19,7 @@ public sealed class MariaDbServer(string folder) : IAsyncDisposable
     public string Connection => $"Server={_socket};Protocol=unix;User ID=root;Maximum Pool Size=200";
 
     public static bool IsInstalled =>
-        MySql is not null || (Command.Exists("mariadbd") && Command.Exists("mariadb-install-db"));
+        MySql is not null || (ExternalCommand.Exists("mariadbd") && ExternalCommand.Exists("mariadb-install-db"));
 
     /// <summary>The version for which the provider writes its statements.</summary>
     public static ServerVersion Version { get; } =
@@ -41,7 +41,7 @@ public sealed class MariaDbServer(string folder) : IAsyncDisposable
         string[] own = MySql is null
             ? ["--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"]
             : ["--initialize-insecure"];
-        await Command.RunAsync(
+        await ExternalCommand.RunAsync(
             MySql ?? "mariadb-install-db", ["--no-defaults", User, $"--datadir={_data}", TemporaryTables, .. own]);
         await ContinueAsync();
     }
@@ -49,7 +49,7 @@ public sealed class MariaDbServer(string folder) : IAsyncDisposable
     /// <summary>Shuts the server down gracefully, so that it keeps all commits.</summary>
     public async Task StopAsync()
     {
-        await Command.RunAsync("kill", "-TERM", $"{_server!.Id}");
+        await ExternalCommand.RunAsync("kill", "-TERM", $"{_server!.Id}");
         await _server.WaitForExitAsync();
     }
 

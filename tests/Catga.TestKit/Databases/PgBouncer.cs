@@ -20,7 +20,7 @@ public sealed class PgBouncer : IAsyncDisposable
     /// <param name="poolSize">How many sessions there are. PgBouncer's own default is 20.</param>
     public static async Task<PgBouncer> StartAsync(string direct, string mode, int poolSize)
     {
-        Assert.SkipUnless(Command.Exists("pgbouncer"), "PgBouncer is not installed. eng/install servers installs it.");
+        Assert.SkipUnless(ExternalCommand.Exists("pgbouncer"), "PgBouncer is not installed. eng/install servers installs it.");
         PgBouncer pooler = new();
         await pooler.ListenAsync(direct, mode, poolSize);
         return pooler;
@@ -68,7 +68,7 @@ public sealed class PgBouncer : IAsyncDisposable
         // It refuses to run as root.
         bool isRoot = Environment.UserName == "root";
         if (isRoot)
-            await Command.RunAsync("chown", "postgres", _folder);
+            await ExternalCommand.RunAsync("chown", "postgres", _folder);
         string program = File.Exists("/usr/sbin/pgbouncer") ? "/usr/sbin/pgbouncer" : "pgbouncer";
         _server = Process.Start(program, ["--quiet", .. isRoot ? ["--user", "postgres"] : (string[])[], settings]);
         await Poll.UntilAsync("PgBouncer listens", AcceptsAsync);

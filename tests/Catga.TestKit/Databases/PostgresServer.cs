@@ -13,7 +13,7 @@ public sealed class PostgresServer(string folder) : IAsyncDisposable
     /// <summary>The server's part of the connection strings.</summary>
     public string Connection => $"Host={folder};Username=postgres";
 
-    public static bool IsInstalled => !Command.IsSdkOnly && FindPrograms() is not null;
+    public static bool IsInstalled => !ExternalCommand.IsSdkOnly && FindPrograms() is not null;
 
     public async Task StartAsync()
     {
@@ -22,7 +22,7 @@ public sealed class PostgresServer(string folder) : IAsyncDisposable
 
         // The server refuses to run as root.
         if (Environment.UserName == "root")
-            await Command.RunAsync("chown", "postgres", folder);
+            await ExternalCommand.RunAsync("chown", "postgres", folder);
         await RunAsync(
             Path.Combine(programs, "initdb"),
             "-D", _data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync");
@@ -58,8 +58,8 @@ public sealed class PostgresServer(string folder) : IAsyncDisposable
 
     private static Task<string> RunAsync(string program, params string[] arguments) =>
         Environment.UserName == "root"
-            ? Command.RunAsync("runuser", ["-u", "postgres", "--", program, .. arguments])
-            : Command.RunAsync(program, arguments);
+            ? ExternalCommand.RunAsync("runuser", ["-u", "postgres", "--", program, .. arguments])
+            : ExternalCommand.RunAsync(program, arguments);
 
     // Debian does not add the programs of the server to the path.
     private static string? FindPrograms()

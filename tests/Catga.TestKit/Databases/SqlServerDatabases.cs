@@ -12,9 +12,9 @@ public static class SqlServerDatabases
     public static string? Server =>
         Environment.GetEnvironmentVariable("CATGA_SQLSERVER") is { Length: > 0 } named ? named : null;
 
-    public static string ConnectionOf(TestServers servers, string database)
+    public static string ConnectionOf(DatabaseServersFixture servers, string database)
     {
-        TestServers.RequireProviders();
+        DatabaseServersFixture.RequireProviders();
         return Server is null
             ? $"Data Source={Path.Combine(servers.Folder, database)}"
             : $"{Server};Database=catga_{database}";

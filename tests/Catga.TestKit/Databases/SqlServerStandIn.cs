@@ -64,7 +64,7 @@ public sealed class SqlServerStandIn(string connection) : SqliteConnection(conne
     public sealed class FinalCheck : IDisposable
     {
         public void Dispose() =>
-            Assert.All(Received.Values.SelectMany(sent => sent).Distinct(), text => SqlServerText.Translate(text));
+            Assert.All(Received.Values.SelectMany(sent => sent).Distinct(), text => TSqlToSqliteTranslator.Translate(text));
     }
 
     private sealed class Statement(SqlServerStandIn session) : SqliteCommand
@@ -91,7 +91,7 @@ public sealed class SqlServerStandIn(string connection) : SqliteConnection(conne
                 throw error;
 
             StatementsOf(session.ConnectionString).Enqueue(CommandText);
-            (CommandText, bool? noCount) = SqlServerText.Translate(CommandText);
+            (CommandText, bool? noCount) = TSqlToSqliteTranslator.Translate(CommandText);
             if (!CommandText.StartsWith("SAVEPOINT", StringComparison.Ordinal))
                 session.TakeWriteLock();
             _hidesCount = noCount ?? session._hidesCounts;

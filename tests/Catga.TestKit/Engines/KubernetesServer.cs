@@ -15,11 +15,11 @@ public sealed class KubernetesServer : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-kubernetes-").FullName;
     private readonly string _adminToken = $"{Guid.NewGuid():N}";
     private readonly int _port = FreePorts.Choose(1)[0];
-    private readonly EtcdMembers _etcd;
-    private readonly TestAuthority _authority;
+    private readonly EtcdTestCluster _etcd;
+    private readonly TestCertificateAuthority _authority;
     private Process? _server;
 
-    private KubernetesServer(EtcdMembers etcd) => (_etcd, _authority) = (etcd, new TestAuthority(_folder));
+    private KubernetesServer(EtcdTestCluster etcd) => (_etcd, _authority) = (etcd, new TestCertificateAuthority(_folder));
 
     /// <summary>The variables with which a pod finds the server.</summary>
     public Dictionary<string, string> Variables =>
@@ -56,8 +56,8 @@ public sealed class KubernetesServer : IAsyncDisposable
     public static async Task<KubernetesServer> StartAsync()
     {
         Assert.SkipUnless(
-            Command.Exists("kube-apiserver") && Command.Exists("kubectl"), "eng/install kubernetes installs the API server.");
-        KubernetesServer server = new(await EtcdMembers.StartAsync());
+            ExternalCommand.Exists("kube-apiserver") && ExternalCommand.Exists("kubectl"), "eng/install kubernetes installs the API server.");
+        KubernetesServer server = new(await EtcdTestCluster.StartAsync());
         try
         {
             await server.PrepareAsync();
@@ -71,7 +71,7 @@ public sealed class KubernetesServer : IAsyncDisposable
     }
 
     /// <summary>Runs kubectl as an administrator. It reads no kubeconfig file.</summary>
-    public Task<string> KubectlAsync(params string[] arguments) => Command.RunAsync("kubectl", [.. AsAdmin(), .. arguments]);
+    public Task<string> KubectlAsync(params string[] arguments) => ExternalCommand.RunAsync("kubectl", [.. AsAdmin(), .. arguments]);
 
     /// <summary>Gives the service account a new token, which is valid while a secret with the given name exists.</summary>
     public async Task ReplaceTokenAsync(string secret)
@@ -115,7 +115,7 @@ public sealed class KubernetesServer : IAsyncDisposable
         {
             Assert.False(server.HasExited, server.HasExited ? await File.ReadAllTextAsync(log) : "");
             await Poll.LastAsync(TimeSpan.FromMilliseconds(300));
-            return (await Command.TryAsync("kubectl", [.. AsAdmin(), "get", "--raw=/readyz"])).ExitCode == 0;
+            return (await ExternalCommand.TryAsync("kubectl", [.. AsAdmin(), "get", "--raw=/readyz"])).ExitCode == 0;
         });
     }
 

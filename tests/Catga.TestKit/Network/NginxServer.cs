@@ -38,7 +38,7 @@ public sealed class NginxServer : IAsyncDisposable
     /// <param name="servers">The content of the block <c>http</c>.</param>
     public static async Task<NginxServer> StartAsync(string servers)
     {
-        Assert.SkipUnless(Command.Exists("nginx"), "nginx: eng/install servers.");
+        Assert.SkipUnless(ExternalCommand.Exists("nginx"), "nginx: eng/install servers.");
         NginxServer nginx = new(servers);
         await Poll.UntilAsync("nginx listens", () =>
         {

@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Catga.TestKit.Processes;
 
-/// <summary>Starts programs that a test controls with <see cref="Signal"/>.</summary>
+/// <summary>Starts programs that a test controls with <see cref="ProcessSignal"/>.</summary>
 public static class ChildProcess
 {
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
     /// <summary>Starts a program.</summary>
     public static Process Start(ProcessStartInfo start) =>
-        OperatingSystem.IsWindows() ? WindowsProcesses.Start(start) : Process.Start(start)!;
+        OperatingSystem.IsWindows() ? WindowsProcessSignals.Start(start) : Process.Start(start)!;
 
     /// <summary>Starts a program, and appends its output and its errors to a file.</summary>
     /// <param name="start">The program. Its arguments must be in <see cref="ProcessStartInfo.ArgumentList"/>.</param>

@@ -20,14 +20,14 @@ public sealed class ClusterScript : IAsyncDisposable
     private ClusterScript(
         string readme, string marker, IReadOnlyDictionary<string, string> settings, string options)
     {
-        _command = Readme.BlockAfter(marker, readme);
+        _command = ReadmeCodeBlocks.BlockAfter(marker, readme);
         BasePort = ChooseBasePort();
         Folder = Directory.CreateTempSubdirectory("catga run-cluster [1] ").FullName;
         string typed = $"exec {_command} --base-port {BasePort} --folder '{Folder}' {options}";
         ProcessStartInfo start = new("bash", ["-c", typed])
         {
             UseShellExecute = false,
-            WorkingDirectory = Readme.Repository,
+            WorkingDirectory = ReadmeCodeBlocks.Repository,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
 
@@ -57,7 +57,7 @@ public sealed class ClusterScript : IAsyncDisposable
     /// <param name="options">More options, such as <c>--no-build</c> if the example is already built.</param>
     /// <param name="marker">The text of the comment before the command.</param>
     public static async Task<ClusterScript> StartAsync(
-        string readme = Readme.OrderSystem,
+        string readme = ReadmeCodeBlocks.OrderSystem,
         IReadOnlyDictionary<string, string>? settings = null,
         string options = "",
         string marker = "cluster:run")
@@ -92,11 +92,11 @@ public sealed class ClusterScript : IAsyncDisposable
     ];
 
     /// <summary>Runs the script's "stop" command, as from another terminal.</summary>
-    public Task<CommandRun> StopAsync() => CommandRun.ToEndAsync(
-        Path.Combine(Readme.Repository, _command.Split(' ')[0]), "stop", "--folder", Folder);
+    public Task<ExternalCommandResult> StopAsync() => ExternalCommandResult.ToEndAsync(
+        Path.Combine(ReadmeCodeBlocks.Repository, _command.Split(' ')[0]), "stop", "--folder", Folder);
 
     /// <summary>Asks the script itself to end, as a terminal that is closed does.</summary>
-    public void Terminate() => Signal.SendTerminate(_process.Id);
+    public void Terminate() => ProcessSignal.SendTerminate(_process.Id);
 
     /// <summary>Waits until it has ended.</summary>
     /// <returns>Its exit code.</returns>

@@ -42,10 +42,10 @@ public sealed record Release(string Commit)
     public async Task<string> BuildAsync()
     {
         Assert.SkipUnless(
-            Command.Exists("git") && await Command.TryAsync("git", "-C", Repository, "cat-file", "-e", Commit) is (0, _),
+            ExternalCommand.Exists("git") && await ExternalCommand.TryAsync("git", "-C", Repository, "cat-file", "-e", Commit) is (0, _),
             $"The release {Commit} is built from the Git history. In a shallow clone, run: git fetch --unshallow");
         ProcessStartInfo build = new(Path.Combine(Repository, "eng", "tools", "build-release"), [Commit]);
-        return (await Command.ReadOutputAsync(build, TestContext.Current.CancellationToken)).TrimEnd();
+        return (await ExternalCommand.ReadOutputAsync(build, TestContext.Current.CancellationToken)).TrimEnd();
     }
 
     private static string FindRepository(string folder) =>

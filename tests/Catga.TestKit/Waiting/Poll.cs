@@ -81,7 +81,7 @@ public static class Poll
         {
             TimeSpan elapsed = Stopwatch.GetElapsedTime(start);
             if (elapsed >= limit)
-                throw new TimeoutException($"Not within {limit.TotalSeconds} s: {what}{LastSeen.By(condition)}\n{describe?.Invoke()}");
+                throw new TimeoutException($"Not within {limit.TotalSeconds} s: {what}{CapturedVariableFormatter.By(condition)}\n{describe?.Invoke()}");
 
             await LastAsync(TimeSpan.FromTicks(long.Clamp(elapsed.Ticks / 20, minInterval.Ticks, maxInterval.Ticks)));
         }

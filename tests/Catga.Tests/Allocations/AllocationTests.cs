@@ -8,7 +8,7 @@ public sealed class AllocationTests : IDisposable
     // The handler, the mediator and its table of bound routes. Mediator 3.0.2 needs about as much.
     private const double MostBytesOfFirstSend = 400;
 
-    private readonly ServiceProvider _services = Containers.Build();
+    private readonly ServiceProvider _services = TestServiceProviders.Build();
     private readonly IServiceScope _scope;
     private readonly IMediator _root;
     private readonly IMediator _scoped;
@@ -98,7 +98,7 @@ public sealed class AllocationTests : IDisposable
     [Fact]
     public void Behaviors_registered_at_run_time_allocate_nothing()
     {
-        using ServiceProvider services = Containers.Build(
+        using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddPipelineBehavior<MeasuredChain, string, PassOnAtRunTime<MeasuredChain, string>>());
         IMediator mediator = services.Mediator();
         MeasuredChain request = new();
@@ -120,7 +120,7 @@ public sealed class AllocationTests : IDisposable
     [Fact]
     public void Publishing_through_the_loop_allocates_nothing()
     {
-        using ServiceProvider services = Containers.Build(
+        using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddNotificationHandler<MeasuredNotification, SilentHandlerByHand>());
         IMediator mediator = services.Mediator();
         MeasuredNotification notification = new();

@@ -7,7 +7,7 @@ namespace Catga.Tests.Behaviors;
 /// </summary>
 public sealed class ConstrainedBehaviorTests : IDisposable
 {
-    private readonly ServiceProvider _services = Containers.Build();
+    private readonly ServiceProvider _services = TestServiceProviders.Build();
 
     [Fact]
     public async Task A_struct_command_gets_the_behaviors_for_structs_commands_and_comparable_responses()

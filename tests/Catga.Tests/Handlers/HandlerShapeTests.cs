@@ -4,7 +4,7 @@ namespace Catga.Tests.Handlers;
 
 public sealed class HandlerShapeTests : IDisposable
 {
-    private readonly ServiceProvider _services = Containers.Build();
+    private readonly ServiceProvider _services = TestServiceProviders.Build();
     private readonly IMediator _mediator;
 
     public HandlerShapeTests() => _mediator = _services.Mediator();

@@ -7,7 +7,7 @@ namespace Catga.Tests.Handlers;
 /// </summary>
 public sealed class MessageShapeTests : IDisposable
 {
-    private readonly ServiceProvider _services = Containers.Build();
+    private readonly ServiceProvider _services = TestServiceProviders.Build();
     private readonly IMediator _mediator;
 
     public MessageShapeTests() => _mediator = _services.Mediator();

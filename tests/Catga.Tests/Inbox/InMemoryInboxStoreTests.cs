@@ -7,7 +7,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Tests.Inbox;
 
-public class InMemoryInboxStoreTests() : InboxStoreContract(StoreOf(new InMemoryInboxOptions(), TimeProvider.System))
+public class InMemoryInboxStoreTests() : InboxStoreContractTests(StoreOf(new InMemoryInboxOptions(), TimeProvider.System))
 {
     private readonly FakeTimeProvider _clock = new();
 

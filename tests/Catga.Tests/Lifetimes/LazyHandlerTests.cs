@@ -9,7 +9,7 @@ public sealed class LazyHandlerTests
     [InlineData(true, "before, created, handled, before, created, handled")]
     public async Task A_generated_chain_creates_its_handler_first_unless_it_is_lazy(bool isLazy, string expected)
     {
-        await using ServiceProvider services = Containers.Build(isLazy ? static all => all.ResolveHandlersLazily() : null);
+        await using ServiceProvider services = TestServiceProviders.Build(isLazy ? static all => all.ResolveHandlersLazily() : null);
 
         _ = (await services.Mediator().SendAsync(new AskTwice(), TestContext.Current.CancellationToken)).GetValueOrThrow();
 

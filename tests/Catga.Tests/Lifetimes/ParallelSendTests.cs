@@ -14,7 +14,7 @@ public sealed class ParallelSendTests
     {
         for (int round = 0; round < Rounds; round++)
         {
-            await using ServiceProvider services = Containers.Build();
+            await using ServiceProvider services = TestServiceProviders.Build();
 
             await SendFromManyThreadsAsync(services.Mediator());
         }
@@ -23,7 +23,7 @@ public sealed class ParallelSendTests
     [Fact]
     public async Task Many_threads_can_send_through_one_scope()
     {
-        await using ServiceProvider services = Containers.Build();
+        await using ServiceProvider services = TestServiceProviders.Build();
         for (int round = 0; round < Rounds; round++)
         {
             await using AsyncServiceScope scope = services.CreateAsyncScope();

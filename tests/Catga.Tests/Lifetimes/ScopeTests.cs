@@ -6,7 +6,7 @@ namespace Catga.Tests.Lifetimes;
 
 public sealed class ScopeTests : IDisposable
 {
-    private readonly ServiceProvider _services = Containers.Build(services => services.AddScoped<Connection>());
+    private readonly ServiceProvider _services = TestServiceProviders.Build(services => services.AddScoped<Connection>());
 
     [Fact]
     public async Task With_the_root_mediator_each_send_opens_a_scope_and_disposes_it_afterwards()

@@ -6,13 +6,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Tests.Messaging;
 
-[Collection(ListenerCollection.Name)]
+[Collection(NonParallelTelemetryCollection.Name)]
 public class MessageTracingTests
 {
     [Fact]
     public async Task The_activity_of_a_delivery_is_a_child_of_the_activity_that_caused_the_message()
     {
-        using RecordedActivities activities = new();
+        using ActivityRecorder activities = new();
         await using ServiceProvider services = Build();
         MessageEnvelope envelope = services.GetRequiredService<MessageWriter>().Write(new Parcel("tea")) with
         {
@@ -35,7 +35,7 @@ public class MessageTracingTests
     [Fact]
     public async Task A_failed_delivery_is_recorded_as_an_error()
     {
-        using RecordedActivities activities = new();
+        using ActivityRecorder activities = new();
         await using ServiceProvider services = Build();
         MessageEnvelope envelope = services.GetRequiredService<MessageWriter>().Write(new Parcel("tea")) with { Name = "?" };
 
@@ -50,7 +50,7 @@ public class MessageTracingTests
     [Fact]
     public async Task An_invalid_trace_does_not_stop_a_delivery()
     {
-        using RecordedActivities activities = new();
+        using ActivityRecorder activities = new();
         await using ServiceProvider services = Build();
         MessageEnvelope envelope =
             services.GetRequiredService<MessageWriter>().Write(new Parcel("tea")) with { TraceParent = "00-nonsense" };

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Catga.Tests.Messaging;
 
-// The types of RoundTripTests.
+// The types of SerializationRoundTripTests.
 
 internal record struct Fields
 {

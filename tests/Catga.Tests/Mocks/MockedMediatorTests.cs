@@ -79,7 +79,7 @@ public sealed class MockedMediatorTests
     [Fact]
     public async Task Calls_go_through_a_decorator()
     {
-        await using ServiceProvider services = Containers.Build();
+        await using ServiceProvider services = TestServiceProviders.Build();
         CountingMediator counting = new(services.Mediator());
         IMediator decorated = counting;
 
@@ -94,7 +94,7 @@ public sealed class MockedMediatorTests
     [Fact]
     public async Task A_decorator_can_be_registered_in_the_container()
     {
-        await using ServiceProvider services = Containers.Build(services =>
+        await using ServiceProvider services = TestServiceProviders.Build(services =>
         {
             ServiceDescriptor mediator = services.Last(service => service.ServiceType == typeof(IMediator));
             services.AddTransient<IMediator>(

@@ -27,7 +27,7 @@ public sealed class FailingHandlerTests
     {
         foreach (Ending third in Enum.GetValues<Ending>())
         {
-            await using ServiceProvider services = Containers.Build();
+            await using ServiceProvider services = TestServiceProviders.Build();
 
             await AssertRunsAllAsync(services, new Storm(first, second, third), fourth: false);
         }
@@ -39,7 +39,7 @@ public sealed class FailingHandlerTests
     {
         foreach (Ending third in Enum.GetValues<Ending>())
         {
-            await using ServiceProvider services = Containers.Build(
+            await using ServiceProvider services = TestServiceProviders.Build(
                 services => services.AddNotificationHandler<Storm, FourthInStorm>(order: 4));
 
             await AssertRunsAllAsync(services, new Storm(first, second, third), fourth: true);

@@ -8,7 +8,7 @@ public sealed class PublishTests
     [Fact]
     public async Task A_notification_without_handlers_is_fine()
     {
-        await using ServiceProvider services = Containers.Build();
+        await using ServiceProvider services = TestServiceProviders.Build();
 
         await services.Mediator().PublishAsync(new NobodyListens(1));
         await services.Mediator().PublishAsync((INotification)new NobodyListens(2));
@@ -39,7 +39,7 @@ public sealed class PublishTests
     [Fact]
     public async Task The_type_of_the_variable_does_not_change_the_handlers()
     {
-        await using ServiceProvider services = Containers.Build();
+        await using ServiceProvider services = TestServiceProviders.Build();
         Payment payment = new Paid(5);
         INotification notification = new Paid(5);
         INotification boxed = new Donated(5);
@@ -65,7 +65,7 @@ public sealed class PublishTests
     [Fact]
     public async Task A_notification_can_be_published_by_its_interface_and_then_by_its_own_type()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddNotificationHandler<INotification, EverythingHandler>());
 
         await services.Mediator().PublishAsync((INotification)new NobodyListens(1));
@@ -122,7 +122,7 @@ public sealed class PublishTests
     [Fact]
     public async Task The_shortest_lifetime_of_several_handlers_applies_to_the_chain()
     {
-        await using ServiceProvider services = Containers.Build(services => services
+        await using ServiceProvider services = TestServiceProviders.Build(services => services
             .AddNotificationHandler<NobodyListens, SilentHandler>()
             .AddScoped<INotificationHandler<NobodyListens>, ScopedListener>()
             .AddSingleton<INotificationHandler<NobodyListens>>(new SilentHandler()));
@@ -135,7 +135,7 @@ public sealed class PublishTests
     [Fact]
     public async Task With_the_root_mediator_the_handlers_of_one_publication_share_a_new_scope()
     {
-        await using ServiceProvider services = Containers.Build(services => services.AddScoped<Connection>());
+        await using ServiceProvider services = TestServiceProviders.Build(services => services.AddScoped<Connection>());
         Connected first = new([]);
         Connected second = new([]);
 
@@ -150,7 +150,7 @@ public sealed class PublishTests
     [Fact]
     public async Task With_the_mediator_of_a_scope_the_handlers_use_this_scope()
     {
-        await using ServiceProvider services = Containers.Build(services => services.AddScoped<Connection>());
+        await using ServiceProvider services = TestServiceProviders.Build(services => services.AddScoped<Connection>());
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         Connected connected = new([]);
 
@@ -164,7 +164,7 @@ public sealed class PublishTests
         TNotification notification, Action<IServiceCollection>? afterCatga = null)
         where TNotification : INotification
     {
-        await using ServiceProvider services = Containers.Build(afterCatga);
+        await using ServiceProvider services = TestServiceProviders.Build(afterCatga);
         await services.Mediator().PublishAsync(notification);
         return services.CallLog();
     }

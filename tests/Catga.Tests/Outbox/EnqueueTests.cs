@@ -1,7 +1,7 @@
 using Catga.Outbox;
 using Catga.TestKit.Clocks;
 using Microsoft.Extensions.DependencyInjection;
-using static Catga.Tests.Outbox.OutboxShop;
+using static Catga.Tests.Outbox.OutboxTestApplication;
 
 namespace Catga.Tests.Outbox;
 

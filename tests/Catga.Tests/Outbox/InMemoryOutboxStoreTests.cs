@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Tests.Outbox;
 
-public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(new InMemoryOutboxOptions(), clock))
+public class InMemoryOutboxStoreTests() : OutboxStoreContractTests(clock => StoreOf(new InMemoryOutboxOptions(), clock))
 {
     private static readonly FencingToken Token = new(1);
 
@@ -14,10 +14,10 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
     public async Task A_full_outbox_rejects_messages_and_reports_its_limit()
     {
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions { Capacity = 2 });
-        await store.AppendAsync([OutboxMessages.New("a")], TestToken);
+        await store.AppendAsync([OutboxTestMessageFactory.New("a")], TestToken);
 
         CatgaResult<Unit> refusal =
-            await store.AppendAsync([OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
+            await store.AppendAsync([OutboxTestMessageFactory.New("b"), OutboxTestMessageFactory.New("c")], TestToken);
 
         Assert.Equal(CatgaErrorCodes.Unavailable, refusal.Error?.Code);
         Assert.Contains("InMemoryOutboxOptions.Capacity allows 2", refusal.Error?.Message);
@@ -28,7 +28,7 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
     public async Task A_limited_number_of_dead_letters_is_kept()
     {
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions { DeadLetterCapacity = 2 });
-        await store.AppendAsync([OutboxMessages.New("a"), OutboxMessages.New("b"), OutboxMessages.New("c")], TestToken);
+        await store.AppendAsync([OutboxTestMessageFactory.New("a"), OutboxTestMessageFactory.New("b"), OutboxTestMessageFactory.New("c")], TestToken);
         IReadOnlyList<OutboxMessage> claimed = (await store.ClaimAsync(Token, 10, TestToken)).Value;
 
         await store.FailAsync(
@@ -44,7 +44,7 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
         FakeTimeProvider clock = new();
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions(), clock);
         await store.AppendAsync(
-            [.. Enumerable.Range(0, 100_000).Select(number => OutboxMessages.New($"{number}", "key"))], TestToken);
+            [.. Enumerable.Range(0, 100_000).Select(number => OutboxTestMessageFactory.New($"{number}", "key"))], TestToken);
 
         // If each retry scanned all of them, this would take many minutes.
         for (int retry = 0; retry < 100_000; retry++)
@@ -77,7 +77,7 @@ public class InMemoryOutboxStoreTests() : OutboxStoreContract(clock => StoreOf(n
     {
         FakeTimeProvider clock = new();
         InMemoryOutboxStore store = StoreOf(new InMemoryOutboxOptions(), clock);
-        await store.AppendAsync([OutboxMessages.New("a", delay: TimeSpan.FromDays(1_000))], TestToken);
+        await store.AppendAsync([OutboxTestMessageFactory.New("a", delay: TimeSpan.FromDays(1_000))], TestToken);
 
         Task<CatgaResult<Unit>> waiting = store.WaitForPendingAsync(Token, TestToken).AsTask();
 

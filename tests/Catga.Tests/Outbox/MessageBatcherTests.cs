@@ -38,7 +38,7 @@ public sealed class MessageBatcherTests
 
     private int CountHeld(MessageBatcher gathering, int messages) => Enumerable.Range(0, messages).Count(_ =>
         gathering.TryHold(
-            new(OutboxMessages.New("order").Envelope) { CreatedAt = _clock.GetUtcNow() },
+            new(OutboxTestMessageFactory.New("order").Envelope) { CreatedAt = _clock.GetUtcNow() },
             held => _released.Writer.TryWrite(held.Count)));
 
     private ValueTask<int> EndPeriodAsync()

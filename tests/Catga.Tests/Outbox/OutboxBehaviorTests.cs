@@ -2,7 +2,7 @@ using System.Reflection;
 using Catga.Messaging;
 using Catga.Outbox;
 using Microsoft.Extensions.DependencyInjection;
-using static Catga.Tests.Outbox.OutboxShop;
+using static Catga.Tests.Outbox.OutboxTestApplication;
 
 namespace Catga.Tests.Outbox;
 

@@ -7,19 +7,19 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Tests.Outbox;
 
-[Collection(ListenerCollection.Name)]
+[Collection(NonParallelTelemetryCollection.Name)]
 public class OutboxCountersTests
 {
     [Fact]
     public async Task Published_and_failed_messages_and_dead_letters_are_counted_by_name()
     {
-        using RecordedMeasurements published = new(CatgaTelemetry.OutboxPublished);
-        using RecordedMeasurements failed = new(CatgaTelemetry.OutboxFailed);
-        using RecordedMeasurements dead = new(CatgaTelemetry.OutboxDead);
+        using MeasurementRecorder published = new(CatgaTelemetry.OutboxPublished);
+        using MeasurementRecorder failed = new(CatgaTelemetry.OutboxFailed);
+        using MeasurementRecorder dead = new(CatgaTelemetry.OutboxDead);
         FakeTimeProvider clock = new();
         InMemoryOutboxStore store = new(Options.Create(new InMemoryOutboxOptions()), clock);
         await store.AppendAsync(
-            [OutboxMessages.New("good"), OutboxMessages.New("bad")], TestContext.Current.CancellationToken);
+            [OutboxTestMessageFactory.New("good"), OutboxTestMessageFactory.New("bad")], TestContext.Current.CancellationToken);
         RecordingMessageBus bus = new();
         bus.Publishing = (message, _) =>
             message.Name == "bad" ? throw new NotSupportedException("Nobody wants it.") : default;

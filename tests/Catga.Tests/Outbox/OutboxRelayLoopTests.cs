@@ -36,11 +36,11 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
             if (message.Name == "slow")
                 await _mayEnd.Task;
         };
-        await Append(OutboxMessages.New("slow", "a"), OutboxMessages.New("behind", "a"), OutboxMessages.New("b"));
+        await Append(OutboxTestMessageFactory.New("slow", "a"), OutboxTestMessageFactory.New("behind", "a"), OutboxTestMessageFactory.New("b"));
         Run(new OutboxRelayOptions());
         await Published("b");
 
-        await Append(OutboxMessages.New("c", "b"));
+        await Append(OutboxTestMessageFactory.New("c", "b"));
         await Published("c");
 
         Assert.DoesNotContain(_bus.Published, message => message.Name == "behind");
@@ -59,7 +59,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
                 _mayEnd.SetResult();
             await _mayEnd.Task;
         };
-        await Append([.. Enumerable.Range(0, Messages).Select(number => OutboxMessages.New($"{number}", $"{number}"))]);
+        await Append([.. Enumerable.Range(0, Messages).Select(number => OutboxTestMessageFactory.New($"{number}", $"{number}"))]);
 
         Run(new OutboxRelayOptions());
 
@@ -71,7 +71,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
     {
         _bus.Publishing = (message, _) =>
             message.Name == "a1" && message.Headers.Count == 0 ? throw new IOException("No.") : default;
-        await Append(OutboxMessages.New("a1", "a"), OutboxMessages.New("a2", "a"), OutboxMessages.New("a3", "a"));
+        await Append(OutboxTestMessageFactory.New("a1", "a"), OutboxTestMessageFactory.New("a2", "a"), OutboxTestMessageFactory.New("a3", "a"));
 
         Run(new OutboxRelayOptions { FirstRetryDelay = TimeSpan.FromMilliseconds(1) });
         await Published("a3");
@@ -83,7 +83,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
     public async Task A_backlog_is_published_whole_and_in_the_order_of_each_key()
     {
         const int Messages = 20_000;
-        await Append([.. Enumerable.Range(0, Messages).Select(number => OutboxMessages.New($"{number}", $"{number % 7}"))]);
+        await Append([.. Enumerable.Range(0, Messages).Select(number => OutboxTestMessageFactory.New($"{number}", $"{number % 7}"))]);
 
         Run(new OutboxRelayOptions());
         while ((await _store.GetPendingAsync(1, TestToken)).Count > 0)
@@ -98,7 +98,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
     {
         OutboxRelayOptions options = new();
         RelayQueue queue = new(new MessagePublisher(_bus, options, TimeProvider.System, new(new())), options, _end.Token);
-        FaultyStore store = new(_store)
+        FaultInjectingOutboxStore store = new(_store)
         {
             Completing = async () =>
             {
@@ -112,7 +112,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
         GiveMessage(queue);
         await Published("given");
 
-        await Append(OutboxMessages.New("stored"));
+        await Append(OutboxTestMessageFactory.New("stored"));
 
         await Published("stored");
     }
@@ -120,7 +120,7 @@ public sealed class OutboxRelayLoopTests : IAsyncDisposable
     /// <summary>Gives a message to the relay, as a handler does that has just stored it.</summary>
     private static void GiveMessage(RelayQueue queue)
     {
-        EnqueuedMessage message = OutboxMessages.New("given");
+        EnqueuedMessage message = OutboxTestMessageFactory.New("given");
         queue.TryReserve(message, DateTimeOffset.UnixEpoch);
         queue.EndReservation(message.Envelope.Id, isStored: true);
     }

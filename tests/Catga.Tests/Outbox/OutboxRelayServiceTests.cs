@@ -13,7 +13,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     private readonly FakeTimeProvider _clock = new();
     private readonly IHost _host;
     private readonly IOutboxStore _store;
-    private readonly ReceivedValues _till = new();
+    private readonly ReceivedValueRecorder _till = new();
 
     public OutboxRelayServiceTests()
     {
@@ -88,7 +88,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     [Fact(Timeout = 120_000)]
     public async Task The_service_claims_nothing_while_the_store_is_empty()
     {
-        FaultyStore counting = new(_store);
+        FaultInjectingOutboxStore counting = new(_store);
         using OutboxRelayService service = ServiceOver(counting);
 
         await service.StartAsync(TestToken);
@@ -103,7 +103,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     [Fact(Timeout = 120_000)]
     public async Task The_service_continues_after_a_failure_of_the_store()
     {
-        FaultyStore flaky = new(_store) { FailingClaims = 1 };
+        FaultInjectingOutboxStore flaky = new(_store) { FailingClaims = 1 };
         using OutboxRelayService service = ServiceOver(flaky);
         await Store(new Paid(5));
 
@@ -165,7 +165,7 @@ public sealed class OutboxRelayServiceTests : IAsyncDisposable
     private sealed record Paid(int Amount) : INotification;
 
     [NotRegistered]
-    private sealed class PaidHandler(ReceivedValues till) : INotificationHandler<Paid>
+    private sealed class PaidHandler(ReceivedValueRecorder till) : INotificationHandler<Paid>
     {
         public ValueTask HandleAsync(Paid notification, CancellationToken cancellationToken)
         {

@@ -183,7 +183,7 @@ public class OutboxRelayTests
     public async Task A_message_is_published_again_with_the_same_id_if_the_store_does_not_know_that_it_was_published()
     {
         await Append("a");
-        FaultyStore crashing = new(_store) { IsGoneAfterPublishing = true };
+        FaultInjectingOutboxStore crashing = new(_store) { IsGoneAfterPublishing = true };
         await Assert.ThrowsAsync<IOException>(async () => await RelayOver(crashing).RelayNextBatchAsync(First, TestToken));
 
         await RelayUnder(Second);
@@ -258,7 +258,7 @@ public class OutboxRelayTests
         [
             .. messages
                 .Select(message => message.Split(':'))
-                .Select(parts => OutboxMessages.New(parts[0], parts.ElementAtOrDefault(1))),
+                .Select(parts => OutboxTestMessageFactory.New(parts[0], parts.ElementAtOrDefault(1))),
         ];
         await _store.AppendAsync(enqueued, TestToken);
     }

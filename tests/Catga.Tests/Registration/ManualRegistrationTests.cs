@@ -7,7 +7,7 @@ public sealed class ManualRegistrationTests
     [Fact]
     public async Task A_generic_request_handler_can_be_registered_with_concrete_types()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddRequestHandler<Load<int>, int, LoadHandler<int>>());
         IMediator mediator = services.Mediator();
 
@@ -19,7 +19,7 @@ public sealed class ManualRegistrationTests
     [Fact]
     public async Task A_stream_handler_can_be_registered_by_hand()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddStreamRequestHandler<Repeat<string>, string, RepeatHandler<string>>());
 
         List<string> items = await services.Mediator().StreamAsync(new Repeat<string>("a", 3))
@@ -31,7 +31,7 @@ public sealed class ManualRegistrationTests
     [Fact]
     public async Task A_notification_handler_can_be_registered_by_hand()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddNotificationHandler<Saved<int>, SavedHandler<int>>());
 
         await services.Mediator().PublishAsync(new Saved<int>(7));
@@ -47,7 +47,7 @@ public sealed class ManualRegistrationTests
     public async Task A_handler_that_is_registered_by_hand_has_the_default_lifetime_or_the_given_one(
         ServiceLifetime? lifetime, int instances)
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddRequestHandler<Load<object>, object, SelfHandler>(lifetime));
         HashSet<object> handlers = new(ReferenceEqualityComparer.Instance);
 
@@ -64,7 +64,7 @@ public sealed class ManualRegistrationTests
     [Fact]
     public void A_registration_as_IRequestHandler_with_one_type_argument_is_refused()
     {
-        using ServiceProvider services = Containers.Build(
+        using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddScoped<IRequestHandler<Misplaced>, MisplacedHandler>());
 
         InvalidOperationException refusal = Assert.Throws<InvalidOperationException>(services.Mediator);
@@ -75,7 +75,7 @@ public sealed class ManualRegistrationTests
     [Fact]
     public void A_registration_of_an_unknown_handler_as_its_interface_is_refused()
     {
-        using ServiceProvider services = Containers.Build(
+        using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddScoped<IRequestHandler<Load<int>, int>, LoadHandler<int>>());
 
         InvalidOperationException refusal = Assert.Throws<InvalidOperationException>(services.Mediator);
@@ -86,7 +86,7 @@ public sealed class ManualRegistrationTests
     [Fact]
     public async Task A_second_call_of_AddCatga_has_no_effect()
     {
-        await using ServiceProvider services = Containers.Build(services =>
+        await using ServiceProvider services = TestServiceProviders.Build(services =>
         {
             int before = services.Count;
             services.AddCatga();

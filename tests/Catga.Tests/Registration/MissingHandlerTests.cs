@@ -4,7 +4,7 @@ namespace Catga.Tests.Registration;
 
 public sealed class MissingHandlerTests : IDisposable
 {
-    private readonly ServiceProvider _services = Containers.Build();
+    private readonly ServiceProvider _services = TestServiceProviders.Build();
     private readonly IMediator _mediator;
 
     public MissingHandlerTests() => _mediator = _services.Mediator();

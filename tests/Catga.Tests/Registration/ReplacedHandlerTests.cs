@@ -9,7 +9,7 @@ public sealed class ReplacedHandlerTests
     [Fact]
     public async Task A_singleton_instance_can_replace_a_handler()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddSingleton<IRequestHandler<GetPrice, string>>(new FixedPrice()));
 
         Assert.Equal("fixed", await AskAsync(services));
@@ -18,7 +18,7 @@ public sealed class ReplacedHandlerTests
     [Fact]
     public async Task The_behaviors_still_run_for_a_replaced_handler()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddSingleton<IRequestHandler<GetPrice, string>>(new FixedPrice()));
 
         _ = await services.Mediator().SendAsync(new GetPrice());
@@ -29,7 +29,7 @@ public sealed class ReplacedHandlerTests
     [Fact]
     public async Task A_scoped_handler_can_replace_a_singleton()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddScoped<IRequestHandler<GetTime, string>, ScopedTime>());
 
         Assert.Equal("scoped", (await services.Mediator().SendAsync(new GetTime())).Value);
@@ -53,7 +53,7 @@ public sealed class ReplacedHandlerTests
     [Fact]
     public async Task A_replacement_can_be_registered_with_Replace()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.Replace(
                 ServiceDescriptor.Singleton<IRequestHandler<GetPrice, string>>(new FixedPrice())));
 
@@ -63,7 +63,7 @@ public sealed class ReplacedHandlerTests
     [Fact]
     public async Task The_last_of_several_replacements_is_used()
     {
-        await using ServiceProvider services = Containers.Build(services => services
+        await using ServiceProvider services = TestServiceProviders.Build(services => services
             .AddScoped<IRequestHandler<GetTime, string>, ScopedTime>()
             .AddSingleton<IRequestHandler<GetTime, string>>(new FixedTime()));
 
@@ -73,7 +73,7 @@ public sealed class ReplacedHandlerTests
     [Fact]
     public async Task The_registration_of_the_handler_class_itself_can_be_changed()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddScoped(_ => new GetPriceHandler("of the factory")));
 
         Assert.Equal("of the factory", await AskAsync(services));
@@ -82,7 +82,7 @@ public sealed class ReplacedHandlerTests
     [Fact]
     public async Task AddRequestHandler_replaces_a_handler_and_keeps_its_behaviors()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddRequestHandler<GetPrice, string, FixedPrice>());
 
         Assert.Equal("fixed", await AskAsync(services));

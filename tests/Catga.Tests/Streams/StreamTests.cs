@@ -8,7 +8,7 @@ namespace Catga.Tests.Streams;
 /// </summary>
 public sealed class StreamTests : IDisposable
 {
-    private readonly ServiceProvider _services = Containers.Build(services => services.AddScoped<Connection>());
+    private readonly ServiceProvider _services = TestServiceProviders.Build(services => services.AddScoped<Connection>());
     private readonly CancellationTokenSource _cancelling = new();
     private readonly IServiceScope _scope;
 
@@ -108,7 +108,7 @@ public sealed class StreamTests : IDisposable
     [Fact]
     public async Task A_run_time_behavior_applies_only_to_its_stream()
     {
-        await using ServiceProvider services = Containers.Build(services => services
+        await using ServiceProvider services = TestServiceProviders.Build(services => services
             .AddStreamPipelineBehavior<CountTo, int, EvenOnly<CountTo>>());
 
         Assert.Equal([2, 4], await ReadAsync(services.Mediator().StreamAsync(new CountTo(5))));
@@ -161,7 +161,7 @@ public sealed class StreamTests : IDisposable
     [Fact]
     public async Task A_stream_handler_can_be_replaced_and_keeps_its_behaviors()
     {
-        await using ServiceProvider services = Containers.Build(
+        await using ServiceProvider services = TestServiceProviders.Build(
             services => services.AddSingleton<IStreamRequestHandler<CountEvenTo, int>>(new Hundreds()));
 
         Assert.Equal([100, 200], await ReadAsync(services.Mediator().StreamAsync(new CountEvenTo(2))));

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Tests.Telemetry;
 
-[Collection(ListenerCollection.Name)]
+[Collection(NonParallelTelemetryCollection.Name)]
 public class RequestInstrumentationTests
 {
     [Theory]
@@ -20,7 +20,7 @@ public class RequestInstrumentationTests
             services.AddPipelineBehavior<Measure, int, TracingBehavior<Measure, int>>();
         await using ServiceProvider provider = services.BuildServiceProvider();
         RequestInstrumentation.Start(provider);
-        using RecordedMeasurements durations = new(CatgaTelemetry.RequestDuration);
+        using MeasurementRecorder durations = new(CatgaTelemetry.RequestDuration);
 
         await using AsyncServiceScope scope = provider.CreateAsyncScope();
         foreach (IServiceProvider sender in new[] { provider, scope.ServiceProvider })

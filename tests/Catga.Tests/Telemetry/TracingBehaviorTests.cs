@@ -4,7 +4,7 @@ using Catga.Telemetry;
 
 namespace Catga.Tests.Telemetry;
 
-[Collection(ListenerCollection.Name)]
+[Collection(NonParallelTelemetryCollection.Name)]
 public class TracingBehaviorTests
 {
     private readonly TracingBehavior<Weigh, int> _behavior = new();
@@ -12,8 +12,8 @@ public class TracingBehaviorTests
     [Fact]
     public async Task A_request_records_one_activity_and_one_measurement()
     {
-        using RecordedActivities activities = new();
-        using RecordedMeasurements durations = new(CatgaTelemetry.RequestDuration);
+        using ActivityRecorder activities = new();
+        using MeasurementRecorder durations = new(CatgaTelemetry.RequestDuration);
 
         CatgaResult<int> result = await Send(new Rest(() => new(7)));
 
@@ -27,8 +27,8 @@ public class TracingBehaviorTests
     [Fact]
     public async Task A_failed_result_is_recorded_as_an_error_with_its_code()
     {
-        using RecordedActivities activities = new();
-        using RecordedMeasurements durations = new(CatgaTelemetry.RequestDuration);
+        using ActivityRecorder activities = new();
+        using MeasurementRecorder durations = new(CatgaTelemetry.RequestDuration);
 
         CatgaResult<int> result = await Send(new Rest(() => new(CatgaError.Conflict("The scales are in use."))));
 
@@ -42,8 +42,8 @@ public class TracingBehaviorTests
     [Fact]
     public async Task An_exception_is_recorded_and_reaches_the_caller_unchanged()
     {
-        using RecordedActivities activities = new();
-        using RecordedMeasurements durations = new(CatgaTelemetry.RequestDuration);
+        using ActivityRecorder activities = new();
+        using MeasurementRecorder durations = new(CatgaTelemetry.RequestDuration);
         InvalidOperationException broken = new("The scales are broken.");
 
         Exception thrown = await Assert.ThrowsAsync<InvalidOperationException>(
@@ -59,7 +59,7 @@ public class TracingBehaviorTests
     [Fact]
     public async Task A_request_that_the_caller_cancelled_is_not_recorded_as_an_error()
     {
-        using RecordedActivities activities = new();
+        using ActivityRecorder activities = new();
         CancellationToken gone = new(canceled: true);
 
         await Assert.ThrowsAsync<OperationCanceledException>(
@@ -72,7 +72,7 @@ public class TracingBehaviorTests
     [Fact]
     public async Task The_activity_is_current_in_the_handler_but_not_in_the_caller()
     {
-        using RecordedActivities activities = new();
+        using ActivityRecorder activities = new();
         Activity? before = Activity.Current;
         Activity? inHandler = null;
         TaskCompletionSource<CatgaResult<int>> answer = new();

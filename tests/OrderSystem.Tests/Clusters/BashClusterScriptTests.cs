@@ -15,7 +15,7 @@ public sealed partial class BashClusterScriptTests
     // With the default, a short stall of the machine is enough for another election.
     private readonly Dictionary<string, string> _settings = new() { ["Cluster__ElectionTimeout"] = "00:00:02" };
 
-    public BashClusterScriptTests() => Platform.SkipOnWindows("The tests run bash scripts.");
+    public BashClusterScriptTests() => PlatformSkip.SkipOnWindows("The tests run bash scripts.");
 
     [Fact]
     [Trait("Suite", "Full")]
@@ -32,8 +32,8 @@ public sealed partial class BashClusterScriptTests
         Assert.All(nodes, id => Assert.True(IsAlive(id)));
 
         // The script would wait 40 seconds for each paused node, which is longer than a command may take here.
-        Array.ForEach(nodes, Signal.SendStop);
-        CommandRun stop = await script.StopAsync();
+        Array.ForEach(nodes, ProcessSignal.SendStop);
+        ExternalCommandResult stop = await script.StopAsync();
 
         Assert.Equal(0, stop.ExitCode);
         Assert.Equal($"The nodes of {script.Folder} are stopped.", stop.Output.TrimEnd());
@@ -77,8 +77,8 @@ public sealed partial class BashClusterScriptTests
         await File.WriteAllTextAsync(
             Path.Combine(bystander.Data, "node0.started"), "1", TestContext.Current.CancellationToken);
 
-        CommandRun stop = await CommandRun.ToEndAsync(
-            Path.Combine(Readme.Repository, "examples/OrderSystem/run-cluster.sh"), "stop", "--folder", bystander.Data);
+        ExternalCommandResult stop = await ExternalCommandResult.ToEndAsync(
+            Path.Combine(ReadmeCodeBlocks.Repository, "examples/OrderSystem/run-cluster.sh"), "stop", "--folder", bystander.Data);
 
         Assert.Equal(0, stop.ExitCode);
         Assert.True(IsAlive(bystander.Id));
@@ -97,8 +97,8 @@ public sealed partial class BashClusterScriptTests
         DirectoryInfo folder = Directory.CreateTempSubdirectory("catga-run-cluster-");
 
         // In a ZIP download, the script might not be executable.
-        CommandRun run = await CommandRun.ToEndAsync(
-            "bash", Path.Combine(Readme.Repository, script), "--base-port", $"{port}", "--folder", folder.FullName);
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(
+            "bash", Path.Combine(ReadmeCodeBlocks.Repository, script), "--base-port", $"{port}", "--folder", folder.FullName);
         folder.Delete(recursive: true);
 
         Assert.Equal(1, run.ExitCode);
@@ -120,11 +120,11 @@ public sealed partial class BashClusterScriptTests
     /// <summary>Only the port differs from what is printed: another program may have 5001 on this machine.</summary>
     private static async Task TheCurlLineOfTheReadmeWorksAsync(ClusterScript script)
     {
-        string line = Readme.BlockAfter("cluster:curl");
+        string line = ReadmeCodeBlocks.BlockAfter("cluster:curl");
         Assert.Contains("localhost:5001/", line, StringComparison.Ordinal);
         string typed = line.Replace("localhost:5001/", $"localhost:{script.BasePort + 1}/", StringComparison.Ordinal);
 
-        CommandRun run = await CommandRun.ToEndAsync("bash", "-c", typed);
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync("bash", "-c", typed);
 
         Assert.Equal(0, run.ExitCode);
         Assert.Contains("HTTP/1.1 201 Created", run.Output, StringComparison.Ordinal);

@@ -25,7 +25,7 @@ public sealed class CommandForwardingTests
     {
         foreach (OrderNode node in cluster.Nodes)
         {
-            Reply reply = await node.OrderAsync($"of-{node.Name}");
+            CommandResponse reply = await node.OrderAsync($"of-{node.Name}");
 
             Assert.Equal(HttpStatusCode.Created, reply.Status);
             Assert.Equal(leader.Name, reply.HandledBy);
@@ -43,7 +43,7 @@ public sealed class CommandForwardingTests
     {
         foreach (OrderNode follower in cluster.Beside(leader))
         {
-            Reply refused = await follower.PostAsync("/admin/purge");
+            CommandResponse refused = await follower.PostAsync("/admin/purge");
 
             Assert.Equal(HttpStatusCode.MisdirectedRequest, refused.Status);
             Assert.Equal("catga.not_leader", refused.Code);
@@ -51,7 +51,7 @@ public sealed class CommandForwardingTests
             Assert.Equal(follower.Name, refused.HandledBy);
         }
 
-        Reply purged = await leader.PostAsync("/admin/purge");
+        CommandResponse purged = await leader.PostAsync("/admin/purge");
         Assert.Equal(HttpStatusCode.OK, purged.Status);
         Assert.Equal(leader.Name, purged.HandledBy);
     }
@@ -65,7 +65,7 @@ public sealed class CommandForwardingTests
                 async () => await node.ClusterAsync() is { } seen && seen.Members.All(member => member.Healthy));
             using JsonDocument text = JsonDocument.Parse(await node.GetAsync("/cluster"));
             Assert.Equal(Fields, text.RootElement.EnumerateObject().Select(field => field.Name));
-            ClusterReply reply = text.Deserialize<ClusterReply>(JsonSerializerOptions.Web)!;
+            ClusterStatusResponse reply = text.Deserialize<ClusterStatusResponse>(JsonSerializerOptions.Web)!;
 
             Assert.Equal(node.Name, reply.NodeId);
             Assert.Equal(node == leader ? "leader" : "follower", reply.Role);

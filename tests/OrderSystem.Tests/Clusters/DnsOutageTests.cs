@@ -13,7 +13,7 @@ public sealed class DnsOutageTests
     [Fact(Explicit = true)]
     public async Task A_cluster_forms_and_forwards_if_each_answer_takes_two_seconds()
     {
-        await using NetworkLab lab = await CreateLabAsync();
+        await using NetworkNamespaceTestbed lab = await CreateLabAsync();
         lab.Dns!.Delay = TimeSpan.FromSeconds(2);
 
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, lab: lab);
@@ -25,7 +25,7 @@ public sealed class DnsOutageTests
     [Fact(Explicit = true)]
     public async Task Every_node_takes_orders_through_a_minute_without_DNS_and_after_a_failover_in_that_outage()
     {
-        await using NetworkLab lab = await CreateLabAsync();
+        await using NetworkNamespaceTestbed lab = await CreateLabAsync();
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, lab: lab);
 
         lab.Dns!.IsSilent = true;
@@ -40,7 +40,7 @@ public sealed class DnsOutageTests
     [Fact(Explicit = true)]
     public async Task A_leader_gets_orders_while_DNS_has_its_old_address()
     {
-        await using NetworkLab lab = await CreateLabAsync();
+        await using NetworkNamespaceTestbed lab = await CreateLabAsync();
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, lab: lab);
         OrderNode leader = await cluster.LeaderAsync();
         OrderNode[] followers = cluster.Beside(leader);
@@ -59,11 +59,11 @@ public sealed class DnsOutageTests
         await OrderAsync(followers, seconds: 5);
     }
 
-    private static async Task<NetworkLab> CreateLabAsync()
+    private static async Task<NetworkNamespaceTestbed> CreateLabAsync()
     {
-        if (await NetworkLab.WhyNotAsync() is { } reason)
+        if (await NetworkNamespaceTestbed.WhyNotAsync() is { } reason)
             Assert.Skip(reason);
-        NetworkLab lab = await NetworkLab.CreateAsync(3);
+        NetworkNamespaceTestbed lab = await NetworkNamespaceTestbed.CreateAsync(3);
         await lab.StartDnsAsync();
         return lab;
     }
@@ -75,7 +75,7 @@ public sealed class DnsOutageTests
         while (times.Count < nodes.Count || Stopwatch.GetElapsedTime(start).TotalSeconds < seconds)
         {
             long sent = Stopwatch.GetTimestamp();
-            Reply reply = await nodes[times.Count % nodes.Count].OrderAsync($"customer-{times.Count}");
+            CommandResponse reply = await nodes[times.Count % nodes.Count].OrderAsync($"customer-{times.Count}");
             Assert.True(reply.Status == HttpStatusCode.Created, $"{reply}");
             times.Add(Stopwatch.GetElapsedTime(sent));
             await Poll.LastAsync(TimeSpan.FromMilliseconds(50));

@@ -11,14 +11,14 @@ public sealed class FailoverDurabilityTests
     private const string Key = "the customer's own key";
     private static readonly Dictionary<string, string> Headers = new() { ["Idempotency-Key"] = Key };
 
-    // FailoverTests and ChaosTests check the same more quickly, so this runs only in eng/faults --soak.
+    // InFlightCommandFailoverTests and ChaosTests check the same more quickly, so this runs only in eng/faults --soak.
     [Fact(Explicit = true)]
     public async Task Orders_their_replies_and_the_statistics_are_unchanged_after_a_change_of_leader()
     {
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
         OrderNode[] others = cluster.Beside(leader);
-        Reply placed = await others[0].OrderAsync("c1", Headers);
+        CommandResponse placed = await others[0].OrderAsync("c1", Headers);
         Assert.Equal(HttpStatusCode.Created, placed.Status);
         string id = placed.Body.GetProperty("id").GetString()!;
         Assert.Equal(HttpStatusCode.OK, (await others[1].PostAsync($"/orders/{id}/pay")).Status);
@@ -31,7 +31,7 @@ public sealed class FailoverDurabilityTests
 
         foreach (OrderNode node in others)
         {
-            Reply again = await node.OrderAsync("c1", Headers);
+            CommandResponse again = await node.OrderAsync("c1", Headers);
             Assert.Equal(HttpStatusCode.Created, again.Status);
             Assert.Equal(placed.Body.GetRawText(), again.Body.GetRawText());
             Assert.Contains("\"paid\"", await node.GetAsync($"/orders/{id}"), StringComparison.Ordinal);

@@ -16,7 +16,7 @@ public sealed class FullStoreRestartTests
     // So many orders arrive between two restarts that the node also has a log to read.
     private const int PaidBetween = 2_000;
 
-    private static readonly int Restarts = Rounds.Of(brief: 1, extended: 2, soak: 10);
+    private static readonly int Restarts = IterationCount.Of(brief: 1, extended: 2, soak: 10);
 
     // .NET gives its heap three quarters of the memory of a container.
     private static readonly Dictionary<string, string> Settings = new()
@@ -58,7 +58,7 @@ public sealed class FullStoreRestartTests
             List<string> ids = [];
             for (int number = 0; ; number++)
             {
-                Reply reply = await node.PostAsync(
+                CommandResponse reply = await node.PostAsync(
                     "/orders",
                     $$"""{"customerId":"{{client}}","items":[{{Items}}]}""",
                     new Dictionary<string, string> { ["Idempotency-Key"] = $"{client}-{number}" });

@@ -12,14 +12,14 @@ public sealed class HangingDiskTests
     [InlineData(true)]
     public async Task A_node_is_not_ready_while_its_disk_hangs_and_the_others_take_orders(bool isLeader)
     {
-        if (FrozenDisk.WhyNot() is { } reason)
+        if (FreezableFileSystem.WhyNot() is { } reason)
             Assert.Skip(reason);
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true);
         OrderNode node = cluster.Nodes[0];
         await node.TerminateAsync();
         TemporaryFolder.Delete(cluster.StateOf(node));
-        await using FrozenDisk disk =
-            await FrozenDisk.MountAsync(Path.Combine(cluster.State, "disk"), cluster.StateOf(node));
+        await using FreezableFileSystem disk =
+            await FreezableFileSystem.MountAsync(Path.Combine(cluster.State, "disk"), cluster.StateOf(node));
         node.Launch();
         await Poll.UntilAsync($"{node.Name} is ready", node.IsReadyAsync);
         if (isLeader)

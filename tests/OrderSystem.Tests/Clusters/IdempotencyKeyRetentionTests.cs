@@ -12,8 +12,8 @@ public sealed class IdempotencyKeyRetentionTests
 {
     private const int Clients = 32;
 
-    private static readonly int Orders = Rounds.Of(brief: 1_000, extended: 12_000, soak: 120_000);
-    private static readonly int Repeated = Rounds.Of(brief: 500, extended: 10_000, soak: 100_000);
+    private static readonly int Orders = IterationCount.Of(brief: 1_000, extended: 12_000, soak: 120_000);
+    private static readonly int Repeated = IterationCount.Of(brief: 500, extended: 10_000, soak: 100_000);
 
     [Fact]
     public async Task Orders_that_are_sent_again_under_their_keys_place_no_second_order()

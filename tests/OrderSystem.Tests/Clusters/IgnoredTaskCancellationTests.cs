@@ -8,7 +8,7 @@ namespace OrderSystem.Tests.Clusters;
 [Trait("Suite", "Soak")]
 public sealed class IgnoredTaskCancellationTests
 {
-    private const string Report = $"Singleton task {nameof(StubbornTask)} was canceled";
+    private const string Report = $"Singleton task {nameof(CancellationIgnoringTask)} was canceled";
     private static readonly Dictionary<string, string> Settings = new() { ["Probe__Stubborn"] = "true" };
 
     // Chance decides who wins an election, and on a busy machine each one takes long.
@@ -20,7 +20,7 @@ public sealed class IgnoredTaskCancellationTests
     {
         await using OrderCluster cluster = await OrderCluster.StartAsync(settings: Settings);
         OrderNode first = await cluster.LeaderAsync();
-        await Poll.UntilAsync("the task runs", () => Lines(cluster, first) is [[IntervalTask.Start, ..]]);
+        await Poll.UntilAsync("the task runs", () => Lines(cluster, first) is [[RunRecordingSingletonTask.Start, ..]]);
 
         // The first node loses its leadership. Then all other leaders lose theirs, until the first node has led for long
         // enough to start its tasks again.
@@ -44,10 +44,10 @@ public sealed class IgnoredTaskCancellationTests
 
         cluster.Probe.Release();
         await Poll.UntilAsync("the task runs again", () =>
-            Lines(cluster, first).Count(line => line[0] == IntervalTask.Start) >= 2);
+            Lines(cluster, first).Count(line => line[0] == RunRecordingSingletonTask.Start) >= 2);
 
         string[][] lines = Lines(cluster, first);
-        Assert.Equal([IntervalTask.Start, IntervalTask.Stop, IntervalTask.Start], lines[..3].Select(line => line[0]));
+        Assert.Equal([RunRecordingSingletonTask.Start, RunRecordingSingletonTask.Stop, RunRecordingSingletonTask.Start], lines[..3].Select(line => line[0]));
         long[] ticks = [.. lines[..3].Select(line => long.Parse(line[3], CultureInfo.InvariantCulture))];
         Assert.Equal(ticks.Order(), ticks);
         Assert.Equal(lines[0][2], lines[1][2]);
@@ -63,7 +63,7 @@ public sealed class IgnoredTaskCancellationTests
     }
 
     private static bool IsStartOn(OrderNode node, string[] line) =>
-        line[0] == IntervalTask.Start && line[1] == node.Name;
+        line[0] == RunRecordingSingletonTask.Start && line[1] == node.Name;
 
     private static string[][] Lines(OrderCluster cluster, OrderNode node) =>
         [.. cluster.Probe.StubbornIntervals.Read().Where(line => line[1] == node.Name)];

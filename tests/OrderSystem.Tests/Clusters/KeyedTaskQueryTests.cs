@@ -21,7 +21,7 @@ public sealed class KeyedTaskQueryTests
         string?[] owners = await Task.WhenAll(cluster.Beside(stopped).Select(AskAsync));
 
         Assert.Contains(Assert.Single(owners.Distinct()), cluster.Beside(stopped).Select(node => node.Name));
-        Reply unknown = await cluster.Beside(stopped)[0].ReplyAsync("/carriers/pigeon");
+        CommandResponse unknown = await cluster.Beside(stopped)[0].ReplyAsync("/carriers/pigeon");
         Assert.Equal((HttpStatusCode.ServiceUnavailable, "catga.no_owner"), (unknown.Status, unknown.Code));
     }
 

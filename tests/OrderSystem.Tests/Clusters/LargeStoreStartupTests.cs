@@ -11,11 +11,11 @@ public sealed class LargeStoreStartupTests
 {
     private const long Mebibyte = 1024 * 1024;
 
-    private static readonly int Keys = Rounds.Of(20_000, 1_000_000);
+    private static readonly int Keys = IterationCount.Of(20_000, 1_000_000);
 
     // In the short run, most of these limits cover the program itself and a busy machine.
     private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(10);
-    private static readonly long MostMemory = Rounds.Of(256, 1024) * Mebibyte;
+    private static readonly long MostMemory = IterationCount.Of(256, 1024) * Mebibyte;
 
     private static readonly TimeSpan SnapshotDeadline = TimeSpan.FromMinutes(3);
 
@@ -25,7 +25,7 @@ public sealed class LargeStoreStartupTests
 
         // One snapshot, taken when nearly all keys are stored. Before that, a starting node reads its log, and
         // afterwards the snapshot.
-        ["Probe__Raft__SnapshotEveryEntries"] = $"{Keys / FillEndpoint.KeysOfAnEntry}",
+        ["Probe__Raft__SnapshotEveryEntries"] = $"{Keys / FillStoreEndpoint.KeysOfAnEntry}",
         ["Probe__Raft__SnapshotEveryBytes"] = $"{1024 * Mebibyte}",
 
         // The test polls readiness, and the nodes need not log every failed check.

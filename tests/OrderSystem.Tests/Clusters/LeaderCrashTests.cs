@@ -16,7 +16,7 @@ public sealed class LeaderCrashTests
     {
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
-        ConcurrentDictionary<string, Reply> replies = [];
+        ConcurrentDictionary<string, CommandResponse> replies = [];
 
         await PostAsync(cluster.Beside(leader), replies, leader);
 
@@ -35,7 +35,7 @@ public sealed class LeaderCrashTests
 
     // The client that gets a specific response kills the leader immediately, while the other clients' notes are in
     // flight.
-    private static Task PostAsync(OrderNode[] nodes, ConcurrentDictionary<string, Reply> replies, OrderNode leader)
+    private static Task PostAsync(OrderNode[] nodes, ConcurrentDictionary<string, CommandResponse> replies, OrderNode leader)
     {
         int answers = 0;
         return Parallel.ForAsync(
@@ -51,7 +51,7 @@ public sealed class LeaderCrashTests
     }
 
     /// <summary>Classifies a response. A response without a clear outcome fails the test.</summary>
-    private static string Judge(Reply reply) => (reply.Status, reply.Code) switch
+    private static string Judge(CommandResponse reply) => (reply.Status, reply.Code) switch
     {
         (HttpStatusCode.Created, _) => "created",
         (HttpStatusCode.ServiceUnavailable, "catga.no_leader" or "catga.unavailable") => "not executed",

@@ -17,7 +17,7 @@ public sealed class LeaderPauseTests
     {
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
 
-        int rounds = Rounds.Of(brief: 1, extended: 2, soak: 20);
+        int rounds = IterationCount.Of(brief: 1, extended: 2, soak: 20);
         for (int round = 0; round < rounds; round++)
             await PauseOnceAsync(cluster, round);
 
@@ -36,14 +36,14 @@ public sealed class LeaderPauseTests
 
         // Another node leads and writes meanwhile. Requests to the frozen node wait, and are read when it resumes.
         OrderNode next = await cluster.LeaderAsync();
-        Reply meanwhile = await next.NoteAsync($"meanwhile-{round}");
+        CommandResponse meanwhile = await next.NoteAsync($"meanwhile-{round}");
         Assert.Equal(HttpStatusCode.Created, meanwhile.Status);
-        Task<Reply>[] waiting =
+        Task<CommandResponse>[] waiting =
             [.. Enumerable.Range(0, Waiting).Select(number => leader.NoteAsync($"waiting-{round}-{number}"))];
         await pause;
         leader.Resume();
 
-        foreach (Reply reply in await Task.WhenAll(parked.Replies))
+        foreach (CommandResponse reply in await Task.WhenAll(parked.Replies))
         {
             Assert.Equal(HttpStatusCode.GatewayTimeout, reply.Status);
             Assert.Equal("catga.outcome_unknown", reply.Code);
@@ -67,9 +67,9 @@ public sealed class LeaderPauseTests
     }
 
     private static async Task WaitingRanElsewhereAsync(
-        OrderCluster cluster, Task<Reply>[] waiting, int round, long oldTerm)
+        OrderCluster cluster, Task<CommandResponse>[] waiting, int round, long oldTerm)
     {
-        Reply[] replies = await Task.WhenAll(waiting);
+        CommandResponse[] replies = await Task.WhenAll(waiting);
         Assert.All(replies, reply => Assert.Contains(
             reply.Status, new[] { HttpStatusCode.Created, HttpStatusCode.ServiceUnavailable }));
         string[][] executed =
@@ -86,7 +86,7 @@ public sealed class LeaderPauseTests
     {
         OrderNode leader = await cluster.LeaderAsync();
         string[] texts = [$"{RecordNoteOnLeader.Parked}-{round}-local", $"{RecordNoteOnLeader.Parked}-{round}-carried"];
-        Task<Reply>[] replies = [leader.NoteAsync(texts[0]), cluster.Beside(leader)[0].NoteAsync(texts[1])];
+        Task<CommandResponse>[] replies = [leader.NoteAsync(texts[0]), cluster.Beside(leader)[0].NoteAsync(texts[1])];
         string[][] executions = [];
         await Poll.UntilAsync("the handlers are parked", () =>
         {
@@ -100,5 +100,5 @@ public sealed class LeaderPauseTests
 
     private static long TermOf(string[] execution) => long.Parse(execution[2], CultureInfo.InvariantCulture);
 
-    private sealed record ParkedNotes(OrderNode Leader, long Term, string[] Texts, Task<Reply>[] Replies);
+    private sealed record ParkedNotes(OrderNode Leader, long Term, string[] Texts, Task<CommandResponse>[] Replies);
 }

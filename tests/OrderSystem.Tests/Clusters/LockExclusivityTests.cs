@@ -14,7 +14,7 @@ public sealed class LockExclusivityTests
     public async Task Holders_on_three_nodes_never_overlap_while_leaders_are_killed_and_holders_are_frozen()
     {
         long began = Stopwatch.GetTimestamp();
-        int acquisitions = Rounds.Of(brief: 30, extended: 50, soak: 500);
+        int acquisitions = IterationCount.Of(brief: 30, extended: 50, soak: 500);
         await using OrderCluster cluster = await OrderCluster.StartAsync(
             isPersistent: true, new Dictionary<string, string> { ["Probe__Lock"] = "true" });
 
@@ -22,8 +22,8 @@ public sealed class LockExclusivityTests
 
         LockHistory history = LockHistory.Read(cluster.Probe);
         int nodes = history.Holdings.DistinctBy(holding => holding.Node).Count();
-        int refused = history.Holdings.Count(holding => holding.Outcome == LockUser.Refused);
-        int frozen = history.Sleepers.Count(holding => holding.Outcome == LockUser.Refused);
+        int refused = history.Holdings.Count(holding => holding.Outcome == LockAcquiringService.Refused);
+        int frozen = history.Sleepers.Count(holding => holding.Outcome == LockAcquiringService.Refused);
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"{history.Holdings.Count} acquisitions by {nodes} nodes; {kills} leaders killed; {frozen} of "
             + $"{history.Sleepers.Count()} tenth holders woke up too late; {refused} stale writes refused; "
@@ -32,7 +32,7 @@ public sealed class LockExclusivityTests
         Assert.Null(history.FindConflict());
 
         // Some holders lose the lock before they can be frozen, especially on a busy machine.
-        Assert.True(frozen >= acquisitions / LockUser.SleeperEvery / 2);
+        Assert.True(frozen >= acquisitions / LockAcquiringService.SleeperEvery / 2);
         Assert.True(refused >= 1);
     }
 
@@ -40,7 +40,7 @@ public sealed class LockExclusivityTests
     {
         int kills = 0;
         (string? Node, long At) killed = default;
-        for (int number = 0; number < acquisitions / LockUser.SleeperEvery; number++)
+        for (int number = 0; number < acquisitions / LockAcquiringService.SleeperEvery; number++)
         {
             int sleeper = number;
             LockHistory.Holding holding = await Poll.UntilAsync(
@@ -71,7 +71,7 @@ public sealed class LockExclusivityTests
         node.Pause();
         await Poll.UntilAsync("another one has had the lock", () =>
             LockHistory.Read(cluster.Probe).Holdings.Any(
-                holding => holding.Token > sleeper.Token && holding.Outcome == LockUser.Written));
+                holding => holding.Token > sleeper.Token && holding.Outcome == LockAcquiringService.Written));
         node.Resume();
         await Poll.UntilAsync("the frozen one has tried to write", () =>
             LockHistory.Read(cluster.Probe).Sleepers.Any(

@@ -10,11 +10,11 @@ internal sealed class LockHistory
     private LockHistory(string[][] lines)
     {
         Dictionary<long, string[]> ends = lines
-            .Where(line => line[0] == LockUser.End)
+            .Where(line => line[0] == LockAcquiringService.End)
             .ToDictionary(line => NumberOf(line[1]));
         Holdings =
         [
-            .. lines.Where(line => line[0] == LockUser.Grant).Select(line => Holding.Of(
+            .. lines.Where(line => line[0] == LockAcquiringService.Grant).Select(line => Holding.Of(
                 line, ends.GetValueOrDefault(NumberOf(line[1])))),
         ];
     }
@@ -23,8 +23,8 @@ internal sealed class LockHistory
     public IReadOnlyList<Holding> Holdings { get; }
 
     /// <summary>Every tenth grant, whose holder keeps the lock until it loses it.</summary>
-    public IEnumerable<Holding> Sleepers => Holdings.Chunk(LockUser.SleeperEvery)
-        .Where(ten => ten.Length == LockUser.SleeperEvery)
+    public IEnumerable<Holding> Sleepers => Holdings.Chunk(LockAcquiringService.SleeperEvery)
+        .Where(ten => ten.Length == LockAcquiringService.SleeperEvery)
         .Select(ten => ten[^1]);
 
     public static LockHistory Read(ProbeFolder folder) => new(folder.Locks.Read());

@@ -25,12 +25,12 @@ internal sealed class OrderCluster : IAsyncDisposable
     private readonly List<OrderNode> _nodes = [];
     private readonly bool _isPersistent;
     private readonly IReadOnlyDictionary<string, string> _settings;
-    private readonly ClusterSlot _place;
+    private readonly ClusterConcurrencyLimiter _place;
     private readonly HostNames? _hosts;
     private readonly string? _engine;
 
     private OrderCluster(
-        int size, bool isPersistent, IReadOnlyDictionary<string, string> settings, ClusterSlot place, NetworkLab? lab,
+        int size, bool isPersistent, IReadOnlyDictionary<string, string> settings, ClusterConcurrencyLimiter place, NetworkNamespaceTestbed? lab,
         string? engine)
     {
         (_isPersistent, _settings, _place, _engine) = (isPersistent, settings, place, engine);
@@ -86,11 +86,11 @@ internal sealed class OrderCluster : IAsyncDisposable
         bool isPersistent = false,
         IReadOnlyDictionary<string, string>? settings = null,
         int size = 3,
-        NetworkLab? lab = null,
+        NetworkNamespaceTestbed? lab = null,
         string? engine = null)
     {
         TestKind.Require("RealTime");
-        ClusterSlot place = await ClusterSlot.TakeAsync();
+        ClusterConcurrencyLimiter place = await ClusterConcurrencyLimiter.TakeAsync();
         OrderCluster cluster = new(size, isPersistent, settings ?? new Dictionary<string, string>(), place, lab, engine);
         try
         {
@@ -131,7 +131,7 @@ internal sealed class OrderCluster : IAsyncDisposable
     public Task<OrderNode> LeaderAsync() => Poll.UntilAsync("a node leads", async () =>
     {
         OrderNode[] running = [.. _nodes.Where(node => node is { IsRunning: true, IsPaused: false })];
-        ClusterReply?[] replies = await Task.WhenAll(running.Select(node => node.ClusterAsync()));
+        ClusterStatusResponse?[] replies = await Task.WhenAll(running.Select(node => node.ClusterAsync()));
         string? leader = replies[0]?.Leader;
         return replies.All(reply => reply?.Leader == leader)
             && replies.Any(reply => reply is { Role: "leader" } && reply.NodeId == leader)
@@ -139,7 +139,7 @@ internal sealed class OrderCluster : IAsyncDisposable
                 : null;
     });
 
-    /// <summary>Writes many entries to the store through the current leader. See <see cref="FillEndpoint"/>.</summary>
+    /// <summary>Writes many entries to the store through the current leader. See <see cref="FillStoreEndpoint"/>.</summary>
     public async Task FillAsync(int count)
     {
         foreach (int[] part in Enumerable.Range(0, count).Chunk(FilledAtOnce))
@@ -147,7 +147,7 @@ internal sealed class OrderCluster : IAsyncDisposable
             await Poll.UntilAsync($"{part.Length} things from {part[0]} on are in the store", async () =>
             {
                 OrderNode leader = await LeaderAsync();
-                Reply filled = await leader.PostAsync($"{FillEndpoint.Path}/{part[0]}/{part.Length}");
+                CommandResponse filled = await leader.PostAsync($"{FillStoreEndpoint.Path}/{part[0]}/{part.Length}");
                 return filled.Status == HttpStatusCode.OK;
             });
         }
@@ -171,7 +171,7 @@ internal sealed class OrderCluster : IAsyncDisposable
     private OrderNode Create(int port)
     {
         string name = $"node{_nodes.Count}";
-        Dictionary<string, string> environment = new(UserFolder.VariablesFor(UserHome), StringComparer.Ordinal)
+        Dictionary<string, string> environment = new(UserFolderRedirect.VariablesFor(UserHome), StringComparer.Ordinal)
         {
             [ProbeVariable] = _engine is "dotnext" ? "" : typeof(ProbeStartup).Assembly.GetName().Name!,
             ["ASPNETCORE_CONTENTROOT"] = SettingsFolder,
@@ -187,9 +187,9 @@ internal sealed class OrderCluster : IAsyncDisposable
         if (_hosts?.Find(_nodes.Count) is not { } host)
             return new OrderNode(_engine is "dotnext" ? $"localhost:{port}" : name, port, log, environment) { Engine = _engine };
 
-        environment["ASPNETCORE_HTTP_PORTS"] = $"{NetworkLab.Port}";
-        environment["Cluster__LocalNodeEndpoint"] = $"http://{host.Name}:{NetworkLab.Port}";
-        return new OrderNode(name, NetworkLab.Port, log, environment, host);
+        environment["ASPNETCORE_HTTP_PORTS"] = $"{NetworkNamespaceTestbed.Port}";
+        environment["Cluster__LocalNodeEndpoint"] = $"http://{host.Name}:{NetworkNamespaceTestbed.Port}";
+        return new OrderNode(name, NetworkNamespaceTestbed.Port, log, environment, host);
     }
 
     // Copies the logs and probe files next to the tests, where they help to diagnose a failure.

@@ -14,13 +14,13 @@ internal sealed class OrderNode : IAsyncDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Dictionary<string, string> _environment;
-    private readonly NamedHost? _host;
+    private readonly NamedNetworkHost? _host;
     private readonly string _log;
     private readonly HttpClient _http;
     private Process? _process;
 
     public OrderNode(
-        string name, int port, string log, Dictionary<string, string> environment, NamedHost? host = null)
+        string name, int port, string log, Dictionary<string, string> environment, NamedNetworkHost? host = null)
     {
         Name = name;
         Port = port;
@@ -83,11 +83,11 @@ internal sealed class OrderNode : IAsyncDisposable
             : throw new InvalidOperationException($"{Name} has ended: {ReadLog()}"));
 
     /// <summary>Returns the node's view of the cluster; null if it does not respond.</summary>
-    public async Task<ClusterReply?> ClusterAsync()
+    public async Task<ClusterStatusResponse?> ClusterAsync()
     {
         try
         {
-            return await _http.GetFromJsonAsync<ClusterReply>("/cluster", TestContext.Current.CancellationToken);
+            return await _http.GetFromJsonAsync<ClusterStatusResponse>("/cluster", TestContext.Current.CancellationToken);
         }
         catch (Exception exception) when (exception is HttpRequestException or SocketException)
         {
@@ -114,13 +114,13 @@ internal sealed class OrderNode : IAsyncDisposable
     }
 
     /// <summary>Places an order.</summary>
-    public Task<Reply> OrderAsync(string customer, IReadOnlyDictionary<string, string>? headers = null) => PostAsync(
+    public Task<CommandResponse> OrderAsync(string customer, IReadOnlyDictionary<string, string>? headers = null) => PostAsync(
         "/orders",
         $$"""{"customerId":"{{customer}}","items":[{"sku":"A","quantity":1,"unitPrice":10}]}""",
         headers);
 
     /// <summary>Sends a note for the leader to record.</summary>
-    public Task<Reply> NoteAsync(string text) => PostAsync($"{NoteEndpoint.Path}/{text}");
+    public Task<CommandResponse> NoteAsync(string text) => PostAsync($"{LeaderCommandEndpoint.Path}/{text}");
 
     /// <summary>Whether the node reports that it is ready.</summary>
     public async Task<bool> IsReadyAsync()
@@ -146,7 +146,7 @@ internal sealed class OrderNode : IAsyncDisposable
         {
             CancellationToken cancellationToken = TestContext.Current.CancellationToken;
             using HttpResponseMessage found =
-                await _http.GetAsync(new Uri($"{FillEndpoint.Path}/{number}", UriKind.Relative), cancellationToken);
+                await _http.GetAsync(new Uri($"{FillStoreEndpoint.Path}/{number}", UriKind.Relative), cancellationToken);
             return found.IsSuccessStatusCode
                 && await found.Content.ReadFromJsonAsync<Tally>(cancellationToken) is { Value: 1 };
         }
@@ -167,15 +167,15 @@ internal sealed class OrderNode : IAsyncDisposable
     public string ReadLog() => ChildProcess.ReadLog(_log);
 
     /// <summary>Sends a command without retrying.</summary>
-    public Task<Reply> PostAsync(
+    public Task<CommandResponse> PostAsync(
         string path, string body = "{}", IReadOnlyDictionary<string, string>? headers = null) =>
         SendAsync(HttpMethod.Post, path, new StringContent(body, Encoding.UTF8, "application/json"), headers);
 
     /// <summary>Sends a query without retrying.</summary>
-    public Task<Reply> ReplyAsync(string path, IReadOnlyDictionary<string, string>? headers = null) =>
+    public Task<CommandResponse> ReplyAsync(string path, IReadOnlyDictionary<string, string>? headers = null) =>
         SendAsync(HttpMethod.Get, path, content: null, headers);
 
-    private async Task<Reply> SendAsync(
+    private async Task<CommandResponse> SendAsync(
         HttpMethod method, string path, HttpContent? content, IReadOnlyDictionary<string, string>? headers)
     {
         using HttpRequestMessage request = new(method, new Uri(path, UriKind.Relative));
@@ -183,7 +183,7 @@ internal sealed class OrderNode : IAsyncDisposable
         foreach ((string name, string value) in headers ?? new Dictionary<string, string>())
             request.Headers.Add(name, value);
         using HttpResponseMessage response = await _http.SendAsync(request, TestContext.Current.CancellationToken);
-        return await Reply.ReadAsync(response, TestContext.Current.CancellationToken);
+        return await CommandResponse.ReadAsync(response, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Kills the process, and waits for it to exit.</summary>
@@ -191,7 +191,7 @@ internal sealed class OrderNode : IAsyncDisposable
     {
         if (!IsRunning)
             return;
-        Signal.SendKill(_process!.Id);
+        ProcessSignal.SendKill(_process!.Id);
         await WaitForExitAsync();
     }
 
@@ -199,7 +199,7 @@ internal sealed class OrderNode : IAsyncDisposable
     /// <returns>Its exit code.</returns>
     public Task<int> TerminateAsync()
     {
-        Signal.SendTerminate(_process!.Id);
+        ProcessSignal.SendTerminate(_process!.Id);
         return WaitForExitAsync();
     }
 
@@ -216,14 +216,14 @@ internal sealed class OrderNode : IAsyncDisposable
     /// <summary>Freezes the process. It is suspended when this method returns.</summary>
     public void Pause()
     {
-        Signal.SendStop(_process!.Id);
+        ProcessSignal.SendStop(_process!.Id);
         IsPaused = true;
     }
 
     /// <summary>Resumes the frozen process.</summary>
     public void Resume()
     {
-        Signal.SendContinue(_process!.Id);
+        ProcessSignal.SendContinue(_process!.Id);
         IsPaused = false;
     }
 

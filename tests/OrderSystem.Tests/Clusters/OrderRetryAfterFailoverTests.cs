@@ -8,7 +8,7 @@ namespace OrderSystem.Tests.Clusters;
 [Trait("Kind", "RealTime")]
 public sealed class OrderRetryAfterFailoverTests
 {
-    // FailoverTests checks the same more quickly, so this runs only in eng/faults.
+    // InFlightCommandFailoverTests checks the same more quickly, so this runs only in eng/faults.
     [Theory(Explicit = true)]
     [InlineData(ExecutionProbe.StoppedCustomer, 2)]
     [InlineData(BeforeResponseProbe.StoppedCustomer, 1)]
@@ -18,13 +18,13 @@ public sealed class OrderRetryAfterFailoverTests
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
         OrderNode asked = cluster.Beside(leader)[0];
-        Task<Reply> order = asked.OrderAsync(customer);
+        Task<CommandResponse> order = asked.OrderAsync(customer);
         await Poll.UntilAsync("the order is under way", () =>
             order.IsCompleted || cluster.Probe.StoppedOrders.Read() is [[_, _]]);
         Assert.Equal([customer, leader.Name], Assert.Single(cluster.Probe.StoppedOrders.Read()));
 
         await leader.KillAsync();
-        Reply reply = await order;
+        CommandResponse reply = await order;
 
         // A committed order is not executed again, because the retry finds its reply in the log.
         Assert.True(reply.Status == HttpStatusCode.Created, $"{reply}");

@@ -22,7 +22,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
 
     public PowerShellClusterScriptTests()
     {
-        File.Copy(Path.Combine(Readme.Repository, "examples", "OrderSystem", Script), Path.Combine(_clone, Script));
+        File.Copy(Path.Combine(ReadmeCodeBlocks.Repository, "examples", "OrderSystem", Script), Path.Combine(_clone, Script));
         Directory.CreateDirectory(Folder);
     }
 
@@ -37,7 +37,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
         int port = ClusterScript.ChooseBasePort();
 
         // With the default timeout, a short stall of the machine is enough for another election.
-        await using PowerShellRun script = new(_clone, $"""
+        await using PowerShellProcess script = new(_clone, $"""
             $env:Cluster__ElectionTimeout = '00:00:05'
             $env:http_proxy = 'http://{silentProxy.LocalEndpoint}'; $env:no_proxy = $env:NO_PROXY = $null
             $before = Get-ChildItem env:
@@ -52,7 +52,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
             .. Directory.GetFiles(Folder, "*.pid")
                 .Select(file => int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture)),
         ];
-        await using PowerShellRun stop = new(_clone, Stop);
+        await using PowerShellProcess stop = new(_clone, Stop);
 
         Assert.Equal(leader, handler);
         Assert.Equal(0, await stop.WaitForExitAsync());
@@ -62,7 +62,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
         Assert.False(silentProxy.Pending());
     }
 
-    // EngineScriptTests is the faster counterpart.
+    // ClusterScriptEngineOptionTests is the faster counterpart.
     [Theory(Explicit = true)]
     [InlineData("dotnext", "$env:Cluster__ElectionTimeout = '00:00:02'")]
     [InlineData("database", "")]
@@ -70,12 +70,12 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
     {
         CopyProgram();
         int port = ClusterScript.ChooseBasePort();
-        await using PowerShellRun script = new(_clone, $"""
+        await using PowerShellProcess script = new(_clone, $"""
             {settings}
             ./{Script} -Engine {engine} -NoBuild -BasePort {port} -Folder '{DataFolder}'
             """);
         await script.WaitForOutputAsync("Ctrl+C stops all nodes.");
-        await using ScriptedNodes nodes = new(port);
+        await using ScriptStartedClusterClient nodes = new(port);
 
         await nodes.CheckEachTakesOrdersAsync();
 
@@ -90,7 +90,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
             Path.Combine(Folder, "node0.pid"), $"{bystander.Id}", TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(Path.Combine(Folder, "node0.started"), "1", TestContext.Current.CancellationToken);
 
-        await using PowerShellRun stop = new(_clone, Stop);
+        await using PowerShellProcess stop = new(_clone, Stop);
 
         Assert.Equal(0, await stop.WaitForExitAsync());
         Assert.True(BashClusterScriptTests.IsAlive(bystander.Id));
@@ -104,7 +104,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
         using TcpListener otherProgram = new(IPAddress.Loopback, port + 1);
         otherProgram.Start();
 
-        await using PowerShellRun script = new(_clone, $"./{Script} -NoBuild -BasePort {port} -Folder '{DataFolder}'");
+        await using PowerShellProcess script = new(_clone, $"./{Script} -NoBuild -BasePort {port} -Folder '{DataFolder}'");
 
         Assert.Equal(1, await script.WaitForExitAsync());
         Assert.Contains($"Port {port + 1} is taken.", script.Output, StringComparison.Ordinal);
@@ -118,7 +118,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
     [Fact]
     public async Task The_script_uses_no_operator_that_Windows_PowerShell_lacks()
     {
-        await using PowerShellRun parser = new(_clone, $$"""
+        await using PowerShellProcess parser = new(_clone, $$"""
             $tokens = $errors = $null
             $file = (Get-Item {{Script}}).FullName
             $null = [Management.Automation.Language.Parser]::ParseFile($file, [ref]$tokens, [ref]$errors)

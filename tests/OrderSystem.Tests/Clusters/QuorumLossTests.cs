@@ -30,7 +30,7 @@ public sealed class QuorumLossTests
 
         returning.Launch();
         await cluster.LeaderAsync();
-        Reply reply = await alone.OrderAsync("afterwards");
+        CommandResponse reply = await alone.OrderAsync("afterwards");
         Assert.Equal(HttpStatusCode.Created, reply.Status);
         await Poll.UntilAsync(
             "the node is healthy again",
@@ -46,7 +46,7 @@ public sealed class QuorumLossTests
     {
         await Poll.UntilAsync(
             "the node that is left has noticed", async () => await alone.ClusterAsync() is { Leader: null });
-        ClusterReply seen = (await alone.ClusterAsync())!;
+        ClusterStatusResponse seen = (await alone.ClusterAsync())!;
         Assert.Equal(alone.Name, seen.NodeId);
         Assert.Null(seen.LeaderEndpoint);
         Assert.Contains(seen.Role, new[] { "follower", "candidate" });
@@ -56,7 +56,7 @@ public sealed class QuorumLossTests
     private static async Task CommandsAreRefusedAsync(OrderNode alone)
     {
         Task<string> reading = alone.GetAsync("/orders?customer=meanwhile");
-        Reply refused = await alone.OrderAsync("meanwhile");
+        CommandResponse refused = await alone.OrderAsync("meanwhile");
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.Status);
         Assert.Equal("catga.no_leader", refused.Code);

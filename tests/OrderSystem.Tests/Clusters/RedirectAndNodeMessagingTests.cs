@@ -23,15 +23,15 @@ public sealed class RedirectAndNodeMessagingTests
         foreach (OrderNode node in cluster.Nodes)
         {
             string asked = node == leader ? node.Endpoint : leader.Endpoint.Replace("localhost", "127.0.0.1");
-            CommandRun curl = await CurlAsync(node, $"by-{node.Name}", "-fL", "-w", " %{url_effective}");
-            Assert.Equal($"{leader.Name} {asked}{VisitEndpoint.LedPath}/by-{node.Name}", curl.Output);
+            ExternalCommandResult curl = await CurlAsync(node, $"by-{node.Name}", "-fL", "-w", " %{url_effective}");
+            Assert.Equal($"{leader.Name} {asked}{NodeMessagingEndpoint.LedPath}/by-{node.Name}", curl.Output);
         }
 
         OrderNode alone = cluster.Beside(leader)[0];
         await Task.WhenAll(cluster.Beside(alone).Select(node => node.KillAsync()));
         await Poll.UntilAsync(
             "the last node knows no leader", async () => await alone.ClusterAsync() is { Leader: null });
-        CommandRun refused = await CurlAsync(alone, "too-late", "-L", "-i");
+        ExternalCommandResult refused = await CurlAsync(alone, "too-late", "-L", "-i");
 
         Assert.StartsWith("HTTP/1.1 503", refused.Output, StringComparison.Ordinal);
         Assert.Contains("Retry-After: 1", refused.Output, StringComparison.Ordinal);
@@ -40,13 +40,13 @@ public sealed class RedirectAndNodeMessagingTests
             cluster.Probe.Visits.Read().Select(line => string.Join(' ', line)));
     }
 
-    // MessengerTests checks the same more quickly, so this runs only in eng/faults --soak.
+    // ClusterMessengerTests checks the same more quickly, so this runs only in eng/faults --soak.
     [Fact(Explicit = true)]
     public async Task The_responses_to_200_messages_are_accurate_when_their_leader_is_killed()
     {
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         OrderNode leader = await cluster.LeaderAsync();
-        ConcurrentDictionary<string, Reply> replies = [];
+        ConcurrentDictionary<string, CommandResponse> replies = [];
 
         await SendAsync(cluster.Beside(leader), replies, leader);
 
@@ -69,7 +69,7 @@ public sealed class RedirectAndNodeMessagingTests
     }
 
     // The client that gets a specific response kills the leader, while the other clients' messages are in flight.
-    private static Task SendAsync(OrderNode[] nodes, ConcurrentDictionary<string, Reply> replies, OrderNode leader)
+    private static Task SendAsync(OrderNode[] nodes, ConcurrentDictionary<string, CommandResponse> replies, OrderNode leader)
     {
         int answers = 0;
         string[] receivers = ["all", "leader", leader.Name, nodes[0].Name];
@@ -81,13 +81,13 @@ public sealed class RedirectAndNodeMessagingTests
             {
                 OrderNode sender = nodes[number / receivers.Length % nodes.Length];
                 replies[$"m{number}"] =
-                    await sender.PostAsync($"{VisitEndpoint.Path}/m{number}/{receivers[number % receivers.Length]}");
+                    await sender.PostAsync($"{NodeMessagingEndpoint.Path}/m{number}/{receivers[number % receivers.Length]}");
                 if (Interlocked.Increment(ref answers) == AnsweredBefore)
                     await leader.KillAsync();
             });
     }
 
-    private static Task<CommandRun> CurlAsync(OrderNode node, string name, params string[] options) =>
-        CommandRun.ToEndAsync(
-            "curl", ["-sS", .. options, "--data", "{}", $"{node.Endpoint}{VisitEndpoint.LedPath}/{name}"]);
+    private static Task<ExternalCommandResult> CurlAsync(OrderNode node, string name, params string[] options) =>
+        ExternalCommandResult.ToEndAsync(
+            "curl", ["-sS", .. options, "--data", "{}", $"{node.Endpoint}{NodeMessagingEndpoint.LedPath}/{name}"]);
 }

@@ -26,10 +26,10 @@ public sealed class SingleNodePauseTests
         await Poll.UntilAsync(
             "the singleton task runs", () => cluster.Probe.Intervals.Read().Length > 0);
         using CancellationTokenSource stopped = new();
-        Task<List<Reply>>[] customers =
+        Task<List<CommandResponse>>[] customers =
             [.. Enumerable.Range(0, Customers).Select(number => OrderAsync(node, $"c{number}", stopped.Token))];
 
-        int rounds = Rounds.Of(brief: 1, extended: 3, soak: 20);
+        int rounds = IterationCount.Of(brief: 1, extended: 3, soak: 20);
         for (int round = 0; round < rounds; round++)
         {
             Assert.Equal(HttpStatusCode.Created, (await node.OrderAsync($"round-{round}")).Status);
@@ -40,17 +40,17 @@ public sealed class SingleNodePauseTests
 
         Assert.Equal(HttpStatusCode.Created, (await node.OrderAsync("afterwards")).Status);
         await stopped.CancelAsync();
-        Reply[] replies = [.. (await Task.WhenAll(customers)).SelectMany(each => each)];
+        CommandResponse[] replies = [.. (await Task.WhenAll(customers)).SelectMany(each => each)];
         Assert.All(replies, reply => Assert.Equal((HttpStatusCode.Created, null), (reply.Status, reply.Code)));
         Assert.Equal("leader", (await node.ClusterAsync())?.Role);
-        Assert.Equal([IntervalTask.Start], cluster.Probe.Intervals.Read().Select(line => line[0]));
+        Assert.Equal([RunRecordingSingletonTask.Start], cluster.Probe.Intervals.Read().Select(line => line[0]));
     }
 
     // Orders are sent back to back, so that some are always in flight.
-    private static async Task<List<Reply>> OrderAsync(
+    private static async Task<List<CommandResponse>> OrderAsync(
         OrderNode node, string customer, CancellationToken cancellationToken)
     {
-        List<Reply> replies = [];
+        List<CommandResponse> replies = [];
         while (!cancellationToken.IsCancellationRequested)
             replies.Add(await node.OrderAsync(customer));
         return replies;

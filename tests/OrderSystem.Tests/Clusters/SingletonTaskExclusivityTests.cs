@@ -20,10 +20,10 @@ public sealed class SingletonTaskExclusivityTests
     {
         await using OrderCluster cluster = await OrderCluster.StartForFailoverAsync();
         await RunningAsync(cluster);
-        int earlier = Array.FindLastIndex(cluster.Probe.Intervals.Read(), line => line[0] == IntervalTask.Start);
+        int earlier = Array.FindLastIndex(cluster.Probe.Intervals.Read(), line => line[0] == RunRecordingSingletonTask.Start);
         List<(string Node, long At)> ends = [];
 
-        int rounds = Rounds.Of(brief: 1, extended: 1, soak: 7);
+        int rounds = IterationCount.Of(brief: 1, extended: 1, soak: 7);
         for (int round = 0; round < rounds; round++)
         {
             await KillAsync(cluster, ends);
@@ -39,7 +39,7 @@ public sealed class SingletonTaskExclusivityTests
         [
             .. lines
                 // Zero if the task started before its probe was notified of the leadership.
-                .Where(line => line[0] == IntervalTask.Start && line[4] != "0")
+                .Where(line => line[0] == RunRecordingSingletonTask.Start && line[4] != "0")
                 .Select(line => Stopwatch.GetElapsedTime(
                     long.Parse(line[4], CultureInfo.InvariantCulture), TickOf(line)))
                 .Order(),
@@ -87,7 +87,7 @@ public sealed class SingletonTaskExclusivityTests
 
         // The node must have stopped its most recent task itself before it exited.
         string[][] lines = cluster.Probe.Intervals.Read();
-        string[] begun = lines.Last(line => line[0] == IntervalTask.Start && line[1] == leader.Name);
+        string[] begun = lines.Last(line => line[0] == RunRecordingSingletonTask.Start && line[1] == leader.Name);
         Assert.Contains(lines, line => IsStop(line, leader) && line[2] == begun[2]);
         await RunningAsync(cluster);
         leader.Launch();
@@ -122,7 +122,7 @@ public sealed class SingletonTaskExclusivityTests
     // The newest start is on the leader, and no stop followed it there. A leader that lost its lease for a moment
     // starts the task again in the same term. Another node may have written its stop later, when it woke up.
     private static bool IsRunning(string[][] lines, OrderNode leader) =>
-        lines.LastOrDefault(line => line[0] == IntervalTask.Start) is { } start
+        lines.LastOrDefault(line => line[0] == RunRecordingSingletonTask.Start) is { } start
         && start[1] == leader.Name
         && !lines.Any(line => IsStop(line, leader) && TickOf(line) > TickOf(start));
 
@@ -135,11 +135,11 @@ public sealed class SingletonTaskExclusivityTests
     /// </summary>
     private static IEnumerable<(long Start, long End)> Read(string[][] lines, List<(string Node, long At)> ends)
     {
-        foreach (string[] line in lines.Where(line => line[0] == IntervalTask.Start))
+        foreach (string[] line in lines.Where(line => line[0] == RunRecordingSingletonTask.Start))
         {
             long start = TickOf(line);
             IEnumerable<long> stops = lines
-                .Where(other => other[0] == IntervalTask.Stop && other[1] == line[1] && other[2] == line[2])
+                .Where(other => other[0] == RunRecordingSingletonTask.Stop && other[1] == line[1] && other[2] == line[2])
                 .Select(TickOf)
                 .Concat(ends.Where(end => end.Node == line[1]).Select(end => end.At))
                 .Where(end => end > start);
@@ -148,7 +148,7 @@ public sealed class SingletonTaskExclusivityTests
     }
 
     private static bool IsStop(string[] line, OrderNode node) =>
-        line[0] == IntervalTask.Stop && line[1] == node.Name;
+        line[0] == RunRecordingSingletonTask.Stop && line[1] == node.Name;
 
     private static long TickOf(string[] line) => long.Parse(line[3], CultureInfo.InvariantCulture);
 }

@@ -34,7 +34,7 @@ public sealed class SnapshotUnderLoadTests
         OrderNode leader = await cluster.LeaderAsync();
         long term = (await leader.ClusterAsync())!.Term;
 
-        WriteTimes times = new();
+        WriteLatencyRecorder times = new();
         Task writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => WriteAsync(leader, writer, times)));
         int mostSnapshots = await WatchAsync(cluster, times, writing);
         await writing;
@@ -52,13 +52,13 @@ public sealed class SnapshotUnderLoadTests
             Assert.InRange(await CountNeededEntriesAsync(cluster, node), SnapshotEvery, times.Count / 2);
     }
 
-    private static async Task WriteAsync(OrderNode leader, int writer, WriteTimes times)
+    private static async Task WriteAsync(OrderNode leader, int writer, WriteLatencyRecorder times)
     {
         long began = Stopwatch.GetTimestamp();
         for (int number = 1; Stopwatch.GetElapsedTime(began) < Duration; number++)
         {
             long start = Stopwatch.GetTimestamp();
-            Reply reply = await leader.PostAsync($"{CounterEndpoint.Path}/{writer}/{(number * (Writers + 1)) + writer}");
+            CommandResponse reply = await leader.PostAsync($"{CounterEndpoint.Path}/{writer}/{(number * (Writers + 1)) + writer}");
             Assert.Equal(HttpStatusCode.OK, reply.Status);
             times.Add(start);
         }
@@ -92,7 +92,7 @@ public sealed class SnapshotUnderLoadTests
 
     /// <summary>Polls the folders while writes are in progress.</summary>
     /// <returns>The maximum number of snapshots, complete or not, in one folder.</returns>
-    private static async Task<int> WatchAsync(OrderCluster cluster, WriteTimes times, Task writing)
+    private static async Task<int> WatchAsync(OrderCluster cluster, WriteLatencyRecorder times, Task writing)
     {
         int most = 0;
         using PeriodicTimer look = new(Look);

@@ -23,7 +23,7 @@ public sealed class AspireAppHostTests : IDisposable
     [Fact(Explicit = true)]
     public async Task The_app_host_starts_three_nodes_that_take_an_order_and_stops_them_when_it_exits()
     {
-        Platform.RequireLinux("The test finds the processes of the nodes through /proc.");
+        PlatformSkip.RequireLinux("The test finds the processes of the nodes through /proc.");
         string data = Directory.CreateTempSubdirectory("catga-app-host-").FullName;
         ConcurrentQueue<string> output = [];
         int firstPort = ClusterScript.ChooseBasePort();
@@ -34,7 +34,7 @@ public sealed class AspireAppHostTests : IDisposable
             string handledBy = await Poll.UntilAsync("an order is placed", () => appHost.HasExited
                 ? throw new InvalidOperationException($"The app host has ended: {string.Join('\n', output)}")
                 : TryPlaceAsync(firstPort));
-            ClusterReply? cluster = await AskAsync(firstPort);
+            ClusterStatusResponse? cluster = await AskAsync(firstPort);
 
             Assert.Matches("^node[0-2]$", handledBy);
             Assert.Equal(["node0", "node1", "node2"], cluster!.Members.Select(member => member.NodeId).Order());
@@ -44,7 +44,7 @@ public sealed class AspireAppHostTests : IDisposable
         finally
         {
             if (!appHost.HasExited)
-                Signal.SendTerminate(appHost.Id);
+                ProcessSignal.SendTerminate(appHost.Id);
             await appHost.WaitForExitAsync();
             for (int port = firstPort; port < firstPort + Nodes; port++)
                 await Poll.UntilAsync("the node has stopped", async () => await AskAsync(port) is null);
@@ -73,7 +73,7 @@ public sealed class AspireAppHostTests : IDisposable
     {
         // The app host was built like these tests, for example as "Release/net10.0".
         string built = Path.Combine(AppContext.BaseDirectory.Split(Path.DirectorySeparatorChar)[^3..]);
-        string folder = Path.Combine(Readme.Repository, "examples", "OrderSystem.AppHost", "bin", built);
+        string folder = Path.Combine(ReadmeCodeBlocks.Repository, "examples", "OrderSystem.AppHost", "bin", built);
         IReadOnlyList<int> ports = FreePorts.Choose(3);
         ProcessStartInfo start = new(Path.Combine(folder, "OrderSystem.AppHost"), ["--FirstPort", $"{firstPort}"])
         {
@@ -125,11 +125,11 @@ public sealed class AspireAppHostTests : IDisposable
 
     /// <summary>Asks a node about the cluster.</summary>
     /// <returns>Its response; null if it is not running.</returns>
-    private async Task<ClusterReply?> AskAsync(int port)
+    private async Task<ClusterStatusResponse?> AskAsync(int port)
     {
         try
         {
-            return await _http.GetFromJsonAsync<ClusterReply>($"http://localhost:{port}/cluster");
+            return await _http.GetFromJsonAsync<ClusterStatusResponse>($"http://localhost:{port}/cluster");
         }
         catch (HttpRequestException)
         {

@@ -24,7 +24,7 @@ public sealed class ContainerDeploymentTests
     [Fact(Explicit = true)]
     public async Task Each_acknowledged_order_exists_once_after_a_kill_new_addresses_an_upgrade_a_new_secret_and_a_restore()
     {
-        await using ContainerLab lab = await ContainerLab.CreateAsync();
+        await using PodmanTestEnvironment lab = await PodmanTestEnvironment.CreateAsync();
         await lab.FollowAsync("start");
         Assert.Contains("\"total\":19.0", await lab.FollowAsync("order"), StringComparison.Ordinal);
         Assert.Equal("127.0.0.1:5000\n", await lab.RunAsync("docker compose port node0 5000"));
@@ -79,14 +79,14 @@ public sealed class ContainerDeploymentTests
             "run", $"pod-{Guid.NewGuid():N}", "--image=replaced", $"--overrides={KubernetesJson.Serialize(new V1Pod { Spec = pod })}");
     }
 
-    private static async Task BuildPreviousReleaseAsync(ContainerLab lab) => await lab.RunAsync($"""
+    private static async Task BuildPreviousReleaseAsync(PodmanTestEnvironment lab) => await lab.RunAsync($"""
         podman create --name previous order-system:1.0
         podman cp '{await Release.Previous.BuildAsync()}/.' previous:/app
         podman commit previous order-system:previous
         echo IMAGE_TAG=previous >> .env
         """);
 
-    private static async Task RunWithTheRestrictionsOfAPodAsync(ContainerLab lab)
+    private static async Task RunWithTheRestrictionsOfAPodAsync(PodmanTestEnvironment lab)
     {
         await lab.RunAsync("docker compose down");
         const string Run = "podman run --read-only --read-only-tmpfs=false --tmpfs /tmp --cap-drop ALL --security-opt no-new-privileges "
@@ -117,7 +117,7 @@ public sealed class ContainerDeploymentTests
         }
     }
 
-    private async Task UnderLoadAsync(ContainerLab lab, string name, Func<Task> change)
+    private async Task UnderLoadAsync(PodmanTestEnvironment lab, string name, Func<Task> change)
     {
         using HttpClient http = lab.CreateClient();
         http.Timeout = TimeSpan.FromSeconds(10);
@@ -137,7 +137,7 @@ public sealed class ContainerDeploymentTests
         TestContext.Current.TestOutputHelper!.WriteLine($"{name}: {_acknowledged.Count} orders so far");
     }
 
-    private async Task CheckOrdersAsync(ContainerLab lab)
+    private async Task CheckOrdersAsync(PodmanTestEnvironment lab)
     {
         foreach (int port in Enumerable.Range(5000, 3))
         {

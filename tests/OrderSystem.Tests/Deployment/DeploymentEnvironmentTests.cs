@@ -68,7 +68,7 @@ public sealed class DeploymentEnvironmentTests
         // Startup reports all invalid settings together, except those that are read before the others.
         ILookup<bool, string> areReadFirst = variables.ToLookup(ReadFirst.Contains);
         string[][] mistakes = [[.. areReadFirst[false]], .. areReadFirst[true].Select(variable => new[] { variable })];
-        CommandRun[] runs = await Task.WhenAll(mistakes.Select(wrong => CommandRun.ToEndAsync(
+        ExternalCommandResult[] runs = await Task.WhenAll(mistakes.Select(wrong => ExternalCommandResult.ToEndAsync(
             "env",
             [
                 .. service.Select(each => $"{each.Key}={each.Value}"),
@@ -78,7 +78,7 @@ public sealed class DeploymentEnvironmentTests
                 OrderSystemProcess.Program,
             ])));
 
-        foreach ((string[] wrong, CommandRun run) in mistakes.Zip(runs))
+        foreach ((string[] wrong, ExternalCommandResult run) in mistakes.Zip(runs))
         {
             Assert.NotEqual(0, run.ExitCode);
             Assert.All(wrong, variable => Assert.Contains(
@@ -87,7 +87,7 @@ public sealed class DeploymentEnvironmentTests
     }
 
     private static void SkipWithoutCompose() =>
-        Assert.SkipUnless(Command.Exists("docker-compose"), "eng/install servers installs docker-compose.");
+        Assert.SkipUnless(ExternalCommand.Exists("docker-compose"), "eng/install servers installs docker-compose.");
 
     /// <summary>Replaces the address of each node by a port of this machine.</summary>
     private static Dictionary<string, string> OnThisMachine(

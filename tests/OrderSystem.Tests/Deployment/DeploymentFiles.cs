@@ -22,7 +22,7 @@ internal static class DeploymentFiles
     /// <summary>Asks Docker Compose, which also checks the file and fills in the secret.</summary>
     public static async Task<IReadOnlyList<IReadOnlyDictionary<string, string>>> ReadComposeAsync()
     {
-        CommandRun run = await CommandRun.ToEndAsync(
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(
             "env", $"CLUSTER_SECRET={OrderCluster.Secret}", "Cluster__SecondarySecret=", "docker-compose", "--file", Compose, "config");
         Assert.Equal((0, ""), (run.ExitCode, run.Errors));
 
@@ -70,7 +70,7 @@ internal static class DeploymentFiles
         return variables.Where(each => !onlyParts.Contains(each.Key)).ToDictionary();
     }
 
-    private static string Find(params string[] path) => Path.Combine([Readme.Repository, "deploy", .. path]);
+    private static string Find(params string[] path) => Path.Combine([ReadmeCodeBlocks.Repository, "deploy", .. path]);
 
     private sealed class ComposeFile
     {

@@ -10,9 +10,9 @@ public sealed partial class PrometheusAlertTests
     [Trait("Suite", "Full")]
     public async Task Prometheus_raises_all_of_them_for_a_cluster_in_trouble_and_none_for_a_healthy_one()
     {
-        Assert.SkipUnless(Command.Exists("promtool"), "eng/install servers installs promtool.");
+        Assert.SkipUnless(ExternalCommand.Exists("promtool"), "eng/install servers installs promtool.");
 
-        CommandRun run = await CommandRun.ToEndAsync(
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(
             "promtool", "test", "rules", Path.Combine(DeploymentFiles.Prometheus, "alerts-test.yml"));
 
         Assert.True(run.ExitCode == 0, run.Output + run.Errors);
@@ -22,7 +22,7 @@ public sealed partial class PrometheusAlertTests
     [Fact]
     public void Each_metric_and_each_label_is_in_the_telemetry_guide()
     {
-        string guide = File.ReadAllText(Path.Combine(Readme.Repository, "docs", "guides", "telemetry.md"));
+        string guide = File.ReadAllText(Path.Combine(ReadmeCodeBlocks.Repository, "docs", "guides", "telemetry.md"));
         string alerts = File.ReadAllText(Path.Combine(DeploymentFiles.Prometheus, "alerts.yml"));
 
         IEnumerable<string> documented = Instrument.Matches(guide).SelectMany(NamesInPrometheus);

@@ -9,7 +9,7 @@ using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Engines;
 
-/// <summary>The refusals of <c>copy-to-postgres</c>. <see cref="StoreToDatabaseGuideTests"/> copies a shop.</summary>
+/// <summary>The refusals of <c>copy-to-postgres</c>. <see cref="StoreToDatabaseMigrationGuideTests"/> copies a shop.</summary>
 [Trait("Suite", "Full")]
 public sealed class CopyToPostgresCommandTests : IDisposable
 {
@@ -20,12 +20,12 @@ public sealed class CopyToPostgresCommandTests : IDisposable
     [Fact]
     public async Task A_backup_with_an_undelivered_event_is_refused()
     {
-        await using TestShop shop = new(services => services.AddNotificationHandler<OrderPlaced, FailingHandler>());
+        await using OrderTestApplication shop = new(services => services.AddNotificationHandler<OrderPlaced, FailingHandler>());
         await shop.PlaceAsync();
         await using (FileStream file = File.Create(Backup))
             Assert.True((await shop.Services.GetRequiredService<IReplicatedStore>().BackUpAsync(file)).IsSuccess);
 
-        CommandRun run = await CopyAsync();
+        ExternalCommandResult run = await CopyAsync();
 
         Assert.StartsWith("The backup's outbox has 1 pending and 0 dead-lettered", run.Errors, StringComparison.Ordinal);
         Assert.Equal(3, run.ExitCode);
@@ -34,7 +34,7 @@ public sealed class CopyToPostgresCommandTests : IDisposable
     [Fact]
     public async Task A_missing_backup_is_named()
     {
-        CommandRun run = await CopyAsync();
+        ExternalCommandResult run = await CopyAsync();
 
         Assert.StartsWith("The copy failed.", run.Errors, StringComparison.Ordinal);
         Assert.Contains(Backup, run.Errors, StringComparison.Ordinal);
@@ -43,7 +43,7 @@ public sealed class CopyToPostgresCommandTests : IDisposable
 
     public void Dispose() => TemporaryFolder.Delete(_folder);
 
-    private Task<CommandRun> CopyAsync() => OrderSystemProcess.RunAsync(
+    private Task<ExternalCommandResult> CopyAsync() => OrderSystemProcess.RunAsync(
         new() { [ShopDatabase.Variable] = $"Host=127.0.0.1;Port={FreePorts.Choose(1)[0]}" },
         "copy-to-postgres", "--backup", Backup);
 

@@ -10,13 +10,13 @@ namespace OrderSystem.Tests.Engines;
 public sealed class DotNextFailoverTests
 {
     private const int Clients = 8;
-    private static readonly int Orders = Rounds.Of(brief: 100, extended: 2_000);
+    private static readonly int Orders = IterationCount.Of(brief: 100, extended: 2_000);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private readonly OrderingClients _clients = new();
+    private readonly OrderLoadGenerator _clients = new();
     private readonly ChaosReport _report = new();
 
-    private int Confirmed => _clients.Orders.Count(order => order.Verdict == Verdict.Done);
+    private int Confirmed => _clients.Orders.Count(order => order.Verdict == ClientAttemptOutcome.Done);
 
     [Fact]
     public async Task Each_confirmed_order_exists_once_in_PostgreSQL_after_kills_of_the_leader_and_of_all_nodes()
@@ -41,8 +41,8 @@ public sealed class DotNextFailoverTests
         });
 
         OrderNode leader = await cluster.LeaderAsync();
-        IReadOnlyList<OrderReply> stored = await ShopAudit.CheckOrdersAsync(leader, _clients.Orders);
-        await ShopAudit.CheckStatisticsAsync(leader, stored, countsPublished: false);
+        IReadOnlyList<OrderReply> stored = await OrderConsistencyChecker.CheckOrdersAsync(leader, _clients.Orders);
+        await OrderConsistencyChecker.CheckStatisticsAsync(leader, stored, countsPublished: false);
         TestContext.Current.TestOutputHelper!.WriteLine($"{Confirmed} orders confirmed, {stored.Count} stored; {_report}");
     }
 
@@ -54,7 +54,7 @@ public sealed class DotNextFailoverTests
         await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
         {
             Random random = new();
-            using Caller caller = new(cluster.Nodes, random, _report);
+            using RetryingClient caller = new(cluster.Nodes, random, _report);
             while (!fault.IsCompleted)
                 await _clients.OrderAsync(caller, $"customer-{number}", random);
         }).Append(fault));

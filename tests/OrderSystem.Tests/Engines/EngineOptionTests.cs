@@ -56,7 +56,7 @@ public sealed class EngineOptionTests
     {
         IReadOnlyList<int> ports = FreePorts.Choose(2);
 
-        CommandRun run = await OrderSystemProcess.RunAsync(
+        ExternalCommandResult run = await OrderSystemProcess.RunAsync(
             new() { [ShopDatabase.Variable] = connection.Replace("PORT", $"{ports[0]}", StringComparison.Ordinal) },
             "--engine", "database", "--port", $"{ports[1]}");
 

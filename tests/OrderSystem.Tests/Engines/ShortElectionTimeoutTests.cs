@@ -17,11 +17,11 @@ public sealed class ShortElectionTimeoutTests
     private static readonly TimeSpan OrderInterval = TimeSpan.FromMilliseconds(100);
 
     // A new process is slow, and embedded Raft waits longer for a silent leader during a node's first 30 seconds.
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(Rounds.Of(brief: 2, extended: 5, soak: 35));
-    private static readonly TimeSpan Load = TimeSpan.FromSeconds(Rounds.Of(brief: 5, extended: 30, soak: 300));
-    private static readonly int Kills = Rounds.Of(brief: 2, extended: 3, soak: 5);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(IterationCount.Of(brief: 2, extended: 5, soak: 35));
+    private static readonly TimeSpan Load = TimeSpan.FromSeconds(IterationCount.Of(brief: 5, extended: 30, soak: 300));
+    private static readonly int Kills = IterationCount.Of(brief: 2, extended: 3, soak: 5);
 
-    private readonly OrderingClients _clients = new();
+    private readonly OrderLoadGenerator _clients = new();
 
     private static ITestOutputHelper Output => TestContext.Current.TestOutputHelper!;
 
@@ -60,8 +60,8 @@ public sealed class ShortElectionTimeoutTests
             $"{engine}, from kill -9 of the leader to the next confirmed order: median {failovers[Kills / 2]:F0} ms, "
             + $"maximum {failovers[^1]:F0} ms, {Kills} kills");
         OrderNode leader = await cluster.LeaderAsync();
-        IReadOnlyList<OrderReply> stored = await ShopAudit.CheckOrdersAsync(leader, _clients.Orders);
-        await ShopAudit.CheckStatisticsAsync(leader, stored, countsPublished: engine is "raft");
+        IReadOnlyList<OrderReply> stored = await OrderConsistencyChecker.CheckOrdersAsync(leader, _clients.Orders);
+        await OrderConsistencyChecker.CheckStatisticsAsync(leader, stored, countsPublished: engine is "raft");
         Assert.InRange(failovers[^1], 0, 30_000);
     }
 
@@ -69,26 +69,26 @@ public sealed class ShortElectionTimeoutTests
     {
         ChaosReport report = new();
         Task end = Poll.LastAsync(duration);
-        Task<List<ClusterReply>> watch = WatchLeadersAsync(cluster, end);
+        Task<List<ClusterStatusResponse>> watch = WatchLeadersAsync(cluster, end);
         await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
         {
             Random random = new();
-            using Caller caller = new(cluster.Nodes, random, report);
+            using RetryingClient caller = new(cluster.Nodes, random, report);
             using PeriodicTimer pace = new(OrderInterval);
             while (!end.IsCompleted && await pace.WaitForNextTickAsync(TestContext.Current.CancellationToken))
                 await _clients.OrderAsync(caller, $"customer-{number}", random);
         }));
 
-        List<ClusterReply> leaders = await watch;
+        List<ClusterStatusResponse> leaders = await watch;
         Assert.InRange(report.Done, 1, int.MaxValue);
         return $"{duration.TotalSeconds} s, {leaders.Count - 1} leader changes, "
             + $"{leaders[^1].Term - leaders[0].Term} new terms; requests: {report}";
     }
 
     // Returns one reply for each term that had a leader. The terms also reveal a leader that was too brief to be seen.
-    private static async Task<List<ClusterReply>> WatchLeadersAsync(OrderCluster cluster, Task end)
+    private static async Task<List<ClusterStatusResponse>> WatchLeadersAsync(OrderCluster cluster, Task end)
     {
-        List<ClusterReply> leaders = [];
+        List<ClusterStatusResponse> leaders = [];
         await Poll.UntilAsync(
             "the load has ended, and a node leads",
             async () =>
@@ -108,12 +108,12 @@ public sealed class ShortElectionTimeoutTests
     {
         OrderNode leader = await cluster.LeaderAsync();
         ChaosReport report = new();
-        using Caller caller = new(cluster.Beside(leader), Random.Shared, report);
+        using RetryingClient caller = new(cluster.Beside(leader), Random.Shared, report);
         long killed = Stopwatch.GetTimestamp();
         await leader.KillAsync();
         AttemptedOrder order = await _clients.PlaceAsync(caller, "after-a-kill", Random.Shared);
         TimeSpan failover = Stopwatch.GetElapsedTime(killed);
-        Assert.Equal(Verdict.Done, order.Verdict);
+        Assert.Equal(ClientAttemptOutcome.Done, order.Verdict);
         return failover;
     }
 }

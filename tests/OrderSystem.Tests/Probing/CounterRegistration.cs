@@ -11,7 +11,7 @@ internal static class CounterRegistration
 {
     public static IServiceCollection AddCounters(this IServiceCollection services) => services
         .AddSingleton<IStartupFilter, CounterEndpoint>()
-        .AddSingleton<IStartupFilter, FillEndpoint>()
+        .AddSingleton<IStartupFilter, FillStoreEndpoint>()
         .AddRequestHandler<CountUp, Tally, CountUpHandler>()
         .AddForwardToLeaderBehavior<CountUp, Tally>()
         .AddPipelineBehavior<CountUp, Tally, TransactionalBehavior<CountUp, Tally>>(BehaviorOrder.Transaction)

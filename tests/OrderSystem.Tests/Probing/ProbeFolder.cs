@@ -6,39 +6,39 @@ internal sealed class ProbeFolder(string path)
     private readonly string _release = Path.Combine(path, "release");
 
     /// <summary>A line for each execution: command id, node, term, the order's customer or the note's text.</summary>
-    public AppendedFile Executions { get; } = new(Path.Combine(path, "executions"));
+    public SharedAppendOnlyFile Executions { get; } = new(Path.Combine(path, "executions"));
 
     /// <summary>
     /// A line for each blocked handler that continued: its note, whether it was cancelled, its write.
     /// </summary>
-    public AppendedFile Parked { get; } = new(Path.Combine(path, "parked"));
+    public SharedAppendOnlyFile Parked { get; } = new(Path.Combine(path, "parked"));
 
     /// <summary>
     /// A line for each start and stop of the singleton task: which, node, term, tick of the clock; and for a start, the
     /// tick at which the node began to lead.
     /// </summary>
-    public AppendedFile Intervals { get; } = new(Path.Combine(path, "intervals"));
+    public SharedAppendOnlyFile Intervals { get; } = new(Path.Combine(path, "intervals"));
 
     /// <summary>A line for each start and stop of the task that ignores its cancellation.</summary>
-    public AppendedFile StubbornIntervals { get; } = new(Path.Combine(path, "stubborn-intervals"));
+    public SharedAppendOnlyFile StubbornIntervals { get; } = new(Path.Combine(path, "stubborn-intervals"));
 
     /// <summary>A line for each order that a probe has blocked: customer, node.</summary>
-    public AppendedFile StoppedOrders { get; } = new(Path.Combine(path, "stopped-orders"));
+    public SharedAppendOnlyFile StoppedOrders { get; } = new(Path.Combine(path, "stopped-orders"));
 
     /// <summary>A line for each <see cref="Visit"/>: its name, and the node that handled it.</summary>
-    public AppendedFile Visits { get; } = new(Path.Combine(path, "visits"));
+    public SharedAppendOnlyFile Visits { get; } = new(Path.Combine(path, "visits"));
 
     /// <summary>Whether the task that ignores its cancellation may end.</summary>
     public bool IsReleased => File.Exists(_release);
 
-    /// <summary>A line for each grant of the lock and for each end of one; see <see cref="LockUser"/>.</summary>
-    public AppendedFile Locks { get; } = new(Path.Combine(path, "locks"));
+    /// <summary>A line for each grant of the lock and for each end of one; see <see cref="LockAcquiringService"/>.</summary>
+    public SharedAppendOnlyFile Locks { get; } = new(Path.Combine(path, "locks"));
 
     /// <summary>The resource that only the leader may write.</summary>
-    public FencedFile Resource { get; } = new(Path.Combine(path, "resource"));
+    public FencingTokenFile Resource { get; } = new(Path.Combine(path, "resource"));
 
     /// <summary>The resource that only the holder of the lock may write.</summary>
-    public FencedFile LockedResource { get; } = new(Path.Combine(path, "locked-resource"));
+    public FencingTokenFile LockedResource { get; } = new(Path.Combine(path, "locked-resource"));
 
     /// <summary>Makes the files, before the first node starts.</summary>
     public static ProbeFolder Create(string path)

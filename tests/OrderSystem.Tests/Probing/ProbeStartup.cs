@@ -47,23 +47,23 @@ internal sealed class ProbeStartup : IHostingStartup
             return;
 
         services.AddSingleton(new ProbeFolder(folder));
-        services.AddSingletonTask<IntervalTask>();
+        services.AddSingletonTask<RunRecordingSingletonTask>();
         services.Configure<RaftHostOptions>(options => context.Configuration.GetSection(RaftSection).Bind(options));
         if (context.Configuration[LockSetting] == "true")
         {
             services.Configure<LockOptions>(options => options.TimeToLive = ShortestTimeToLive);
-            services.AddHostedService<LockUser>();
+            services.AddHostedService<LockAcquiringService>();
         }
 
         if (context.Configuration[StubbornSetting] == "true")
-            services.AddSingletonTask<StubbornTask>();
+            services.AddSingletonTask<CancellationIgnoringTask>();
         if (context.Configuration[CounterSetting] == "true")
             services.AddCounters();
         if (context.Configuration.GetValue<int?>(DnsSetting) is { } port)
             services.AddSingleton<ILookupClient>(new LookupClient(IPAddress.Loopback, port));
         services.AddNotes();
         services.AddVisits();
-        services.AddSingleton<IStartupFilter, ArrivalEndpoint>();
+        services.AddSingleton<IStartupFilter, OrderRequestCountEndpoint>();
 
         // With the default order, ExecutionProbe runs inside forwarding and the transaction, so it sees only what this
         // node executes. BeforeResponseProbe sees what this node commits.

@@ -18,7 +18,7 @@ public sealed class NodeAddressSettingsTests
     [Fact(Explicit = true)]
     public async Task Nodes_on_different_addresses_form_a_cluster_with_only_environment_settings()
     {
-        Platform.SkipOnMacOS("macOS has only one IPv4 loopback address.");
+        PlatformSkip.SkipOnMacOS("macOS has only one IPv4 loopback address.");
         int port = FreePorts.Choose(1)[0];
         Uri[] addresses = [.. Machines.Select(machine => new Uri($"http://{machine}:{port}"))];
         List<OrderSystemProcess> nodes = [];
@@ -49,7 +49,7 @@ public sealed class NodeAddressSettingsTests
         "--port 5001 contradicts the setting ASPNETCORE_URLS or --urls, which is http://+:5000. Leave one of them out.")]
     public async Task A_port_that_contradicts_a_setting_is_refused(string setting, string value, string sentence)
     {
-        CommandRun run = await OrderSystemProcess.RunAsync(
+        ExternalCommandResult run = await OrderSystemProcess.RunAsync(
             new() { [setting] = value }, "--port", "5001");
 
         Assert.Equal(2, run.ExitCode);

@@ -48,8 +48,8 @@ internal sealed class OrderSystemProcess : IAsyncDisposable
     public string FirstLine { get; private set; } = "";
 
     /// <summary>Runs the program to its end, with more environment variables.</summary>
-    public static Task<CommandRun> RunAsync(Dictionary<string, string> environment, params string[] arguments) =>
-        CommandRun.ToEndAsync(Describe(environment, arguments));
+    public static Task<ExternalCommandResult> RunAsync(Dictionary<string, string> environment, params string[] arguments) =>
+        ExternalCommandResult.ToEndAsync(Describe(environment, arguments));
 
     /// <summary>Starts the order system on a free port and waits until it says that it listens.</summary>
     /// <param name="settings">Settings of the application, like <c>--Store:MaxStoreBytes=1048576</c>.</param>
@@ -63,7 +63,7 @@ internal sealed class OrderSystemProcess : IAsyncDisposable
     /// <summary>Kills the process as a power failure would, and restarts it with the same settings.</summary>
     public async Task<OrderSystemProcess> KillAndStartAgainAsync()
     {
-        Signal.SendKill(_process.Id);
+        ProcessSignal.SendKill(_process.Id);
         await _process.WaitForExitAsync();
         Http.Dispose();
         _process.Dispose();
@@ -116,7 +116,7 @@ internal sealed class OrderSystemProcess : IAsyncDisposable
     public async Task<(int ExitCode, string Output)> TerminateAsync()
     {
         Task<string> output = _process.StandardOutput.ReadToEndAsync();
-        Signal.SendTerminate(_process.Id);
+        ProcessSignal.SendTerminate(_process.Id);
 
         using CancellationTokenSource deadline = new(Deadline);
         await _process.WaitForExitAsync(deadline.Token);

@@ -9,31 +9,31 @@ public sealed partial class ReadmeCommandTests
     [Fact]
     public async Task The_curl_lines_of_the_README_work_as_printed()
     {
-        Platform.SkipOnWindows("The lines are written for bash.");
+        PlatformSkip.SkipOnWindows("The lines are written for bash.");
         await using OrderSystemProcess orderSystem = await OrderSystemProcess.StartAsync();
-        string lines = Readme.BlockAfter("orders:curl")
+        string lines = ReadmeCodeBlocks.BlockAfter("orders:curl")
             .Replace("localhost:5000", $"localhost:{orderSystem.Port}", StringComparison.Ordinal);
 
         // One shell for all lines, as in a terminal; it stops at the first that fails, also inside of a pipe.
         // bash prints a warning if LC_ALL names a locale that is not installed.
-        CommandRun run = await CommandRun.ToEndAsync("env", "-u", "LC_ALL", "bash", "-e", "-o", "pipefail", "-c", lines);
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync("env", "-u", "LC_ALL", "bash", "-e", "-o", "pipefail", "-c", lines);
 
         Assert.Equal("", run.Errors);
         Assert.Equal(0, run.ExitCode);
-        Assert.Equal(WithoutIds(Readme.BlockAfter("orders:curl:output")), WithoutIds(run.Output.TrimEnd()));
+        Assert.Equal(WithoutIds(ReadmeCodeBlocks.BlockAfter("orders:curl:output")), WithoutIds(run.Output.TrimEnd()));
     }
 
     [Fact]
     [Trait("Suite", "Full")]
     public async Task The_curl_lines_of_the_README_also_finish_when_they_are_run_again()
     {
-        Platform.SkipOnWindows("The lines are written for bash.");
+        PlatformSkip.SkipOnWindows("The lines are written for bash.");
         await using OrderSystemProcess orderSystem = await OrderSystemProcess.StartAsync();
-        string lines = Readme.BlockAfter("orders:curl")
+        string lines = ReadmeCodeBlocks.BlockAfter("orders:curl")
             .Replace("localhost:5000", $"localhost:{orderSystem.Port}", StringComparison.Ordinal);
 
-        CommandRun first = await CommandRun.ToEndAsync("env", "-u", "LC_ALL", "bash", "-e", "-o", "pipefail", "-c", lines);
-        CommandRun second = await CommandRun.ToEndAsync("env", "-u", "LC_ALL", "bash", "-e", "-o", "pipefail", "-c", lines);
+        ExternalCommandResult first = await ExternalCommandResult.ToEndAsync("env", "-u", "LC_ALL", "bash", "-e", "-o", "pipefail", "-c", lines);
+        ExternalCommandResult second = await ExternalCommandResult.ToEndAsync("env", "-u", "LC_ALL", "bash", "-e", "-o", "pipefail", "-c", lines);
 
         Assert.Equal((0, ""), (first.ExitCode, first.Errors));
         Assert.Equal((0, ""), (second.ExitCode, second.Errors));
@@ -42,7 +42,7 @@ public sealed partial class ReadmeCommandTests
     [Fact]
     public void Every_curl_line_fails_when_the_response_is_an_error()
     {
-        string[] asking = [.. Readme.BlockAfter("orders:curl").Split('\n').Where(line => line.Contains("curl"))];
+        string[] asking = [.. ReadmeCodeBlocks.BlockAfter("orders:curl").Split('\n').Where(line => line.Contains("curl"))];
 
         Assert.All(asking, line => Assert.Contains("curl -fsS ", line, StringComparison.Ordinal));
         Assert.All(asking, line => Assert.Contains("localhost:5000/", line, StringComparison.Ordinal));

@@ -71,7 +71,7 @@ public sealed class StartupTests
     [Fact]
     public async Task An_invalid_command_line_stops_startup_with_the_reason()
     {
-        CommandRun run = await CommandRun.ToEndAsync(OrderSystemProcess.Program, "--data");
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(OrderSystemProcess.Program, "--data");
 
         Assert.Equal(2, run.ExitCode);
         Assert.Equal("--data takes a folder, but nothing was given.", run.Errors.TrimEnd());
@@ -82,7 +82,7 @@ public sealed class StartupTests
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("catga-setting-");
 
-        CommandRun run = await CommandRun.ToEndAsync(
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(
             OrderSystemProcess.Program,
             "--port", $"{FreePorts.Choose(1)[0]}", "--data", folder.FullName, "--Store:MaxStoreBytes=512MB");
 
@@ -97,7 +97,7 @@ public sealed class StartupTests
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("catga-setting-");
 
-        CommandRun run = await CommandRun.ToEndAsync(
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(
             OrderSystemProcess.Program,
             "--port", $"{FreePorts.Choose(1)[0]}", "--data", folder.FullName, "--Cluster:Forwarding:MaxRetry=3");
 
@@ -114,7 +114,7 @@ public sealed class StartupTests
     {
         await using OrderSystemProcess first = await OrderSystemProcess.StartAsync();
 
-        CommandRun second = await CommandRun.ToEndAsync(
+        ExternalCommandResult second = await ExternalCommandResult.ToEndAsync(
             OrderSystemProcess.Program, "--port", $"{first.Port}", "--data", Path.Combine(first.Data, "second"));
 
         Assert.Equal(1, second.ExitCode);
@@ -130,7 +130,7 @@ public sealed class StartupTests
     {
         await using OrderSystemProcess first = await OrderSystemProcess.StartAsync();
 
-        CommandRun second = await CommandRun.ToEndAsync(
+        ExternalCommandResult second = await ExternalCommandResult.ToEndAsync(
             OrderSystemProcess.Program, "--port", $"{first.Port}", "--data", first.Data);
 
         Assert.Equal(1, second.ExitCode);
@@ -142,10 +142,10 @@ public sealed class StartupTests
     [Fact]
     public async Task A_folder_that_cannot_be_locked_stops_startup_with_a_clear_error()
     {
-        Platform.SkipOnWindows("File locks cannot be turned off on Windows.");
+        PlatformSkip.SkipOnWindows("File locks cannot be turned off on Windows.");
         DirectoryInfo folder = Directory.CreateTempSubdirectory("catga-unlocked-");
 
-        CommandRun run = await OrderSystemProcess.RunAsync(
+        ExternalCommandResult run = await OrderSystemProcess.RunAsync(
             new() { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "true" },
             "--port", $"{FreePorts.Choose(1)[0]}", "--data", folder.FullName);
 

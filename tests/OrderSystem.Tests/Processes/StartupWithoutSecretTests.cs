@@ -14,8 +14,8 @@ public sealed class StartupWithoutSecretTests
         await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();
         string backup = Path.Combine(cluster.UserHome, "orders.backup");
 
-        CommandRun saved = await BackUpAsync(cluster.UserHome, cluster.Nodes[0], backup);
-        CommandRun refused = await BackUpAsync(Path.Combine(cluster.UserHome, "another"), cluster.Nodes[0], backup + "2");
+        ExternalCommandResult saved = await BackUpAsync(cluster.UserHome, cluster.Nodes[0], backup);
+        ExternalCommandResult refused = await BackUpAsync(Path.Combine(cluster.UserHome, "another"), cluster.Nodes[0], backup + "2");
 
         Assert.Equal((0, ""), (saved.ExitCode, saved.Errors));
         Assert.True(File.Exists(backup));
@@ -27,10 +27,10 @@ public sealed class StartupWithoutSecretTests
     [Fact]
     public async Task If_no_secret_can_be_stored_startup_fails_with_an_error_that_names_the_setting()
     {
-        Platform.RequireLinux("The test needs /proc, in which nobody can write.");
+        PlatformSkip.RequireLinux("The test needs /proc, in which nobody can write.");
 
-        CommandRun run = await OrderSystemProcess.RunAsync(
-            new(UserFolder.VariablesFor("/proc/nobody"), StringComparer.Ordinal) { ["Cluster__PersistentStatePath"] = "" },
+        ExternalCommandResult run = await OrderSystemProcess.RunAsync(
+            new(UserFolderRedirect.VariablesFor("/proc/nobody"), StringComparer.Ordinal) { ["Cluster__PersistentStatePath"] = "" },
             "--port", "5001");
 
         Assert.Equal(1, run.ExitCode);
@@ -38,6 +38,6 @@ public sealed class StartupWithoutSecretTests
         Assert.Single(run.Errors.TrimEnd().Split('\n'));
     }
 
-    private static Task<CommandRun> BackUpAsync(string userFolder, OrderNode node, string file) => OrderSystemProcess.RunAsync(
-        UserFolder.VariablesFor(userFolder), "backup", "--from", node.Endpoint, "--to", file);
+    private static Task<ExternalCommandResult> BackUpAsync(string userFolder, OrderNode node, string file) => OrderSystemProcess.RunAsync(
+        UserFolderRedirect.VariablesFor(userFolder), "backup", "--from", node.Endpoint, "--to", file);
 }

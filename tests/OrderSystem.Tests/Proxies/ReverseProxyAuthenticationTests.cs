@@ -23,7 +23,7 @@ public sealed class ReverseProxyAuthenticationTests
     public async Task A_single_node_rejects_unauthenticated_node_requests_and_serves_clients()
     {
         await using OrderSystemProcess node = await OrderSystemProcess.StartAsync();
-        await using Nginx nginx = await Nginx.StartAsync(node.Port);
+        await using NginxReverseProxy nginx = await NginxReverseProxy.StartAsync(node.Port);
 
         await StrangersAreRefusedAsync([.. nginx.Addresses, node.Http.BaseAddress!]);
         await ClientsAreServedAsync(nginx.Addresses);
@@ -33,7 +33,7 @@ public sealed class ReverseProxyAuthenticationTests
     public async Task Three_nodes_reject_unauthenticated_node_requests_and_serve_clients()
     {
         await using OrderCluster cluster = await OrderCluster.StartWithoutSecretAsync();
-        await using Nginx nginx = await Nginx.StartAsync(cluster.Nodes.Select(node => node.Port));
+        await using NginxReverseProxy nginx = await NginxReverseProxy.StartAsync(cluster.Nodes.Select(node => node.Port));
 
         await StrangersAreRefusedAsync([.. nginx.Addresses, .. cluster.Nodes.Select(node => new Uri(node.Endpoint))]);
         await ClientsAreServedAsync(nginx.Addresses);

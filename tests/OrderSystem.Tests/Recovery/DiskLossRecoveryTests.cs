@@ -14,7 +14,7 @@ public sealed class DiskLossRecoveryTests : IDisposable
 
     public void Dispose() => TemporaryFolder.Delete(_folder);
 
-    // RecoveryTests and SplitBrainPreventionTests check the same more quickly, so this runs only in eng/faults.
+    // BackupRestoreAndRecoveryTests and SplitBrainPreventionTests check the same more quickly, so this runs only in eng/faults.
     [Fact(Explicit = true)]
     public async Task When_all_disks_are_lost_the_restored_node_has_the_orders_of_the_backup_and_takes_new_ones()
     {
@@ -22,13 +22,13 @@ public sealed class DiskLossRecoveryTests : IDisposable
         OrderNode first = cluster.Nodes[0];
         string placed = await PlaceAsync(first);
         string backup = Path.Combine(_folder, "orders.backup");
-        CommandRun saved = await RunAsync("backup", "--from", first.Endpoint, "--to", backup);
+        ExternalCommandResult saved = await RunAsync("backup", "--from", first.Endpoint, "--to", backup);
         Assert.Equal((0, ""), (saved.ExitCode, saved.Errors));
         string lost = await PlaceAsync(first);
         await KillAsync(cluster);
         TemporaryFolder.Delete(cluster.State);
 
-        CommandRun restored = await RunAsync(
+        ExternalCommandResult restored = await RunAsync(
             "restore", "--backup", backup, "--data", cluster.State, "--url", first.Endpoint, "--node-id", first.Name);
 
         Assert.Equal((0, ""), (restored.ExitCode, restored.Errors));
@@ -37,7 +37,7 @@ public sealed class DiskLossRecoveryTests : IDisposable
         Assert.DoesNotContain(lost, await first.GetAsync("/orders?customer=recovered"), StringComparison.Ordinal);
     }
 
-    // RecoveryTests checks the same with nodes in one process, so this runs only in eng/faults.
+    // BackupRestoreAndRecoveryTests checks the same with nodes in one process, so this runs only in eng/faults.
     [Fact(Explicit = true)]
     public async Task When_two_of_three_disks_are_lost_the_survivor_has_all_orders_and_takes_new_ones()
     {
@@ -48,7 +48,7 @@ public sealed class DiskLossRecoveryTests : IDisposable
         foreach (OrderNode other in cluster.Beside(survivor))
             TemporaryFolder.Delete(cluster.StateOf(other));
 
-        CommandRun recovered = await RunAsync("recover", "--data", cluster.State);
+        ExternalCommandResult recovered = await RunAsync("recover", "--data", cluster.State);
 
         Assert.Equal((0, ""), (recovered.ExitCode, recovered.Errors));
         Assert.StartsWith($"{survivor.Name} is the first node of the cluster ", recovered.Output, StringComparison.Ordinal);
@@ -82,7 +82,7 @@ public sealed class DiskLossRecoveryTests : IDisposable
 
     private static async Task<string> PlaceAsync(OrderNode node)
     {
-        Reply placed = await node.OrderAsync("recovered");
+        CommandResponse placed = await node.OrderAsync("recovered");
         Assert.Equal(HttpStatusCode.Created, placed.Status);
         return placed.Body.GetProperty("id").GetString()!;
     }
@@ -93,6 +93,6 @@ public sealed class DiskLossRecoveryTests : IDisposable
             await node.KillAsync();
     }
 
-    private static Task<CommandRun> RunAsync(params string[] arguments) => OrderSystemProcess.RunAsync(
+    private static Task<ExternalCommandResult> RunAsync(params string[] arguments) => OrderSystemProcess.RunAsync(
         new() { ["Cluster__Secret"] = OrderCluster.Secret }, arguments);
 }

@@ -16,7 +16,7 @@ public sealed class RecoveryCommandLineTests : IDisposable
         string backup = Path.Combine(_root, "the.backup");
         await File.WriteAllTextAsync(backup, "something else, long enough to be read", TestContext.Current.CancellationToken);
 
-        CommandRun run = await RunAsync(
+        ExternalCommandResult run = await RunAsync(
             "restore", "--backup", backup, "--data", Path.Combine(_root, "data"), "--url", "http://localhost:5000");
 
         Assert.Equal((3, $"{backup}, offset 0: The file is not a backup."), (run.ExitCode, run.Errors.TrimEnd()));
@@ -26,7 +26,7 @@ public sealed class RecoveryCommandLineTests : IDisposable
     [Fact]
     public async Task Recovery_fails_if_the_folder_has_no_node_state()
     {
-        CommandRun run = await RunAsync("recover", "--data", _root);
+        ExternalCommandResult run = await RunAsync("recover", "--data", _root);
 
         Assert.Equal((3, $"The folder {_root} contains no node state."), (run.ExitCode, run.Errors.TrimEnd()));
     }
@@ -34,7 +34,7 @@ public sealed class RecoveryCommandLineTests : IDisposable
     [Fact]
     public async Task A_node_that_does_not_run_cannot_be_backed_up()
     {
-        CommandRun run = await OrderSystemProcess.RunAsync(
+        ExternalCommandResult run = await OrderSystemProcess.RunAsync(
             new() { ["Cluster__Secret"] = "a secret of many letters" },
             "backup", "--from", "http://127.0.0.1:9", "--to", Path.Combine(_root, "the.backup"));
 
@@ -61,11 +61,11 @@ public sealed class RecoveryCommandLineTests : IDisposable
     [Trait("Suite", "Full")]
     public async Task A_mistyped_command_exits_with_a_clear_error(string sentence, params string[] arguments)
     {
-        CommandRun run = await RunAsync(arguments);
+        ExternalCommandResult run = await RunAsync(arguments);
 
         Assert.Equal((2, sentence), (run.ExitCode, run.Errors.TrimEnd()));
     }
 
-    private static Task<CommandRun> RunAsync(params string[] arguments) =>
-        CommandRun.ToEndAsync(OrderSystemProcess.Program, arguments);
+    private static Task<ExternalCommandResult> RunAsync(params string[] arguments) =>
+        ExternalCommandResult.ToEndAsync(OrderSystemProcess.Program, arguments);
 }

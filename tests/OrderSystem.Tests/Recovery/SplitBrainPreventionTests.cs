@@ -23,14 +23,14 @@ public sealed class SplitBrainPreventionTests : IDisposable
         string data = Path.Combine(_folder, "data");
         string[] restore =
             ["restore", "--backup", backup, "--data", data, "--url", first.Endpoint, "--node-id", first.Name];
-        CommandRun saved = await RunAsync(OrderCluster.Secret, "backup", "--from", first.Endpoint, "--to", backup);
+        ExternalCommandResult saved = await RunAsync(OrderCluster.Secret, "backup", "--from", first.Endpoint, "--to", backup);
         Assert.Equal((0, ""), (saved.ExitCode, saved.Errors));
 
         OrderNode leader = await cluster.LeaderAsync();
-        CommandRun refused = await RunAsync(OrderCluster.Secret, restore);
-        CommandRun withoutSecret = await RunAsync("a secret that no node knows", restore);
+        ExternalCommandResult refused = await RunAsync(OrderCluster.Secret, restore);
+        ExternalCommandResult withoutSecret = await RunAsync("a secret that no node knows", restore);
         bool isWritten = Directory.Exists(data);
-        CommandRun forced = await RunAsync(OrderCluster.Secret, [.. restore, "--force"]);
+        ExternalCommandResult forced = await RunAsync(OrderCluster.Secret, [.. restore, "--force"]);
 
         Assert.Equal(3, refused.ExitCode);
         Assert.All(cluster.Nodes, node => Assert.Contains(node.Endpoint, refused.Errors, StringComparison.Ordinal));
@@ -46,7 +46,7 @@ public sealed class SplitBrainPreventionTests : IDisposable
         OrderNode stopped = cluster.Nodes[0];
         await stopped.KillAsync();
 
-        CommandRun refused =
+        ExternalCommandResult refused =
             await RunAsync(OrderCluster.Secret, "recover", "--data", cluster.State, "--node-id", stopped.Name);
 
         Assert.Equal(3, refused.ExitCode);
@@ -58,6 +58,6 @@ public sealed class SplitBrainPreventionTests : IDisposable
         await Poll.UntilAsync("the node belongs to its cluster as before", stopped.IsReadyAsync);
     }
 
-    private static Task<CommandRun> RunAsync(string secret, params string[] arguments) => OrderSystemProcess.RunAsync(
+    private static Task<ExternalCommandResult> RunAsync(string secret, params string[] arguments) => OrderSystemProcess.RunAsync(
         new() { ["Cluster__Secret"] = secret }, arguments);
 }

@@ -15,7 +15,7 @@ internal sealed class HealthMonitor : IAsyncDisposable
     {
     }
 
-    public static HealthMonitor Start(TaskNode node)
+    public static HealthMonitor Start(TeamTasksNode node)
     {
         HealthMonitor watch = new();
         watch._watching = watch.WatchAsync(new Uri(node.Address, "/health"));

@@ -13,7 +13,7 @@ namespace TeamTasks.Tests.Faults;
 
 /// <summary>Two replicas, whose leader is killed with kill -9 while members add and complete tasks.</summary>
 [Trait("Suite", "Full")]
-public sealed class LeaderCrashTests(TestServers servers)
+public sealed class LeaderCrashTests(DatabaseServersFixture servers)
 {
     private const int Members = 4;
 
@@ -23,21 +23,21 @@ public sealed class LeaderCrashTests(TestServers servers)
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public static TheoryData<DatabaseKind> Databases =>
-        Rounds.IsLong ? [DatabaseKind.Postgres, DatabaseKind.Sqlite] : [DatabaseKind.Postgres];
+        IterationCount.IsLong ? [DatabaseKind.Postgres, DatabaseKind.Sqlite] : [DatabaseKind.Postgres];
 
     [Theory]
     [MemberData(nameof(Databases))]
     public async Task Every_change_is_shown_once_and_nothing_else_is_shown(DatabaseKind kind)
     {
-        await using TaskCluster cluster = await TaskCluster.StartAsync(2, kind, servers);
-        await using BusyMembers members = await BusyMembers.StartAsync(cluster, Members);
-        int rounds = Rounds.Of(brief: 1, extended: 2, soak: kind == DatabaseKind.Postgres ? 50 : 10);
+        await using TeamTasksCluster cluster = await TeamTasksCluster.StartAsync(2, kind, servers);
+        await using TaskLoadGenerator members = await TaskLoadGenerator.StartAsync(cluster, Members);
+        int rounds = IterationCount.Of(brief: 1, extended: 2, soak: kind == DatabaseKind.Postgres ? 50 : 10);
         List<double> failovers = [];
         for (int round = 0; round < rounds; round++)
         {
             await members.ProgressAsync(
                 round == 0 ? EnoughForRefusals : RandomNumberGenerator.GetInt32(1, 100));
-            TaskNode leader = await cluster.LeaderAsync();
+            TeamTasksNode leader = await cluster.LeaderAsync();
 
             long killedAt = Stopwatch.GetTimestamp();
             await leader.KillAsync();

@@ -13,13 +13,13 @@ public abstract class HttpApiContract
     private readonly string _title = $"Task {Guid.NewGuid()}";
 
     /// <summary>The node that gets the requests.</summary>
-    private protected abstract TaskNode Node { get; }
+    private protected abstract TeamTasksNode Node { get; }
 
     [Fact]
     public async Task A_task_shows_who_has_added_it_and_who_has_completed_it()
     {
-        using Member ann = await Member.JoinAsync(Node);
-        using Member bob = await Member.JoinAsync(Node);
+        using TeamMemberClient ann = await TeamMemberClient.JoinAsync(Node);
+        using TeamMemberClient bob = await TeamMemberClient.JoinAsync(Node);
 
         Reply added = await ann.AddAsync(Node, _title);
         Reply completed = await bob.PostAsync(Node, $"/tasks/{added.Id}/complete");
@@ -33,7 +33,7 @@ public abstract class HttpApiContract
     [Fact]
     public async Task Somebody_who_has_not_logged_in_gets_401()
     {
-        using Member stranger = new();
+        using TeamMemberClient stranger = new();
         Reply refusal = Problem(HttpStatusCode.Unauthorized, "Log in first.");
 
         Assert.Equal(refusal, await stranger.GetAsync(Node, "/tasks"));
@@ -46,8 +46,8 @@ public abstract class HttpApiContract
     [Fact]
     public async Task Only_the_user_who_has_added_a_task_can_delete_it()
     {
-        using Member ann = await Member.JoinAsync(Node);
-        using Member bob = await Member.JoinAsync(Node);
+        using TeamMemberClient ann = await TeamMemberClient.JoinAsync(Node);
+        using TeamMemberClient bob = await TeamMemberClient.JoinAsync(Node);
         string task = $"/tasks/{(await ann.AddAsync(Node, _title)).Id}";
 
         Reply refusal = await bob.SendAsync(HttpMethod.Delete, Node, task);
@@ -61,7 +61,7 @@ public abstract class HttpApiContract
     [Fact]
     public async Task Wrong_requests_are_refused_with_the_reason()
     {
-        using Member ann = await Member.JoinAsync(Node);
+        using TeamMemberClient ann = await TeamMemberClient.JoinAsync(Node);
         var nowhere = Guid.NewGuid();
         Guid done = (await ann.AddAsync(Node, _title)).Id;
         await ann.PostAsync(Node, $"/tasks/{done}/complete");
@@ -85,7 +85,7 @@ public abstract class HttpApiContract
     [Fact]
     public async Task A_task_that_is_rejected_after_it_was_saved_is_rolled_back()
     {
-        using Member ann = await Member.JoinAsync(Node);
+        using TeamMemberClient ann = await TeamMemberClient.JoinAsync(Node);
         string[] titles = [.. Enumerable.Range(1, AddTaskHandler.MostOpenTasks).Select(number => $"{_title} {number}")];
         foreach (string title in titles)
             Assert.Equal(HttpStatusCode.OK, (await ann.AddAsync(Node, title)).Status);
@@ -103,8 +103,8 @@ public abstract class HttpApiContract
     [Fact]
     public async Task A_repeated_request_adds_no_second_task_but_another_user_can_use_the_same_key()
     {
-        using Member ann = await Member.JoinAsync(Node);
-        using Member bob = await Member.JoinAsync(Node);
+        using TeamMemberClient ann = await TeamMemberClient.JoinAsync(Node);
+        using TeamMemberClient bob = await TeamMemberClient.JoinAsync(Node);
         string key = $"{Guid.NewGuid()}";
 
         Reply first = await ann.AddAsync(Node, _title, key);
@@ -118,7 +118,7 @@ public abstract class HttpApiContract
     }
 
     /// <summary>Waits until the page has enough lines about the test, and returns them, the oldest first.</summary>
-    private async Task<string[]> ActivityAsync(Member member, int count)
+    private async Task<string[]> ActivityAsync(TeamMemberClient member, int count)
     {
         string[] lines = [];
         await Poll.UntilAsync($"the page has {count} lines", async () =>
@@ -130,7 +130,7 @@ public abstract class HttpApiContract
         return lines;
     }
 
-    private Reply TaskReply(Guid id, Member createdBy, Member? completedBy) => new(
+    private Reply TaskReply(Guid id, TeamMemberClient createdBy, TeamMemberClient? completedBy) => new(
         HttpStatusCode.OK,
         $$"""{"id":"{{id}}","title":"{{_title}}","createdBy":"{{createdBy.Email}}","completedBy":"""
             + (completedBy is null ? "null}" : $"\"{completedBy.Email}\"}}"));

@@ -4,17 +4,17 @@ using Catga.TestKit.Processes;
 namespace TeamTasks.Tests.Http;
 
 [Collection(nameof(SharedNodes))]
-public sealed partial class ReadmeCommandTests(SharedCluster shared)
+public sealed partial class ReadmeCommandTests(SharedClusterFixture shared)
 {
     [Fact]
     public void The_script_starts_two_replicas_and_the_commands_of_the_README_print_what_it_says()
     {
-        CommandRun run = shared.Lines!;
+        ExternalCommandResult run = shared.Lines!;
 
         Assert.Equal("", run.Errors);
         Assert.Equal(0, run.ExitCode);
         Assert.Equal(
-            WithoutIds(Readme.BlockAfter("tasks:curl:output", SharedCluster.File)), WithoutIds(run.Output.TrimEnd()));
+            WithoutIds(ReadmeCodeBlocks.BlockAfter("tasks:curl:output", SharedClusterFixture.File)), WithoutIds(run.Output.TrimEnd()));
     }
 
     [Fact]

@@ -7,15 +7,15 @@ namespace TeamTasks.Tests.Http;
 [Trait("Suite", "Full")]
 public sealed class SingleNodeHttpApiTests(SingleNode fixture) : HttpApiContract, IClassFixture<SingleNode>
 {
-    private protected override TaskNode Node => fixture.Node;
+    private protected override TeamTasksNode Node => fixture.Node;
 }
 
 /// <summary>A node with PostgreSQL. Without a server, the tests are skipped.</summary>
-public sealed class SingleNode(TestServers servers) : IAsyncLifetime
+public sealed class SingleNode(DatabaseServersFixture servers) : IAsyncLifetime
 {
-    private TaskCluster? _cluster;
+    private TeamTasksCluster? _cluster;
 
-    internal TaskNode Node
+    internal TeamTasksNode Node
     {
         get
         {
@@ -26,8 +26,8 @@ public sealed class SingleNode(TestServers servers) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (TestServers.HasPostgres)
-            _cluster = await TaskCluster.StartAsync(1, DatabaseKind.Postgres, servers);
+        if (DatabaseServersFixture.HasPostgres)
+            _cluster = await TeamTasksCluster.StartAsync(1, DatabaseKind.Postgres, servers);
     }
 
     public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? default;

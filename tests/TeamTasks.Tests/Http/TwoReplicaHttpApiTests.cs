@@ -4,15 +4,15 @@ namespace TeamTasks.Tests.Http;
 
 /// <summary>The rules on two replicas. The requests go to a follower, which forwards them to the leader.</summary>
 [Collection(nameof(SharedNodes))]
-public sealed class TwoReplicaHttpApiTests(SharedCluster shared) : HttpApiContract, IAsyncLifetime
+public sealed class TwoReplicaHttpApiTests(SharedClusterFixture shared) : HttpApiContract, IAsyncLifetime
 {
-    private TaskNode? _follower;
+    private TeamTasksNode? _follower;
 
-    private protected override TaskNode Node => _follower!;
+    private protected override TeamTasksNode Node => _follower!;
 
     public async ValueTask InitializeAsync()
     {
-        TaskNode leader = await shared.Cluster.LeaderAsync();
+        TeamTasksNode leader = await shared.Cluster.LeaderAsync();
         _follower = shared.Cluster.Nodes.First(node => node.IsRunning && node != leader);
     }
 
@@ -21,11 +21,11 @@ public sealed class TwoReplicaHttpApiTests(SharedCluster shared) : HttpApiContra
     {
         if (TestContext.Current.TestState?.Result != TestResult.Failed)
             return;
-        foreach (TaskNode node in shared.Cluster.Nodes)
+        foreach (TeamTasksNode node in shared.Cluster.Nodes)
             TestContext.Current.TestOutputHelper!.WriteLine($"{node.Address}: {await node.ReadErrorsAsync()}");
     }
 }
 
 /// <summary>The tests of these classes run one after the other, with the same two replicas.</summary>
 [CollectionDefinition(nameof(SharedNodes))]
-public sealed class SharedNodes : ICollectionFixture<SharedCluster>;
+public sealed class SharedNodes : ICollectionFixture<SharedClusterFixture>;

@@ -11,7 +11,7 @@ public sealed class PortOptionTests
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("catga-team-tasks-");
         int port = FreePorts.Choose(1)[0];
-        await using (TaskNode node = new(
+        await using (TeamTasksNode node = new(
             port,
             Path.Combine(folder.FullName, "log"),
             new Dictionary<string, string>
@@ -37,7 +37,7 @@ public sealed class PortOptionTests
     [InlineData("--port takes a number from 1 to 65535, but nothing was given.", "--port")]
     public async Task A_wrong_option_is_explained_in_one_sentence(string sentence, params string[] arguments)
     {
-        CommandRun run = await CommandRun.ToEndAsync(Path.Combine(AppContext.BaseDirectory, "TeamTasks"), arguments);
+        ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(Path.Combine(AppContext.BaseDirectory, "TeamTasks"), arguments);
 
         Assert.Equal(1, run.ExitCode);
         Assert.StartsWith(sentence, run.Errors, StringComparison.Ordinal);

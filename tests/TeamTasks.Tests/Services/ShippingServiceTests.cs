@@ -5,17 +5,17 @@ using TeamTasks.Tests.Http;
 
 namespace TeamTasks.Tests.Services;
 
-public sealed class ShippingServiceTests : IClassFixture<TwoServices>
+public sealed class ShippingServiceTests : IClassFixture<TeamTasksAndShippingFixture>
 {
     private const string Shipping = "shipping";
     private const string Team = "team-tasks";
 
-    private readonly TwoServices _services;
-    private readonly Browser _browser;
+    private readonly TeamTasksAndShippingFixture _services;
+    private readonly SharedBrowser _browser;
 
-    public ShippingServiceTests(TwoServices services, Browser browser)
+    public ShippingServiceTests(TeamTasksAndShippingFixture services, SharedBrowser browser)
     {
-        TwoServices.RequireBroker();
+        TeamTasksAndShippingFixture.RequireBroker();
         _services = services;
         _browser = browser;
     }
@@ -26,7 +26,7 @@ public sealed class ShippingServiceTests : IClassFixture<TwoServices>
         Assert.Equal("", _services.Lines.Errors);
         Assert.Equal(0, _services.Lines.ExitCode);
         Assert.Equal(
-            ReadmeCommandTests.WithoutIds(TwoServices.ExpectedLines),
+            ReadmeCommandTests.WithoutIds(TeamTasksAndShippingFixture.ExpectedLines),
             ReadmeCommandTests.WithoutIds(_services.Lines.Output.TrimEnd()));
     }
 

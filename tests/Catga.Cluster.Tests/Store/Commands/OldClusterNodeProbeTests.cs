@@ -12,9 +12,9 @@ public sealed class OldClusterNodeProbeTests
     [Fact(Timeout = 120_000)]
     public async Task A_node_counts_as_running_only_when_it_belongs_to_a_cluster()
     {
-        string[] endpoints = FreePorts.Endpoints(2);
+        string[] endpoints = FreePortFinder.Endpoints(2);
         Uri[] addresses = [.. endpoints.Select(endpoint => new Uri(endpoint))];
-        await using RealCluster cluster = new();
+        await using InProcessRaftCluster cluster = new();
         await cluster.AddAsync(endpoints[0], endpoints);
 
         string? whileItWaits = await OldClusterNodeProbe.FindAsync(addresses, Secret);

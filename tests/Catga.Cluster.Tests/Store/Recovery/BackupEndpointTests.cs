@@ -25,8 +25,8 @@ public sealed class BackupEndpointTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_backup_can_be_downloaded_from_a_running_node_but_only_with_the_secret()
     {
-        await using RealCluster cluster = await StartAsync();
-        Uri node = new(RealCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!);
+        await using InProcessRaftCluster cluster = await StartAsync();
+        Uri node = new(InProcessRaftCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!);
 
         HttpRequestException wrong =
             await Assert.ThrowsAsync<HttpRequestException>(() => DownloadAsync(node, "another secret of letters"));
@@ -43,8 +43,8 @@ public sealed class BackupEndpointTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task A_recorded_request_for_a_backup_cannot_be_used_again()
     {
-        await using RealCluster cluster = await StartAsync();
-        Uri node = new(RealCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!);
+        await using InProcessRaftCluster cluster = await StartAsync();
+        Uri node = new(InProcessRaftCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!);
         RequestSigner proof = new(Secret);
         string first = proof.SignRequest("unknown", body: []);
         string number;
@@ -65,18 +65,18 @@ public sealed class BackupEndpointTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task The_error_explains_that_the_node_has_no_endpoint_for_backups()
     {
-        await using RealCluster cluster = await RealCluster.StartAsync(1, builder => builder.Services.AddReplicatedStore());
-        Uri node = new(RealCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(1, builder => builder.Services.AddReplicatedStore());
+        Uri node = new(InProcessRaftCluster.CoordinatorOf(await cluster.LeaderAsync()).LeaderEndpoint!);
 
         HttpRequestException refused = await Assert.ThrowsAsync<HttpRequestException>(() => DownloadAsync(node, Secret));
 
         Assert.Equal($"{node} did not send a backup: the application does not call MapStoreBackup.", refused.Message);
     }
 
-    private static async Task<RealCluster> StartAsync()
+    private static async Task<InProcessRaftCluster> StartAsync()
     {
-        RealCluster cluster = new();
-        string[] endpoints = FreePorts.Endpoints(1);
+        InProcessRaftCluster cluster = new();
+        string[] endpoints = FreePortFinder.Endpoints(1);
         await cluster.AddAsync(
             endpoints[0], endpoints, builder => builder.Services.AddReplicatedStore(), application => application.MapStoreBackup());
         return cluster;

@@ -7,7 +7,7 @@ namespace Catga.Cluster.Tests.Store.Telemetry;
 
 /// <summary>The telemetry of a cluster, and its description in the guide.</summary>
 [Trait("Kind", "Elections")]
-public sealed partial class TelemetryTests(ObservedCluster cluster) : IClassFixture<ObservedCluster>
+public sealed partial class TelemetryTests(ClusterTelemetryFixture cluster) : IClassFixture<ClusterTelemetryFixture>
 {
     private static readonly string Page = File.ReadAllText(System.IO.Path.Combine(Root(), "docs", "guides", "telemetry.md"));
 

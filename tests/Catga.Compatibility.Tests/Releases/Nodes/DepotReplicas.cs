@@ -18,11 +18,11 @@ internal sealed class DepotReplicas : IAsyncDisposable
         Nodes =
         [
             .. FreePorts.Choose(count).Select((port, index) =>
-                new Node($"replica{index}", new($"http://127.0.0.1:{port}"), _folder, Settings)),
+                new UpgradableNode($"replica{index}", new($"http://127.0.0.1:{port}"), _folder, Settings)),
         ];
     }
 
-    public Node[] Nodes { get; }
+    public UpgradableNode[] Nodes { get; }
 
     /// <summary>The environment variables of the replicas. A change applies to those that start afterwards.</summary>
     public Dictionary<string, string> Settings { get; } = new(StringComparer.Ordinal);
@@ -42,7 +42,7 @@ internal sealed class DepotReplicas : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (Node node in Nodes)
+        foreach (UpgradableNode node in Nodes)
             await node.DisposeAsync();
         await _server.DisposeAsync();
         Directory.Delete(_folder, recursive: true);

@@ -19,7 +19,7 @@ public sealed class NetworkFaultTests : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("catga-dotnext-");
     private readonly string[] _endpoints = [.. FreePorts.Choose(2).Select(port => $"http://127.0.0.1:{port}")];
     private readonly List<WebApplication> _nodes = [];
-    private readonly LogLines _log = new();
+    private readonly LogLineRecorder _log = new();
     private volatile Func<CancellationToken, Task> _beforeRequest = static _ => Task.CompletedTask;
 
     public async ValueTask DisposeAsync()

@@ -18,22 +18,22 @@ public sealed class ClusterGrowthTests
     {
         string folder = Directory.CreateTempSubdirectory($"catga-growing-{run}-").FullName;
         string[] endpoints = [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")];
-        await using (PrinterNode first = Create(0), second = Create(1), third = Create(2))
-        await using (BusyLoops.Start(2))
+        await using (ExampleNodeProcess first = Create(0), second = Create(1), third = Create(2))
+        await using (CpuLoadGenerator.Start(2))
         {
-            PrinterNode[] nodes = [first, second, third];
+            ExampleNodeProcess[] nodes = [first, second, third];
             using MembershipClient client = new(new Uri(first.Endpoint), Secret);
             first.Start();
             await Poll.UntilAsync("the first leader", first.LeaderAsync);
 
-            foreach (PrinterNode node in nodes[1..])
+            foreach (ExampleNodeProcess node in nodes[1..])
             {
                 node.Start();
                 await Poll.UntilAsync("the server of the new node", async () => await node.PostAsync("/") is not null);
                 Assert.Null((await client.AddAsync(node.Endpoint, TestContext.Current.CancellationToken)).Error);
             }
 
-            foreach (PrinterNode node in nodes)
+            foreach (ExampleNodeProcess node in nodes)
             {
                 await Poll.UntilAsync(
                     $"a command through {node.Name}", async () => await node.PostAsync("/labels/p1") == HttpStatusCode.OK);
@@ -44,7 +44,7 @@ public sealed class ClusterGrowthTests
 
         Directory.Delete(folder, recursive: true);
 
-        PrinterNode Create(int index) => new(endpoints[index], Path.Combine(folder, $"node{index}.log"),
+        ExampleNodeProcess Create(int index) => new(endpoints[index], Path.Combine(folder, $"node{index}.log"),
             new Dictionary<string, string>
             {
                 ["Printer"] = Path.Combine(folder, "printer.txt"),

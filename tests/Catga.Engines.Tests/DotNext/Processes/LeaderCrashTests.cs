@@ -15,18 +15,18 @@ public sealed class LeaderCrashTests
     [Fact(Explicit = true)]
     public async Task Every_response_is_accurate_while_leaders_are_killed_under_load()
     {
-        await using PrinterCluster cluster = await PrinterCluster.StartAsync();
+        await using ExampleProcessCluster cluster = await ExampleProcessCluster.StartAsync();
         ConcurrentDictionary<string, HttpStatusCode?> answers = [];
         using CancellationTokenSource finished = new();
         Task[] clients =
             [.. Enumerable.Range(0, Clients).Select(client => PrintAsync(client, cluster, answers, finished.Token))];
 
-        for (int kill = 0; kill < Rounds.Of(brief: 1, extended: 3, soak: 50); kill++)
+        for (int kill = 0; kill < IterationCount.Of(brief: 1, extended: 3, soak: 50); kill++)
         {
             int before = answers.Values.Count(answer => answer == HttpStatusCode.OK);
             await Poll.UntilAsync("labels are printed again", () =>
                 answers.Values.Count(answer => answer == HttpStatusCode.OK) >= before + AnswersBetween);
-            PrinterNode leader = await cluster.LeaderAsync();
+            ExampleNodeProcess leader = await cluster.LeaderAsync();
             await leader.KillAsync();
             await cluster.LeaderAsync(besides: leader);
             leader.Start();
@@ -39,13 +39,13 @@ public sealed class LeaderCrashTests
     }
 
     private static async Task PrintAsync(
-        int client, PrinterCluster cluster, ConcurrentDictionary<string, HttpStatusCode?> answers,
+        int client, ExampleProcessCluster cluster, ConcurrentDictionary<string, HttpStatusCode?> answers,
         CancellationToken cancellationToken)
     {
         for (int number = 0; !cancellationToken.IsCancellationRequested; number++)
         {
             string parcel = $"p{client}-{number}";
-            PrinterNode node = cluster.Nodes[(client + number) % cluster.Nodes.Count];
+            ExampleNodeProcess node = cluster.Nodes[(client + number) % cluster.Nodes.Count];
             answers[parcel] = await node.PostAsync($"/labels/{parcel}");
         }
     }

@@ -15,10 +15,10 @@ public sealed class LeaderPauseTests
     [InlineData("raft", Explicit = true)] // The tests of the order system pause a leader of the embedded Raft too.
     public async Task A_paused_leader_rejects_commands_as_soon_as_it_resumes(string engine)
     {
-        await using PrinterCluster cluster = await PrinterCluster.StartAsync(engine);
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 2, soak: 20); round++)
+        await using ExampleProcessCluster cluster = await ExampleProcessCluster.StartAsync(engine);
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 2, soak: 20); round++)
         {
-            PrinterNode old = await cluster.LeaderAsync();
+            ExampleNodeProcess old = await cluster.LeaderAsync();
             old.Pause();
             await cluster.LeaderAsync(besides: old);
             int printed = cluster.ReadPrinted().Length;

@@ -8,8 +8,8 @@ public sealed class UnauthenticatedCallerTests
     [Fact]
     public async Task An_unauthenticated_caller_cannot_make_the_leader_resign()
     {
-        await using PrinterCluster cluster = await PrinterCluster.StartAsync();
-        PrinterNode leader = await cluster.LeaderAsync();
+        await using ExampleProcessCluster cluster = await ExampleProcessCluster.StartAsync();
+        ExampleNodeProcess leader = await cluster.LeaderAsync();
 
         HttpStatusCode? answer = await leader.PostAsync("/cluster-consensus/raft", new Dictionary<string, string>
         {

@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Engines.Tests.DotNext.Registration;
 
-/// <summary>The code that the pages about engines show. <c>SampleTests</c> compares it with them.</summary>
+/// <summary>The code that the pages about engines show. <c>CodeSampleSourceTests</c> compares it with them.</summary>
 internal static class GuideSample
 {
     internal static void CreateCluster(WebApplicationBuilder builder)

@@ -22,7 +22,7 @@ public sealed class TcpTransportTests
     [InlineData(true)]
     public async Task A_port_on_all_addresses_is_refused_without_client_certificates(bool hasServerTls)
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
 
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(
             0, members: 0, builder => Register(builder, IPAddress.Any, hasServerTls ? new SslOptions() : null).UseDotNextCluster()));
@@ -36,19 +36,19 @@ public sealed class TcpTransportTests
     [InlineData(true)]
     public async Task A_port_on_all_addresses_is_accepted_with_client_certificates_or_an_explicit_choice(bool isChosen)
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
         SslOptions? tls = isChosen ? null : new() { ServerOptions = { ClientCertificateRequired = true } };
 
         WebApplication node = await nodes.StartAsync(
             0, members: 0, builder => Register(builder, IPAddress.Any, tls).UseDotNextCluster(isChosen));
 
-        Assert.StartsWith("127.0.0.1:", NodeSet.CoordinatorOf(node).NodeId);
+        Assert.StartsWith("127.0.0.1:", ManuallyStartedTestCluster.CoordinatorOf(node).NodeId);
     }
 
     [Fact]
     public async Task Startup_names_the_metadata_for_the_HTTP_address()
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
 
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(
             0, members: 0, static builder =>
@@ -63,7 +63,7 @@ public sealed class TcpTransportTests
     [Fact]
     public async Task A_cluster_that_was_started_before_the_host_gives_Catga_its_leader()
     {
-        await using NodeSet nodes = new();
+        await using ManuallyStartedTestCluster nodes = new();
         RaftCluster.TcpConfiguration configuration = Configure(nodes.Endpoints[0], IPAddress.Loopback, tls: null);
         await using RaftCluster cluster = new(configuration) { AuditTrail = new ConsensusOnlyState() };
         await cluster.StartAsync(TestContext.Current.CancellationToken);
@@ -72,15 +72,15 @@ public sealed class TcpTransportTests
             builder.Services.AddSingleton(configuration).AddSingleton(cluster).UseDotNextCluster().AddCatgaCluster());
 
         await nodes.WaitForLeaderAsync();
-        Assert.Equal(cluster.AuditTrail.Term, NodeSet.CoordinatorOf(node).Status.Term);
+        Assert.Equal(cluster.AuditTrail.Term, ManuallyStartedTestCluster.CoordinatorOf(node).Status.Term);
         await nodes.StopAsync(node);
     }
 
     [Fact]
     public async Task Nodes_elect_a_leader_with_mutual_TLS()
     {
-        await using NodeSet nodes = new();
-        using TestAuthority authority = new(nodes.Folder);
+        await using ManuallyStartedTestCluster nodes = new();
+        using TestCertificateAuthority authority = new(nodes.Folder);
         (string file, string key) = authority.Issue("node");
         using X509Certificate2 certificate = X509Certificate2.CreateFromPemFile(file, key);
         RemoteCertificateValidationCallback isNode = (_, shown, _, _) => shown?.GetCertHashString() == certificate.Thumbprint;
@@ -97,7 +97,7 @@ public sealed class TcpTransportTests
         WebApplication[] all = await nodes.StartAllAsync(2, builder => cluster.Register(builder.Services.AddCatgaCluster()));
 
         await Poll.UntilAsync("both nodes know the leader's HTTP address", () =>
-            all.All(node => nodes.Endpoints.Contains(NodeSet.CoordinatorOf(node).LeaderEndpoint)));
+            all.All(node => nodes.Endpoints.Contains(ManuallyStartedTestCluster.CoordinatorOf(node).LeaderEndpoint)));
     }
 
     private static RaftCluster.TcpConfiguration Configure(string endpoint, IPAddress listening, SslOptions? tls)

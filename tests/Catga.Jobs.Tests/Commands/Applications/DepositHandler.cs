@@ -125,7 +125,7 @@ internal sealed class LimitBehavior<TRequest, TResponse> : IPipelineBehavior<TRe
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse> =>
-        request is Deposit { Amount: > Account.Limit }
+        request is Deposit { Amount: > ScriptedTestAccount.Limit }
             ? new(CatgaError.Forbidden("The amount is over the limit."))
             : next.InvokeAsync(request, cancellationToken);
 }

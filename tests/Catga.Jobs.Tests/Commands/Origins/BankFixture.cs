@@ -6,28 +6,28 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 /// <summary>The applications that tests share sequentially. Each starts on first use.</summary>
 public sealed class BankFixture : IAsyncDisposable
 {
-    private readonly Dictionary<(SetUp, Edition), Bank> _started = [];
+    private readonly Dictionary<(SetUp, Edition), BankTestApplication> _started = [];
 
-    internal async Task<Cell> OpenAsync(SetUp setUp, Origin origin, Rule rule, Edition edition = Edition.Service)
+    internal async Task<OriginTestCase> OpenAsync(SetUp setUp, MessageOrigin origin, Rule rule, Edition edition = Edition.Service)
     {
-        if (!_started.TryGetValue((setUp, edition), out Bank? bank))
-            _started[(setUp, edition)] = bank = await Bank.StartAsync(setUp, edition, WaitForFirstAttempt);
-        return await Cell.OpenAsync(bank, origin, rule, ownsBank: false);
+        if (!_started.TryGetValue((setUp, edition), out BankTestApplication? bank))
+            _started[(setUp, edition)] = bank = await BankTestApplication.StartAsync(setUp, edition, WaitForFirstAttempt);
+        return await OriginTestCase.OpenAsync(bank, origin, rule, ownsBank: false);
     }
 
     /// <summary>Starts a separate application for a test that kills a node or advances the clock by minutes.</summary>
-    internal static async Task<Cell> OpenOwnAsync(SetUp setUp, Origin origin, Rule rule, Edition edition) =>
-        await Cell.OpenAsync(await Bank.StartAsync(setUp, edition), origin, rule, ownsBank: true);
+    internal static async Task<OriginTestCase> OpenOwnAsync(SetUp setUp, MessageOrigin origin, Rule rule, Edition edition) =>
+        await OriginTestCase.OpenAsync(await BankTestApplication.StartAsync(setUp, edition), origin, rule, ownsBank: true);
 
     public async ValueTask DisposeAsync()
     {
-        foreach (Bank bank in _started.Values)
+        foreach (BankTestApplication bank in _started.Values)
             await bank.DisposeAsync();
     }
 
     // If a follower's attempt times out just as the handler fails, the follower misses the error and the handler runs again.
     private static void WaitForFirstAttempt(IServiceCollection services) =>
-        services.PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.AttemptTimeout = Bank.ForwardingTimeout);
+        services.PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.AttemptTimeout = BankTestApplication.ForwardingTimeout);
 }
 
 /// <summary>The tests that share the applications of <see cref="Edition.Service"/>.</summary>

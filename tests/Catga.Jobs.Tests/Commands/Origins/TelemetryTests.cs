@@ -50,10 +50,10 @@ public sealed class TelemetryTests : IDisposable
     }
 
     [Theory]
-    [Cells(Rule.Trace)]
-    public async Task A_handler_continues_the_trace_of_its_sender(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.Trace)]
+    public async Task A_handler_continues_the_trace_of_its_sender(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await _banks.OpenAsync(setUp, origin, Rule.Trace);
+        await using OriginTestCase cell = await _banks.OpenAsync(setUp, origin, Rule.Trace);
         var sent = ActivityTraceId.CreateRandom();
 
         await cell.SendAsync(new() { Visitor = new() { Trace = sent } });
@@ -70,10 +70,10 @@ public sealed class TelemetryTests : IDisposable
     }
 
     [Theory]
-    [Cells(Rule.Metric)]
-    public async Task An_attempt_is_measured_once_with_its_outcome(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.Metric)]
+    public async Task An_attempt_is_measured_once_with_its_outcome(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await _banks.OpenAsync(setUp, origin, Rule.Metric);
+        await using OriginTestCase cell = await _banks.OpenAsync(setUp, origin, Rule.Metric);
         cell.Account.Answer = call => call == 1 ? null : CatgaError.Permanent("The account is closed.");
 
         await cell.SendAsync(new() { Visitor = new() { Trace = ActivityTraceId.CreateRandom() } });
@@ -86,7 +86,7 @@ public sealed class TelemetryTests : IDisposable
         foreach ((Call call, string outcome) in cell.Account.Calls.Zip(expected))
         {
             string?[] measured = await FindAsync(call, cell.Expected);
-            Assert.Equal([outcome], cell.Expected.Contains("request", StringComparison.Ordinal) || origin == Origin.SendToOwner
+            Assert.Equal([outcome], cell.Expected.Contains("request", StringComparison.Ordinal) || origin == MessageOrigin.SendToOwner
                 ? measured.Distinct(StringComparer.Ordinal) // Each node that the command passes records its own measurement.
                 : measured);
             if (!origin.IsEvent())

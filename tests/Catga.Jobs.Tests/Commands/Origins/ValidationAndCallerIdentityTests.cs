@@ -7,12 +7,12 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 public sealed class ValidationAndCallerIdentityTests(BankFixture banks)
 {
     [Theory]
-    [Cells(Rule.Validation)]
-    public async Task An_invalid_command_does_not_reach_its_handler(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.Validation)]
+    public async Task An_invalid_command_does_not_reach_its_handler(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.Validation);
+        await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.Validation);
 
-        Outcome outcome = await cell.SendAsync(new() { Amount = 0 });
+        FirstAttemptOutcome outcome = await cell.SendAsync(new() { Amount = 0 });
 
         Assert.Equal(origin.IsEvent() ? (null, 1) : (CatgaErrorCodes.Invalid, 0), (outcome.Code, cell.Account.Calls.Count));
         Assert.True(cell.Expected switch
@@ -26,12 +26,12 @@ public sealed class ValidationAndCallerIdentityTests(BankFixture banks)
     }
 
     [Theory]
-    [Cells(Rule.Authorize)]
-    public async Task The_authorize_attribute_protects_only_endpoints(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.Authorize)]
+    public async Task The_authorize_attribute_protects_only_endpoints(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.Authorize);
+        await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.Authorize);
 
-        Outcome outcome = await cell.SendAsync(new() { Visitor = new() { Role = "guest" } });
+        FirstAttemptOutcome outcome = await cell.SendAsync(new() { Visitor = new() { Role = "guest" } });
 
         Assert.Equal(
             cell.Expected switch { "403" => (true, 0), "Not checked" => (false, 1), _ => throw cell.Unchecked() },
@@ -39,21 +39,21 @@ public sealed class ValidationAndCallerIdentityTests(BankFixture banks)
     }
 
     [Theory]
-    [Cells(Rule.Authorize, Where = nameof(IsCommand))]
-    public async Task A_behavior_can_forbid_a_command_of_every_origin(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.Authorize, Where = nameof(IsCommand))]
+    public async Task A_behavior_can_forbid_a_command_of_every_origin(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.Authorize);
+        await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.Authorize);
 
-        Outcome outcome = await cell.SendAsync(new() { Amount = Account.Limit + 1 });
+        FirstAttemptOutcome outcome = await cell.SendAsync(new() { Amount = ScriptedTestAccount.Limit + 1 });
 
         Assert.Equal((CatgaErrorCodes.Forbidden, 0), (outcome.Code, cell.Account.Calls.Count));
     }
 
     [Theory]
-    [Cells(Rule.User)]
-    public async Task Only_the_handler_of_a_request_sees_its_user_and_only_an_endpoint_binds_the_claim(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.User)]
+    public async Task Only_the_handler_of_a_request_sees_its_user_and_only_an_endpoint_binds_the_claim(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.User);
+        await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.User);
 
         await cell.SendAsync(new() { User = "written", Visitor = new() { Name = "bob" } });
 
@@ -71,10 +71,10 @@ public sealed class ValidationAndCallerIdentityTests(BankFixture banks)
     }
 
     [Theory]
-    [Cells(Rule.TenantHeaders)]
-    public async Task Each_handler_gets_the_tenant_of_its_own_sender(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.TenantHeaders)]
+    public async Task Each_handler_gets_the_tenant_of_its_own_sender(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.TenantHeaders);
+        await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.TenantHeaders);
 
         await cell.SendAsync(new() { Visitor = new() { TenantHeader = "north" } });
         await cell.SendAsync(new() { Visitor = new() { TenantClaim = "south" } });
@@ -91,21 +91,21 @@ public sealed class ValidationAndCallerIdentityTests(BankFixture banks)
     }
 
     [Theory]
-    [Cells(Rule.IInboxCaller)]
-    public async Task Two_callers_can_use_the_same_id(SetUp setUp, Origin origin)
+    [OriginTestCases(Rule.IInboxCaller)]
+    public async Task Two_callers_can_use_the_same_id(SetUp setUp, MessageOrigin origin)
     {
-        await using Cell cell = await banks.OpenAsync(setUp, origin, Rule.IInboxCaller);
+        await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.IInboxCaller);
         Order north = new() { Visitor = new() { Caller = "north" }, HasNewRunId = true };
         Order south = north with { Visitor = new() { Caller = "south" }, Amount = 7 };
 
-        Outcome[] outcomes = [await cell.SendAsync(north), await cell.SendAsync(south), await cell.SendAsync(north)];
+        FirstAttemptOutcome[] outcomes = [await cell.SendAsync(north), await cell.SendAsync(south), await cell.SendAsync(north)];
 
         Assert.Equal(
-            origin.IsBus() ? "MessageDelivery.Sender" : origin == Origin.CustomSource ? "CommandContext.Caller" : "Scopes the ID",
+            origin.IsBus() ? "MessageDelivery.Sender" : origin == MessageOrigin.CustomSource ? "CommandContext.Caller" : "Scopes the ID",
             cell.Expected);
         Assert.All(outcomes, outcome => Assert.Null(outcome.Failure));
         Assert.Equal([5, 7], (await cell.ReadAmountsAsync()).Order());
     }
 
-    private static bool IsCommand(SetUp _, Origin origin) => !origin.IsEvent();
+    private static bool IsCommand(SetUp _, MessageOrigin origin) => !origin.IsEvent();
 }

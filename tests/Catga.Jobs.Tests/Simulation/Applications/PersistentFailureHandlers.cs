@@ -31,16 +31,16 @@ internal static class PersistentFailureHandlers
         .AddPipelineBehavior<Announce, Unit, TransactionalBehavior<Announce, Unit>>(BehaviorOrder.Transaction)
         .AddPipelineBehavior<Announce, Unit, OutboxBehavior<Announce, Unit>>(BehaviorOrder.Outbox);
 
-    private sealed class HopelessHandler(Replica replica) : INotificationHandler<Hopeless>
+    private sealed class HopelessHandler(SimulatedProcess replica) : INotificationHandler<Hopeless>
     {
         public async ValueTask HandleAsync(Hopeless notification, CancellationToken cancellationToken)
         {
             await replica.WaitAsync(TimeSpan.FromSeconds(1), cancellationToken);
-            throw new HandlerException("The service is down.");
+            throw new SimulatedHandlerException("The service is down.");
         }
     }
 
-    private sealed class ParcelHandler(Replica replica) : INotificationHandler<Parcel>
+    private sealed class ParcelHandler(SimulatedProcess replica) : INotificationHandler<Parcel>
     {
         public async ValueTask HandleAsync(Parcel notification, CancellationToken cancellationToken)
         {
@@ -49,10 +49,10 @@ internal static class PersistentFailureHandlers
         }
     }
 
-    private sealed class ErrandHandler(Replica replica) : IRequestHandler<Unstorable>, IRequestHandler<Errand>
+    private sealed class ErrandHandler(SimulatedProcess replica) : IRequestHandler<Unstorable>, IRequestHandler<Errand>
     {
         public ValueTask<CatgaResult<Unit>> HandleAsync(Unstorable request, CancellationToken cancellationToken) =>
-            throw new InvalidOperationException(Memory.MemoryDatabase.RefusedText);
+            throw new InvalidOperationException(Memory.SimulatedDatabase.RefusedText);
 
         public ValueTask<CatgaResult<Unit>> HandleAsync(Errand request, CancellationToken cancellationToken)
         {

@@ -33,7 +33,7 @@ internal static class SimulatedApplication
             services.AddJobs(options => options.LimitRate(Queue, 1, Interval));
         return services
             .UseDefaults(release.Defaults)
-            .AddScoped<Script>()
+            .AddScoped<HandlerScriptRunner>()
             .AddCommand<Other, PlainCommandHandler>()
             .AddCommand<Limited, LimitedHandler>()
             .AddCommand<Expire, ExpireHandler>()
@@ -45,7 +45,7 @@ internal static class SimulatedApplication
             .AddPipelineBehavior<Order, Unit, OutboxBehavior<Order, Unit>>(BehaviorOrder.Outbox)
             .AddRequestHandler<Pages, Unit, PagesHandler>()
             .AddRequestHandler<Mail, Unit, MailHandler>()
-            .AddScoped<Chains>()
+            .AddScoped<SelfRenewingTimers>()
             .AddCommand<Renew, RenewHandler>()
             .AddRequestHandler<Poll, Unit, PollHandler>()
             .AddPayments(release)
@@ -57,7 +57,7 @@ internal static class SimulatedApplication
             .AddJobs(options => options.AddQueue(Queue, PerReplica, Total).StopTimeout = TimeSpan.FromSeconds(1));
     }
 
-    internal static async Task<CatgaError?> AddAsync(this IJobScheduler jobs, Assignment work, DateTimeOffset? time)
+    internal static async Task<CatgaError?> AddAsync(this IJobScheduler jobs, TrackedWorkItem work, DateTimeOffset? time)
     {
         if (work.Kind == Kind.Timer)
             return (await jobs.SetTimerAsync(work.Key, Timer, new Expire(work.Number), time!.Value)).Error;

@@ -19,26 +19,26 @@ internal static class VersionedEventHandlers
     }
 
     [HandlerName("Invoice")]
-    private sealed class Invoice(Script script) : Listener(script, "Invoice");
+    private sealed class Invoice(HandlerScriptRunner script) : Listener(script, "Invoice");
 
     [HandlerName("Bill", FormerNames = ["Invoice"])]
     [Background(FirstPauseSeconds = 1)]
-    private sealed class Bill(Script script) : Listener(script, "Invoice");
+    private sealed class Bill(HandlerScriptRunner script) : Listener(script, "Invoice");
 
     [HandlerName("Legacy")]
-    private sealed class Legacy(Script script) : Listener(script, "Legacy");
+    private sealed class Legacy(HandlerScriptRunner script) : Listener(script, "Legacy");
 
     [HandlerName("Index")]
-    private sealed class Index(Script script) : Listener(script, "Index");
+    private sealed class Index(HandlerScriptRunner script) : Listener(script, "Index");
 
     [HandlerName("Archive")]
-    private sealed class Archive(Script script) : Listener(script, "Archive");
+    private sealed class Archive(HandlerScriptRunner script) : Listener(script, "Archive");
 
     [HandlerName("Report")]
     [Background(Queue = "reports", FirstPauseSeconds = 1)]
-    private sealed class Report(Script script) : Listener(script, "Report");
+    private sealed class Report(HandlerScriptRunner script) : Listener(script, "Report");
 
-    private abstract class Listener(Script script, string name) : INotificationHandler<Noted>
+    private abstract class Listener(HandlerScriptRunner script, string name) : INotificationHandler<Noted>
     {
         public async ValueTask HandleAsync(Noted notification, CancellationToken cancellationToken) =>
             _ = await script.RunAsync(name, notification.Number, cancellationToken);

@@ -24,7 +24,7 @@ internal sealed record Expire(int Number) : ICommand;
 /// <summary>Adds a command or an event in a transaction.</summary>
 internal sealed record Order(int Number, DateTimeOffset? Time, bool RollsBack) : ICommand;
 
-internal class PlainCommandHandler(Script script) : IRequestHandler<PlainCommand>, IRequestHandler<Other>, IRequestHandler<Tick>
+internal class PlainCommandHandler(HandlerScriptRunner script) : IRequestHandler<PlainCommand>, IRequestHandler<Other>, IRequestHandler<Tick>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(PlainCommand request, CancellationToken cancellationToken) =>
         script.RunAsync(nameof(PlainCommand), request.Number, cancellationToken);
@@ -37,31 +37,31 @@ internal class PlainCommandHandler(Script script) : IRequestHandler<PlainCommand
 }
 
 [Background(MaxAttempts = SimulatedApplication.Attempts, FirstPauseSeconds = 1)]
-internal sealed class MarkedHandler(Script script) : PlainCommandHandler(script);
+internal sealed class MarkedHandler(HandlerScriptRunner script) : PlainCommandHandler(script);
 
 [Background(MaxAttempts = SimulatedApplication.Attempts, FirstPauseSeconds = 1)]
 [OneAtATime(nameof(Keyed.Key))]
-internal sealed class KeyedHandler(Script script) : IRequestHandler<Keyed>
+internal sealed class KeyedHandler(HandlerScriptRunner script) : IRequestHandler<Keyed>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Keyed request, CancellationToken cancellationToken) =>
         script.RunAsync(nameof(Keyed), request.Number, cancellationToken);
 }
 
 [Background(Queue = SimulatedApplication.Queue, MaxAttempts = SimulatedApplication.Attempts, FirstPauseSeconds = 1, TimeLimitSeconds = 8)]
-internal sealed class LimitedHandler(Script script, Replica replica, CurrentRun run) : IRequestHandler<Limited>
+internal sealed class LimitedHandler(HandlerScriptRunner script, SimulatedProcess replica, CurrentRun run) : IRequestHandler<Limited>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Limited request, CancellationToken cancellationToken)
     {
         if (replica.World.Assignments[request.Number] is not { HoldsQueue: true, Attempts.IsEmpty: true })
             return script.RunAsync(nameof(Limited), request.Number, cancellationToken);
 
-        _ = Script.Begin(replica, nameof(Limited), request.Number);
+        _ = HandlerScriptRunner.Begin(replica, nameof(Limited), request.Number);
         return new(run.HoldQueue(replica.World.UpTo(5)));
     }
 }
 
 [Background(KeepsResult = true, MaxAttempts = SimulatedApplication.Attempts, FirstPauseSeconds = 1)]
-internal sealed class ExportHandler(Script script) : IRequestHandler<Export, long>
+internal sealed class ExportHandler(HandlerScriptRunner script) : IRequestHandler<Export, long>
 {
     public async ValueTask<CatgaResult<long>> HandleAsync(Export request, CancellationToken cancellationToken)
     {
@@ -71,7 +71,7 @@ internal sealed class ExportHandler(Script script) : IRequestHandler<Export, lon
 }
 
 [Background(FirstPauseSeconds = 1)]
-internal sealed class ExpireHandler(Script script) : IRequestHandler<Expire>
+internal sealed class ExpireHandler(HandlerScriptRunner script) : IRequestHandler<Expire>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Expire request, CancellationToken cancellationToken) =>
         script.RunAsync(nameof(Expire), request.Number, cancellationToken);
@@ -79,11 +79,11 @@ internal sealed class ExpireHandler(Script script) : IRequestHandler<Expire>
 
 /// <summary>Leaves its loop when it is canceled, but still returns a success.</summary>
 [NotTransactional]
-internal sealed class PagesHandler(Replica replica) : IRequestHandler<Pages>
+internal sealed class PagesHandler(SimulatedProcess replica) : IRequestHandler<Pages>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Pages request, CancellationToken cancellationToken)
     {
-        Assignment work = Script.Begin(replica, nameof(Pages), request.Number)!;
+        TrackedWorkItem work = HandlerScriptRunner.Begin(replica, nameof(Pages), request.Number)!;
         int left = 10;
         for (; left > 0 && !cancellationToken.IsCancellationRequested; left--)
             await replica.WaitAsync(TimeSpan.FromMilliseconds(500), CancellationToken.None);
@@ -94,22 +94,22 @@ internal sealed class PagesHandler(Replica replica) : IRequestHandler<Pages>
 
 [Background(MaxAttempts = 1)]
 [NotTransactional]
-internal sealed class MailHandler(Replica replica) : IRequestHandler<Mail>
+internal sealed class MailHandler(SimulatedProcess replica) : IRequestHandler<Mail>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Mail request, CancellationToken cancellationToken)
     {
-        Assignment work = Script.Begin(replica, nameof(Mail), request.Number)!;
+        TrackedWorkItem work = HandlerScriptRunner.Begin(replica, nameof(Mail), request.Number)!;
         await replica.WaitAsync(TimeSpan.FromSeconds(4), CancellationToken.None);
         work.IsFinished = true;
         return Unit.Value;
     }
 }
 
-internal sealed class OrderHandler(Replica replica, IJobScheduler jobs, IOutbox outbox) : IRequestHandler<Order>
+internal sealed class OrderHandler(SimulatedProcess replica, IJobScheduler jobs, IOutbox outbox) : IRequestHandler<Order>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Order request, CancellationToken cancellationToken)
     {
-        Assignment work = replica.World.Assignments[request.Number];
+        TrackedWorkItem work = replica.World.Assignments[request.Number];
         if (work.Kind == Kind.Event)
             outbox.Enqueue(new Noted(work.Number), key: work.Key);
         else if (await jobs.AddAsync(work, request.Time) is { } error)

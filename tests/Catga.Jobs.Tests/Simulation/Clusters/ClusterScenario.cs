@@ -3,8 +3,8 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 namespace Catga.Jobs.Tests.Simulation.Clusters;
 
 /// <summary>The nodes of one simulated cluster, and a model of their election.</summary>
-internal abstract class ClusterScenario<TNode>(World world) : ClusterModel(world)
-    where TNode : ClusterNode
+internal abstract class ClusterScenario<TNode>(SimulationContext world) : ClusterFencingModel(world)
+    where TNode : SimulatedClusterNode
 {
     private long _term;
 

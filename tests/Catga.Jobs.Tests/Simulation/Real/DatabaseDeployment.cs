@@ -10,17 +10,17 @@ using Microsoft.Extensions.Hosting;
 namespace Catga.Jobs.Tests.Simulation.Real;
 
 /// <summary>Hosts with <c>UseDatabase</c>. Their calls fail when a connection opens, and after it has closed.</summary>
-internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBuilder, string> connect) : RealDeployment(world)
+internal sealed class DatabaseDeployment(SimulationContext world, Action<DbContextOptionsBuilder, string> connect) : RealStoreDeployment(world)
 {
-    private readonly ConcurrentDictionary<Replica, (IHost Host, Task Removed)> _hosts = new();
+    private readonly ConcurrentDictionary<SimulatedProcess, (IHost Host, Task Removed)> _hosts = new();
 
-    internal override async Task PrepareAsync(Replica[] replicas)
+    internal override async Task PrepareAsync(SimulatedProcess[] replicas)
     {
         await using WorkshopContext context = Open();
         await context.Database.EnsureCreatedAsync();
     }
 
-    internal override Task StartAsync(Replica replica)
+    internal override Task StartAsync(SimulatedProcess replica)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         Connections connections = new(replica);
@@ -42,7 +42,7 @@ internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBui
         }
     }
 
-    internal override Task StopAsync(Replica replica, CancellationToken cancellationToken) =>
+    internal override Task StopAsync(SimulatedProcess replica, CancellationToken cancellationToken) =>
         _hosts[replica].Host.StopAsync(cancellationToken);
 
     internal override void FailOver() => _ = Task.Run(async () =>
@@ -62,7 +62,7 @@ internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBui
 
     public override async ValueTask DisposeAsync()
     {
-        foreach (Replica replica in _hosts.Keys)
+        foreach (SimulatedProcess replica in _hosts.Keys)
             replica.End("is not needed any more");
         await Task.WhenAll(_hosts.Values.Select(each => each.Removed));
         await base.DisposeAsync();
@@ -89,7 +89,7 @@ internal sealed class DatabaseDeployment(World world, Action<DbContextOptionsBui
         public void Add(Effect effect) => context.Add(effect);
     }
 
-    private sealed class Connections(Replica replica) : DbConnectionInterceptor
+    private sealed class Connections(SimulatedProcess replica) : DbConnectionInterceptor
     {
         public override async ValueTask<InterceptionResult> ConnectionOpeningAsync(
             DbConnection connection, ConnectionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default)

@@ -9,21 +9,21 @@ public sealed class HelloCodecTests
     [Fact]
     public void A_hello_survives_a_round_trip()
     {
-        PeerHello read = HelloCodec.Decode(HelloCodec.Encode(Samples.Hello));
+        PeerHello read = HelloCodec.Decode(HelloCodec.Encode(SampleMessages.Hello));
 
-        Assert.Equal(Samples.Hello.Bootstrap, read.Bootstrap);
-        Assert.Equal(Samples.Describe(Samples.Founding), Samples.Describe(read.Founding!));
-        Assert.Equal(Samples.Founding.Id, read.Founding!.Id);
-        Assert.Equal(Samples.Hello.Metadata, read.Metadata);
+        Assert.Equal(SampleMessages.Hello.Bootstrap, read.Bootstrap);
+        Assert.Equal(SampleMessages.Describe(SampleMessages.Founding), SampleMessages.Describe(read.Founding!));
+        Assert.Equal(SampleMessages.Founding.Id, read.Founding!.Id);
+        Assert.Equal(SampleMessages.Hello.Metadata, read.Metadata);
         Assert.Equal(
-            Samples.Hello with { Bootstrap = [], Founding = null },
-            read with { Bootstrap = [], Founding = null, Metadata = Samples.Hello.Metadata });
+            SampleMessages.Hello with { Bootstrap = [], Founding = null },
+            read with { Bootstrap = [], Founding = null, Metadata = SampleMessages.Hello.Metadata });
     }
 
     [Fact]
     public void A_hello_without_a_cluster_survives_a_round_trip()
     {
-        PeerHello hello = Samples.Hello with { Founding = null, Bootstrap = [] };
+        PeerHello hello = SampleMessages.Hello with { Founding = null, Bootstrap = [] };
 
         PeerHello read = HelloCodec.Decode(HelloCodec.Encode(hello));
 
@@ -34,7 +34,7 @@ public sealed class HelloCodecTests
     [Fact]
     public void A_truncated_hello_and_one_with_trailing_bytes_are_rejected()
     {
-        byte[] whole = HelloCodec.Encode(Samples.Hello);
+        byte[] whole = HelloCodec.Encode(SampleMessages.Hello);
 
         Assert.Throws<InvalidDataException>(() => HelloCodec.Decode(whole.AsMemory(0, whole.Length / 2)));
         Assert.Throws<InvalidDataException>(() => HelloCodec.Decode((byte[])[.. whole, 0]));
@@ -43,7 +43,7 @@ public sealed class HelloCodecTests
     [Fact]
     public void An_endpoint_must_be_an_http_address()
     {
-        PeerHello hello = Samples.Hello with { Endpoint = new Uri("file:///etc/passwd") };
+        PeerHello hello = SampleMessages.Hello with { Endpoint = new Uri("file:///etc/passwd") };
 
         Assert.Throws<InvalidDataException>(() => HelloCodec.Decode(HelloCodec.Encode(hello)));
     }

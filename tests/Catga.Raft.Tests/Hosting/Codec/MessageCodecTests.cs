@@ -7,18 +7,18 @@ namespace Catga.Raft.Tests.Hosting.Codec;
 /// <summary>Encoded messages decode unchanged, and malformed input is rejected.</summary>
 public sealed class MessageCodecTests
 {
-    public static TheoryData<int> Numbers => [.. Enumerable.Range(0, Samples.Messages.Count)];
+    public static TheoryData<int> Numbers => [.. Enumerable.Range(0, SampleMessages.Messages.Count)];
 
     [Theory]
     [MemberData(nameof(Numbers))]
     public void Every_message_survives_a_round_trip(int number)
     {
-        object message = Samples.Messages[number];
+        object message = SampleMessages.Messages[number];
 
-        ByteReader reader = new(Samples.Encode(message));
+        ByteReader reader = new(SampleMessages.Encode(message));
         object read = MessageCodec.Read(ref reader);
 
-        Assert.Equal(Samples.Describe(message), Samples.Describe(read));
+        Assert.Equal(SampleMessages.Describe(message), SampleMessages.Describe(read));
         Assert.Equal(message.GetType(), read.GetType());
         Assert.Equal(0, reader.Remaining);
     }
@@ -29,14 +29,14 @@ public sealed class MessageCodecTests
         IEnumerable<Type> kinds = typeof(RaftMessage).Assembly.GetTypes().Concat(typeof(FormationMessage).Assembly.GetTypes())
             .Where(type => !type.IsAbstract && (type.IsSubclassOf(typeof(RaftMessage)) || type.IsSubclassOf(typeof(FormationMessage))));
 
-        Assert.Empty(kinds.Except(Samples.Messages.Select(message => message.GetType())));
+        Assert.Empty(kinds.Except(SampleMessages.Messages.Select(message => message.GetType())));
     }
 
     [Theory]
     [MemberData(nameof(Numbers))]
     public void A_truncated_message_is_rejected(int number)
     {
-        byte[] whole = Samples.Encode(Samples.Messages[number]);
+        byte[] whole = SampleMessages.Encode(SampleMessages.Messages[number]);
 
         for (int length = 0; length < whole.Length; length++)
         {
@@ -60,7 +60,7 @@ public sealed class MessageCodecTests
     public void Mutated_messages_are_decoded_or_rejected_without_an_unexpected_exception()
     {
         Random random = new(20261126);
-        byte[][] good = [.. Samples.Messages.Select(Samples.Encode)];
+        byte[][] good = [.. SampleMessages.Messages.Select(SampleMessages.Encode)];
         int refused = 0;
 
         for (int round = 0; round < 100_000; round++)
@@ -99,8 +99,8 @@ public sealed class MessageCodecTests
     [Fact]
     public void Commands_are_not_copied()
     {
-        AppendEntries message = (AppendEntries)Samples.Messages[1];
-        byte[] bytes = Samples.Encode(message);
+        AppendEntries message = (AppendEntries)SampleMessages.Messages[1];
+        byte[] bytes = SampleMessages.Encode(message);
 
         AppendEntries read = (AppendEntries)Read(bytes);
         Array.Clear(bytes);
@@ -136,7 +136,7 @@ public sealed class MessageCodecTests
         ClusterConfiguration members = new([new MemberId(new string('x', 1025), 1)]);
 
         Assert.Throws<InvalidDataException>(
-            () => Samples.Encode(new FormationMessage.Ready(new Founding(new SnapshotPoint(default, default, members), null))));
+            () => SampleMessages.Encode(new FormationMessage.Ready(new Founding(new SnapshotPoint(default, default, members), null))));
     }
 
     private static object Read(byte[] bytes)

@@ -14,8 +14,8 @@ public sealed class PeerConnectionPlannerTests
     [Fact]
     public void A_member_whose_removal_is_not_committed_stays_connected()
     {
-        using InMemoryHub hub = new();
-        HubTransport transport = hub.NewTransport(AtA);
+        using InMemoryPeerNetwork hub = new();
+        InMemoryNetworkTransport transport = hub.NewTransport(AtA);
         PeerConnectionPlanner peers = new(transport, HelloOf(A));
 
         peers.Update(latest: Of(A), committed: Of(A, B), wanted: [], TimeSpan.Zero);
@@ -26,8 +26,8 @@ public sealed class PeerConnectionPlannerTests
     [Fact]
     public void A_member_whose_removal_is_committed_is_disconnected()
     {
-        using InMemoryHub hub = new();
-        HubTransport transport = hub.NewTransport(AtA);
+        using InMemoryPeerNetwork hub = new();
+        InMemoryNetworkTransport transport = hub.NewTransport(AtA);
         PeerConnectionPlanner peers = new(transport, HelloOf(A));
         peers.Update(latest: Of(A), committed: Of(A, B), wanted: [], TimeSpan.Zero);
 

@@ -17,8 +17,8 @@ public sealed class TransportPerformanceTests(ITestOutputHelper output)
     [Fact(Explicit = true)]
     public async Task A_million_small_messages_arrive_in_their_order()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
         const int Count = 1_000_000;
         static AppendAccepted Create(int number) =>
@@ -34,8 +34,8 @@ public sealed class TransportPerformanceTests(ITestOutputHelper output)
     [Fact(Explicit = true)]
     public async Task Each_round_trip_brings_back_its_own_message()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
         Channel<object> back = Channel.CreateUnbounded<object>();
         one.Events.OnHeard = (_, heard) => back.Writer.TryWrite(heard);
@@ -61,8 +61,8 @@ public sealed class TransportPerformanceTests(ITestOutputHelper output)
     [Fact(Explicit = true)]
     public async Task Chunks_of_64_KiB_arrive_whole_and_in_their_order()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
         const int Count = 30_000;
         SnapshotChunk chunk = new(
@@ -99,7 +99,7 @@ public sealed class TransportPerformanceTests(ITestOutputHelper output)
 
     /// <summary>Sends numbered messages, and returns how many of them arrive changed or out of order.</summary>
     private static async Task<int> SendAsync<T>(
-        PeerNode one, PeerNode two, int count, int inFlight, Func<int, T> create, Func<T, T, bool> areEqual)
+        TransportTestHost one, TransportTestHost two, int count, int inFlight, Func<int, T> create, Func<T, T, bool> areEqual)
         where T : RaftMessage
     {
         (int heard, int wrong) = (0, 0);

@@ -16,7 +16,7 @@ public sealed class FuzzTests
     [Trait("Suite", "Full")]
     public async Task Ten_thousand_malformed_connections_end_without_affecting_a_valid_peer()
     {
-        await using PeerNode node = await PeerNode.StartAsync("node");
+        await using TransportTestHost node = await TransportTestHost.StartAsync("node");
         int[] ends = new int[2];
 
         for (int seed = 0; seed < 10_000; seed++)
@@ -40,7 +40,7 @@ public sealed class FuzzTests
     [Trait("Suite", "Full")]
     public async Task Random_bytes_on_five_hundred_real_connections_do_not_affect_a_valid_peer()
     {
-        await using PeerNode node = await PeerNode.StartAsync("node", new PeerNodeSettings
+        await using TransportTestHost node = await TransportTestHost.StartAsync("node", new TransportTestHostSettings
         {
             Adjust = options => options with { FailedAuthenticationBurst = 10_000, HandshakeTimeout = TimeSpan.FromSeconds(2) },
         });
@@ -48,8 +48,8 @@ public sealed class FuzzTests
         for (int seed = 0; seed < 500; seed++)
         {
             Random random = new(seed);
-            await using RawPeer peer = seed % 2 == 0
-                ? await RawPeer.AskAsync(node) : await RawPeer.MeetAsync(node, "fuzz");
+            await using RawPeerClient peer = seed % 2 == 0
+                ? await RawPeerClient.AskAsync(node) : await RawPeerClient.MeetAsync(node, "fuzz");
             byte[] bytes = new byte[random.Next(50, 300)];
             random.NextBytes(bytes);
             if (seed % 4 > 1)
@@ -63,7 +63,7 @@ public sealed class FuzzTests
     }
 
     // Returns true if the handshake completed before the connection failed.
-    private static async Task<bool> TalkAsync(PeerNode node, Random random)
+    private static async Task<bool> TalkAsync(TransportTestHost node, Random random)
     {
         (Stream here, Stream there) = DuplexStream.Pair();
         Task serving = node.Transport.ServeAsync(
@@ -89,17 +89,17 @@ public sealed class FuzzTests
         }
     }
 
-    private static async Task<byte[]> MeetAsync(PeerNode node, Stream here, Random random, byte[] bytes, bool isSealed)
+    private static async Task<byte[]> MeetAsync(TransportTestHost node, Stream here, Random random, byte[] bytes, bool isSealed)
     {
         RaftTransportOptions options = new() { LocalEndpoint = new Uri("http://127.0.0.1:9") };
-        ConnectionNegotiator opening = new(options, new SharedSecret(PeerNode.Secret), (_, _) => PeerCheckResult.Accepted);
+        ConnectionNegotiator opening = new(options, new SharedSecret(TransportTestHost.Secret), (_, _) => PeerCheckResult.Accepted);
         PeerHello hello = node.Events.Self with { Self = new MemberId("fuzz", 1), Endpoint = options.LocalEndpoint };
         using OpenedStream opened = await opening.DialAsync(node.Address, here, hello, TestContext.Current.CancellationToken);
         if (!isSealed)
-            return Mutate([.. Seal(opened, Samples.Encode(new TimeoutNow(new Term(1))), FrameKind.Messages)], random);
+            return Mutate([.. Seal(opened, SampleMessages.Encode(new TimeoutNow(new Term(1))), FrameKind.Messages)], random);
 
         // An authenticated frame with invalid content, as from a faulty peer.
-        byte[] payload = random.Next(2) == 0 ? bytes : Mutate(Samples.Encode(Samples.Messages[random.Next(Samples.Messages.Count)]), random);
+        byte[] payload = random.Next(2) == 0 ? bytes : Mutate(SampleMessages.Encode(SampleMessages.Messages[random.Next(SampleMessages.Messages.Count)]), random);
         return Seal(opened, payload, (FrameKind)random.Next(7));
     }
 
@@ -119,9 +119,9 @@ public sealed class FuzzTests
         return frame;
     }
 
-    private static async Task AssertServesAsync(PeerNode node)
+    private static async Task AssertServesAsync(TransportTestHost node)
     {
-        await using PeerNode good = await PeerNode.StartAsync("good");
+        await using TransportTestHost good = await TransportTestHost.StartAsync("good");
         await Streams.PeerConnectionTests.ConnectAsync(node, good);
         int before = node.Events.HeardCount;
 

@@ -10,8 +10,8 @@ public sealed class PeerRejectionTests
     [Fact]
     public async Task A_repeated_rejection_is_logged_once_on_each_side()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         int judged = 0;
         one.Events.PeerCheckResult = peer =>
         {
@@ -31,8 +31,8 @@ public sealed class PeerRejectionTests
     [Fact]
     public async Task Peers_connect_once_the_reason_for_the_rejection_is_gone()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         one.Events.PeerCheckResult = _ => "not yet";
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
@@ -40,14 +40,14 @@ public sealed class PeerRejectionTests
 
         one.Events.PeerCheckResult = _ => null;
 
-        await PeerNode.MetAsync(one, two);
+        await TransportTestHost.MetAsync(one, two);
     }
 
     [Fact]
     public async Task An_open_stream_that_is_rejected_closes_and_both_sides_log_the_reason()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await Streams.PeerConnectionTests.ConnectAsync(one, two);
 
         one.Events.PeerCheckResult = _ => "the clusters differ";
@@ -63,8 +63,8 @@ public sealed class PeerRejectionTests
     [InlineData(1, 1)]
     public async Task An_incompatible_protocol_version_is_rejected_with_both_ranges(byte oldest, byte newest)
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", new TransportTestHostSettings
         {
             Adjust = options => options with { Versions = (oldest, newest) },
         });
@@ -82,8 +82,8 @@ public sealed class PeerRejectionTests
     [Fact]
     public async Task Peers_with_overlapping_protocol_versions_connect()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", new TransportTestHostSettings
         {
             Adjust = options => options with { Versions = (1, 9) },
         });
@@ -94,7 +94,7 @@ public sealed class PeerRejectionTests
     [Fact]
     public async Task A_node_that_connects_to_itself_at_another_address_is_rejected()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", new TransportTestHostSettings
         {
             Adjust = options => options with { LocalEndpoint = new Uri("http://localhost:1"), HeadStart = TimeSpan.Zero },
         });
@@ -110,8 +110,8 @@ public sealed class PeerRejectionTests
     [Fact]
     public async Task Two_nodes_with_the_same_name_reject_each_other_and_log_both_addresses()
     {
-        await using PeerNode one = await PeerNode.StartAsync("same", new PeerNodeSettings { Incarnation = 1 });
-        await using PeerNode two = await PeerNode.StartAsync("same", new PeerNodeSettings { Incarnation = 2 });
+        await using TransportTestHost one = await TransportTestHost.StartAsync("same", new TransportTestHostSettings { Incarnation = 1 });
+        await using TransportTestHost two = await TransportTestHost.StartAsync("same", new TransportTestHostSettings { Incarnation = 2 });
         one.Events.PeerCheckResult = peer => PeerCompatibilityCheck.Of(one.Events.Self, peer);
 
         one.Transport.SetPeers([two.Address]);

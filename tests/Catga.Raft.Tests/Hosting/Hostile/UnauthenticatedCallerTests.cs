@@ -12,8 +12,8 @@ public sealed class UnauthenticatedCallerTests
     [Fact]
     public async Task A_node_with_another_secret_cannot_connect_and_both_sides_log_why()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two", new PeerNodeSettings { Secret = "quite another secret" });
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", new TransportTestHostSettings { Secret = "quite another secret" });
 
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
@@ -27,9 +27,9 @@ public sealed class UnauthenticatedCallerTests
     [InlineData("another secret of letters")]
     public async Task A_caller_that_does_not_know_the_secret_gets_no_stream(string secret)
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
 
-        await using RawPeer stranger = await RawPeer.AskAsync(one, secret: secret);
+        await using RawPeerClient stranger = await RawPeerClient.AskAsync(one, secret: secret);
 
         Assert.StartsWith("HTTP/1.1 403 ", stranger.Answer, StringComparison.Ordinal);
         Assert.True(one.Log.Has("did not prove that it knows the secret"));
@@ -38,16 +38,16 @@ public sealed class UnauthenticatedCallerTests
     [Fact]
     public async Task Unauthenticated_callers_do_not_lock_out_a_node_with_the_same_address()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", new TransportTestHostSettings
         {
             Adjust = options => options with { FailedAuthenticationBurst = 3 },
         });
         for (int guess = 0; guess < 10; guess++)
-            await using (await RawPeer.AskAsync(one, secret: $"guess {guess}"))
+            await using (await RawPeerClient.AskAsync(one, secret: $"guess {guess}"))
             {
             }
 
-        await using RawPeer node = await RawPeer.MeetAsync(one, "node");
+        await using RawPeerClient node = await RawPeerClient.MeetAsync(one, "node");
 
         Assert.NotNull(node.Opened);
     }
@@ -55,8 +55,8 @@ public sealed class UnauthenticatedCallerTests
     [Fact]
     public async Task A_replayed_upgrade_request_gets_only_a_nonce()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using RawPeer stranger = await RawPeer.AskAsync(one);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using RawPeerClient stranger = await RawPeerClient.AskAsync(one);
         HandshakeChannel wire = new(stranger.Stream);
 
         await wire.WriteAsync(HandshakePreamble.Draw(2, 2).Encode(), TestContext.Current.CancellationToken);
@@ -70,12 +70,12 @@ public sealed class UnauthenticatedCallerTests
     [Fact]
     public async Task A_recorded_handshake_cannot_be_replayed()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using RawPeer good = await RawPeer.MeetAsync(one, "good");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using RawPeerClient good = await RawPeerClient.MeetAsync(one, "good");
         await good.SayAsync(new TimeoutNow(new Term(1)));
         await Poll.UntilAsync("the good peer is heard", () => one.Events.HeardCount == 1);
 
-        await using RawPeer replayer = await RawPeer.AskAsync(one);
+        await using RawPeerClient replayer = await RawPeerClient.AskAsync(one);
         await replayer.WriteAsync(good.Written);
         int heard = await replayer.ReadToEndAsync();
 
@@ -91,9 +91,9 @@ public sealed class UnauthenticatedCallerTests
     [InlineData("GET /.catga/raft HTTP/1.1\r\nHost: x\r\nConnection: close\r\nUpgrade: catga-raft\r\n\r\n")]
     public async Task Any_other_request_gets_403_with_an_empty_body(string request)
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
 
-        await using RawPeer stranger = await RawPeer.AskAsync(one, request: request);
+        await using RawPeerClient stranger = await RawPeerClient.AskAsync(one, request: request);
 
         Assert.StartsWith("HTTP/1.1 403 ", stranger.Answer, StringComparison.Ordinal);
         Assert.Contains("Content-Length: 0", stranger.Answer, StringComparison.Ordinal);
@@ -102,7 +102,7 @@ public sealed class UnauthenticatedCallerTests
     [Fact]
     public async Task A_caller_is_temporarily_blocked_after_repeated_authentication_failures()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", new TransportTestHostSettings
         {
             Adjust = options => options with { FailedAuthenticationBurst = 3 },
         });
@@ -111,7 +111,7 @@ public sealed class UnauthenticatedCallerTests
         for (int guess = 0; guess < 5; guess++)
         {
             int failed = one.Log.Count("its authentication failed");
-            await using RawPeer stranger = await RawPeer.AskAsync(one);
+            await using RawPeerClient stranger = await RawPeerClient.AskAsync(one);
             answers.Add(stranger.Answer[..12]);
             if (stranger.IsUpgraded)
             {
@@ -127,18 +127,18 @@ public sealed class UnauthenticatedCallerTests
     [Fact]
     public async Task Stalled_handshakes_time_out_and_do_not_block_other_peers()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", new TransportTestHostSettings
         {
             Adjust = options => options with { HandshakeTimeout = TimeSpan.FromSeconds(2) },
         });
-        List<RawPeer> idle = [];
+        List<RawPeerClient> idle = [];
         for (int count = 0; count < 100; count++)
-            idle.Add(await RawPeer.AskAsync(one));
+            idle.Add(await RawPeerClient.AskAsync(one));
 
-        await using RawPeer good = await RawPeer.MeetAsync(one, "good");
+        await using RawPeerClient good = await RawPeerClient.MeetAsync(one, "good");
 
         Assert.All(idle, peer => Assert.True(peer.IsUpgraded));
-        foreach (RawPeer peer in idle)
+        foreach (RawPeerClient peer in idle)
         {
             Assert.Equal(0, await peer.ReadToEndAsync());
             await peer.DisposeAsync();

@@ -9,13 +9,13 @@ public sealed class DurableVoteTests
     [Fact]
     public async Task A_node_flushes_its_vote_before_it_sends_a_vote_or_a_vote_request()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
         await cluster.WriteAsync("before");
         await cluster.HaveAsync("before");
-        TestNode leader = await cluster.LeaderAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         cluster.Clock.Pause();
         await leader.KillAsync();
-        TestNode[] nodes = [.. cluster.Nodes.Where(node => node != leader)];
+        InProcessRaftNode[] nodes = [.. cluster.Nodes.Where(node => node != leader)];
         ConcurrentQueue<(RaftMessage Message, bool IsFlushed)> sent = [];
         cluster.InMemoryHub.Loses = (to, message) =>
         {

@@ -9,10 +9,10 @@ public sealed class FeatureLevelTests
     [Fact]
     public async Task The_feature_level_rises_when_the_last_member_supports_it()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options => options.SupportedFeatureLevel = 1);
-        TestNode[] inTurn = [.. cluster.Nodes.OrderBy(node => node == cluster.Leader)];
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options => options.SupportedFeatureLevel = 1);
+        InProcessRaftNode[] inTurn = [.. cluster.Nodes.OrderBy(node => node == cluster.Leader)];
 
-        foreach (TestNode node in inTurn)
+        foreach (InProcessRaftNode node in inTurn)
         {
             Assert.All(cluster.Nodes, each => Assert.Equal(1, each.Status.Raft!.Configuration.FeatureLevel));
             await RestartAsync(cluster, node, supportedFeatureLevel: 2);
@@ -25,8 +25,8 @@ public sealed class FeatureLevelTests
     [Fact]
     public async Task A_binary_that_is_too_old_for_its_own_log_does_not_start()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options => options.SupportedFeatureLevel = 2);
-        TestNode follower = cluster.Nodes.First(node => node != cluster.Leader);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options => options.SupportedFeatureLevel = 2);
+        InProcessRaftNode follower = cluster.Nodes.First(node => node != cluster.Leader);
         await follower.StopAsync();
 
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
@@ -38,8 +38,8 @@ public sealed class FeatureLevelTests
     [Fact]
     public async Task A_new_node_with_too_old_a_version_is_rejected_with_the_reason()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options => options.SupportedFeatureLevel = 2);
-        TestNode lost = cluster.Nodes.First(node => node != cluster.Leader);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options => options.SupportedFeatureLevel = 2);
+        InProcessRaftNode lost = cluster.Nodes.First(node => node != cluster.Leader);
         await lost.KillAsync();
         lost.Wipe();
 
@@ -51,7 +51,7 @@ public sealed class FeatureLevelTests
         Assert.NotEqual(ClusterPhase.Member, lost.Status.Phase);
     }
 
-    private static async Task RestartAsync(TestCluster cluster, TestNode node, int supportedFeatureLevel)
+    private static async Task RestartAsync(InProcessRaftCluster cluster, InProcessRaftNode node, int supportedFeatureLevel)
     {
         await node.StopAsync();
         await node.StartAsync(options => options.SupportedFeatureLevel = supportedFeatureLevel);

@@ -10,10 +10,10 @@ public sealed class GroupCommitTests
     public async Task Proposals_that_arrive_during_a_flush_share_the_next_flush()
     {
         // The election timeout is long, because a leader steps down if its disk hangs for five of them.
-        await using TestCluster cluster = await TestCluster.StartAsync(
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(
             options => options.ElectionTimeout = TimeSpan.FromSeconds(2), "a", "b", "c");
         await cluster.WriteAsync("before");
-        TestNode leader = await cluster.LeaderAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         leader.Disk.Flushes.Reset();
         int before = leader.Disk.FlushCount;
         ValueTask<ProposalOutcome> first = leader.ProposeAsync("first");
@@ -32,10 +32,10 @@ public sealed class GroupCommitTests
     [Fact]
     public async Task Proposals_wait_briefly_for_the_round_in_flight_and_then_share_the_next_round()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
         await cluster.WriteAsync("before");
-        TestNode leader = await cluster.LeaderAsync();
-        TestNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
+        InProcessRaftNode leader = await cluster.LeaderAsync();
+        InProcessRaftNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
         Array.ForEach(followers, node => node.Disk.Flushes.Reset());
         cluster.Clock.Pause();
         int before = leader.Disk.FlushCount;

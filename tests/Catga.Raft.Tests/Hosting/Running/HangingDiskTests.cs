@@ -9,8 +9,8 @@ public sealed class HangingDiskTests
     [Fact]
     public async Task A_node_reports_a_hanging_disk_until_the_disk_responds()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
-        TestNode only = cluster["a"];
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: "a");
+        InProcessRaftNode only = cluster["a"];
         int flushes = only.Disk.FlushCount;
         only.Disk.Flushes.Reset();
         Task<ProposalOutcome> write = only.ProposeAsync("late").AsTask();

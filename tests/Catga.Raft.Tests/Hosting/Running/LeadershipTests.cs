@@ -11,8 +11,8 @@ public sealed class LeadershipTests
     [Fact]
     public async Task A_leadership_term_is_confirmed_by_a_quorum_and_its_token_is_the_term()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
 
         RaftLeadership? leadership = await leader.Host.ConfirmLeadershipAsync(Deadline.Token);
 
@@ -24,8 +24,8 @@ public sealed class LeadershipTests
     [Fact]
     public async Task When_the_network_goes_silent_the_leadership_term_ends_with_the_lease_and_its_token_is_cancelled()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         RaftLeadership leadership = await Poll.UntilAsync(() => leader.Host.Leadership);
 
         cluster.InMemoryHub.Silence(leader.Endpoint);
@@ -38,10 +38,10 @@ public sealed class LeadershipTests
     [Fact]
     public async Task The_old_leadership_term_has_ended_before_the_next_begins()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode former = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode former = await cluster.LeaderAsync();
         ConcurrentQueue<string> events = new();
-        foreach (TestNode node in cluster.Nodes)
+        foreach (InProcessRaftNode node in cluster.Nodes)
             node.Host.OnLeadershipChanged(leadership => events.Enqueue($"{node.Name} {(leadership is null ? "ends" : "begins")}"));
         RaftLeadership leadership = await Poll.UntilAsync(() => former.Host.Leadership);
 
@@ -62,8 +62,8 @@ public sealed class LeadershipTests
     [Fact]
     public async Task A_subscriber_that_hangs_delays_no_other_and_misses_no_event()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         using ManualResetEventSlim gate = new();
         ConcurrentQueue<bool> slow = new();
         ConcurrentQueue<bool> quick = new();
@@ -75,7 +75,7 @@ public sealed class LeadershipTests
         leader.Host.OnLeadershipChanged(leadership => quick.Enqueue(leadership is not null));
         NodeId self = new(leader.Name);
 
-        TestNode other = cluster.Nodes.First(node => node != leader);
+        InProcessRaftNode other = cluster.Nodes.First(node => node != leader);
         Assert.Null(await leader.Host.TransferLeadershipAsync(new NodeId(other.Name), Deadline.Token));
         await Poll.UntilAsync(() => other.Host.Leadership is not null, cluster.Describe);
         Assert.Null(await other.Host.TransferLeadershipAsync(self, Deadline.Token));
@@ -95,8 +95,8 @@ public sealed class LeadershipTests
     [Fact]
     public async Task A_subscriber_that_throws_is_logged_and_called_again()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         int calls = 0;
         cluster.Nodes.First(node => node != leader).Host.OnStatusChanged(_ =>
         {
@@ -114,8 +114,8 @@ public sealed class LeadershipTests
     [Fact]
     public async Task Status_subscribers_are_not_notified_when_only_the_log_grows()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         await Poll.UntilAsync(
             () => leader.Status.Members.All(member => member.IsConnected) && leader.Status.LeaderEndpoint is not null,
             cluster.Describe);

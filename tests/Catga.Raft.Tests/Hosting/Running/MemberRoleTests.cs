@@ -10,14 +10,14 @@ public sealed class MemberRoleTests
     [Fact]
     public async Task Leadership_is_never_handed_over_to_a_standby_node()
     {
-        await using TestCluster cluster = TestCluster.Of("a", "b", "c");
-        foreach (TestNode node in cluster.Nodes)
+        await using InProcessRaftCluster cluster = InProcessRaftCluster.Of("a", "b", "c");
+        foreach (InProcessRaftNode node in cluster.Nodes)
             await node.StartAsync(options => options.IsStandby = node.Name == "c");
         await AreConnectedAsync(cluster);
 
         for (int round = 0; round < 50; round++)
         {
-            TestNode leader = await cluster.LeaderAsync();
+            InProcessRaftNode leader = await cluster.LeaderAsync();
             Refusal? refusal = await leader.Host.TransferLeadershipAsync(new NodeId("c"), Deadline.Token);
             Assert.Equal(RefusalReason.InvalidChange, refusal?.Reason);
 
@@ -35,8 +35,8 @@ public sealed class MemberRoleTests
     [Fact]
     public async Task A_leader_stays_if_only_a_standby_node_would_be_left()
     {
-        await using TestCluster cluster = TestCluster.Of("a", "b");
-        foreach (TestNode node in cluster.Nodes)
+        await using InProcessRaftCluster cluster = InProcessRaftCluster.Of("a", "b");
+        foreach (InProcessRaftNode node in cluster.Nodes)
             await node.StartAsync(options => options.IsStandby = node.Name == "b");
         await AreConnectedAsync(cluster);
 
@@ -48,12 +48,12 @@ public sealed class MemberRoleTests
     [Fact]
     public async Task An_observer_joins_answers_reads_and_never_votes()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
         await cluster.WriteAsync("one");
-        TestNode observer = cluster.Add("d");
+        InProcessRaftNode observer = cluster.Add("d");
         await observer.StartAsync(options => options.IsObserver = true);
 
-        TestNode leader = await cluster.LeaderAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         Assert.Null(await leader.Host.AddMemberAsync(observer.Endpoint, Deadline.Token));
         await Poll.UntilAsync(() => observer.Status.Phase == ClusterPhase.Member, cluster.Describe);
         await cluster.WriteAsync("two");
@@ -61,7 +61,7 @@ public sealed class MemberRoleTests
         Assert.Equal(["one", "two"], observer.State.Lines);
 
         // A node that joins later votes at once, and the observer still does not.
-        TestNode other = cluster.Add("e");
+        InProcessRaftNode other = cluster.Add("e");
         await other.StartAsync(options => options.JoinsExisting = true);
         await Poll.UntilAsync(() => leader.Status.Raft!.Configuration.Voters.Count == 4, cluster.Describe);
         HostMember seen = leader.Status.Members.Single(member => member.Endpoint == observer.Endpoint);
@@ -75,8 +75,8 @@ public sealed class MemberRoleTests
     [Fact]
     public async Task A_voter_that_restarts_as_an_observer_gives_up_its_vote()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode node = cluster.Nodes.First(node => node != cluster.Leader);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode node = cluster.Nodes.First(node => node != cluster.Leader);
         await node.KillAsync();
 
         await node.StartAsync(options => options.IsObserver = true);
@@ -89,12 +89,12 @@ public sealed class MemberRoleTests
     [Fact]
     public async Task Five_of_seven_nodes_can_fail_if_those_that_failed_first_are_demoted()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: ["a", "b", "c", "d", "e", "f", "g"]);
-        Queue<TestNode> failing = new(cluster.Nodes.Where(node => node != cluster.Leader));
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: ["a", "b", "c", "d", "e", "f", "g"]);
+        Queue<InProcessRaftNode> failing = new(cluster.Nodes.Where(node => node != cluster.Leader));
 
         for (int failed = 1; failed <= 4; failed++)
         {
-            TestNode node = failing.Dequeue();
+            InProcessRaftNode node = failing.Dequeue();
             await node.KillAsync();
             await DemoteAsync(cluster, node);
         }
@@ -102,7 +102,7 @@ public sealed class MemberRoleTests
         await failing.Dequeue().KillAsync();
         await cluster.WriteAsync("one");
 
-        TestNode returned = cluster.Nodes.First(node => !node.IsRunning);
+        InProcessRaftNode returned = cluster.Nodes.First(node => !node.IsRunning);
         await returned.StartAsync();
         await Poll.UntilAsync(
             () => returned.Status.Raft is { } raft && raft.Configuration.IsVoter(raft.Self), cluster.Describe);
@@ -112,8 +112,8 @@ public sealed class MemberRoleTests
     [Fact]
     public async Task The_leader_cannot_demote_itself()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
 
         Refusal? refusal = await leader.Host.DemoteMemberAsync(new NodeId(leader.Name), Deadline.Token);
 
@@ -121,18 +121,18 @@ public sealed class MemberRoleTests
     }
 
     /// <summary>Asks the leader, and the next one if leadership changes meanwhile.</summary>
-    private static async Task DemoteAsync(TestCluster cluster, TestNode node)
+    private static async Task DemoteAsync(InProcessRaftCluster cluster, InProcessRaftNode node)
     {
         Refusal? refusal;
         do
         {
-            TestNode leader = await cluster.LeaderAsync();
+            InProcessRaftNode leader = await cluster.LeaderAsync();
             refusal = await leader.Host.DemoteMemberAsync(new NodeId(node.Name), Deadline.Token);
         }
         while (refusal is not null);
     }
 
-    private static Task AreConnectedAsync(TestCluster cluster) => Poll.UntilAsync(
+    private static Task AreConnectedAsync(InProcessRaftCluster cluster) => Poll.UntilAsync(
         () => cluster.Leader?.Status.Members.All(member => member is { IsConnected: true, IsVoter: true }) == true,
         cluster.Describe);
 }

@@ -10,9 +10,9 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_follower_rejects_a_proposal_and_reports_the_leader_and_its_term()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
-        TestNode follower = cluster.Nodes.First(node => node != leader);
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
+        InProcessRaftNode follower = cluster.Nodes.First(node => node != leader);
         await Poll.UntilAsync(() => follower.Status.LeaderEndpoint is not null, cluster.Describe);
 
         ProposalOutcome outcome = await follower.ProposeAsync("one");
@@ -26,8 +26,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task An_isolated_leader_reports_an_unknown_outcome_and_then_rejects_commands()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         cluster.InMemoryHub.Silence(leader.Endpoint);
 
         ProposalOutcome outcome = await leader.ProposeAsync("one");
@@ -41,8 +41,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_command_that_another_leader_overwrote_is_reported_as_unknown_and_never_applied()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode former = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode former = await cluster.LeaderAsync();
         await cluster.WriteAsync("one");
         cluster.InMemoryHub.Silence(former.Endpoint);
         await Poll.UntilAsync(() => former.Host.Leadership is null, cluster.Describe);
@@ -60,8 +60,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_former_leader_resolves_an_unknown_outcome_when_it_reconnects()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode former = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode former = await cluster.LeaderAsync();
         await cluster.WriteAsync("one");
         cluster.InMemoryHub.Silence(former.Endpoint);
         ProposalOutcome outcome = await former.ProposeAsync("lost");
@@ -78,8 +78,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_proposal_that_is_canceled_while_it_waits_has_an_unknown_outcome()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
-        TestNode only = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: "a");
+        InProcessRaftNode only = await cluster.LeaderAsync();
         only.State.Gate.Reset();
         using CancellationTokenSource cancellation = new();
         Task<ProposalOutcome> waiting = only.ProposeAsync("wait", cancellation.Token).AsTask();
@@ -95,8 +95,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_proposal_with_an_already_canceled_token_has_no_effect()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
-        TestNode only = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: "a");
+        InProcessRaftNode only = await cluster.LeaderAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             async () => await only.ProposeAsync("one", new CancellationToken(canceled: true)));
@@ -108,8 +108,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_pending_proposal_has_an_unknown_outcome_when_the_node_stops()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
         cluster.InMemoryHub.Silence(leader.Endpoint);
         LogIndex last = leader.Status.Raft!.LastIndex;
         Task<ProposalOutcome> waiting = leader.ProposeAsync("one").AsTask();
@@ -123,8 +123,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task Proposals_above_the_pending_limit_are_rejected_as_busy()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options => options.MaxPendingProposals = 3, "a");
-        TestNode only = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options => options.MaxPendingProposals = 3, "a");
+        InProcessRaftNode only = await cluster.LeaderAsync();
         only.State.Gate.Reset();
         Task<ProposalOutcome>[] waiting = [.. Enumerable.Range(0, 3).Select(_ => only.ProposeAsync("wait").AsTask())];
 
@@ -139,8 +139,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_command_that_is_too_large_is_rejected()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options => options.MaxCommandBytes = 10, "a");
-        TestNode only = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options => options.MaxCommandBytes = 10, "a");
+        InProcessRaftNode only = await cluster.LeaderAsync();
 
         ProposalOutcome outcome = await only.ProposeAsync("eleven bytes");
 
@@ -150,7 +150,7 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task A_node_without_a_cluster_rejects_requests()
     {
-        await using TestCluster cluster = TestCluster.Of("a", "b");
+        await using InProcessRaftCluster cluster = InProcessRaftCluster.Of("a", "b");
         await cluster["a"].StartAsync();
 
         ProposalOutcome outcome = await cluster["a"].ProposeAsync("one");
@@ -162,8 +162,8 @@ public sealed class ProposalOutcomeTests
     [Fact]
     public async Task Concurrent_proposals_are_each_applied_once()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        TestNode leader = await cluster.LeaderAsync();
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync();
+        InProcessRaftNode leader = await cluster.LeaderAsync();
 
         ProposalOutcome[] outcomes =
             await Task.WhenAll(Enumerable.Range(0, 2000).Select(number => leader.ProposeAsync($"{number}").AsTask()));

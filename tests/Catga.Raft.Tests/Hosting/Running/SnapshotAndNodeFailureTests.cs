@@ -9,8 +9,8 @@ public sealed class SnapshotAndNodeFailureTests
     [Fact]
     public async Task Snapshots_are_taken_and_a_restart_begins_with_the_newest()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options => options.SnapshotEveryEntries = 10, "a");
-        TestNode only = cluster["a"];
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options => options.SnapshotEveryEntries = 10, "a");
+        InProcessRaftNode only = cluster["a"];
         string[] lines = [.. Enumerable.Range(0, 25).Select(number => $"{number}")];
         foreach (string line in lines)
             await cluster.WriteAsync(line);
@@ -26,8 +26,8 @@ public sealed class SnapshotAndNodeFailureTests
     [Fact]
     public async Task Stopping_a_node_while_it_writes_a_snapshot_is_not_a_failure()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options => options.SnapshotEveryEntries = 10, "a");
-        TestNode only = cluster["a"];
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options => options.SnapshotEveryEntries = 10, "a");
+        InProcessRaftNode only = cluster["a"];
         only.State.HasEndlessSnapshots = true;
         for (int number = 0; number < 10; number++)
             await cluster.WriteAsync($"{number}");
@@ -43,7 +43,7 @@ public sealed class SnapshotAndNodeFailureTests
     [Fact]
     public async Task A_node_that_joins_a_cluster_with_snapshots_receives_a_snapshot()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(options =>
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(options =>
         {
             options.SnapshotEveryEntries = 5;
             options.PersistentStatePath = null;
@@ -51,7 +51,7 @@ public sealed class SnapshotAndNodeFailureTests
         string[] lines = [.. Enumerable.Range(0, 20).Select(number => $"{number}")];
         foreach (string line in lines)
             await cluster.WriteAsync(line);
-        TestNode lost = cluster.Nodes.First(node => node != cluster.Leader);
+        InProcessRaftNode lost = cluster.Nodes.First(node => node != cluster.Leader);
         await lost.KillAsync();
         lost.Wipe();
 
@@ -64,8 +64,8 @@ public sealed class SnapshotAndNodeFailureTests
     [Fact]
     public async Task An_entry_that_cannot_be_applied_stops_the_node_and_is_reported()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
-        TestNode only = cluster["a"];
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: "a");
+        InProcessRaftNode only = cluster["a"];
         LogIndex before = (await cluster.WriteAsync("one")).Index;
 
         ProposalOutcome outcome = await only.ProposeAsync("throw");
@@ -82,8 +82,8 @@ public sealed class SnapshotAndNodeFailureTests
     [Fact]
     public async Task A_disk_that_fails_stops_the_node_and_nothing_is_acknowledged_afterwards()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
-        TestNode only = cluster["a"];
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: "a");
+        InProcessRaftNode only = cluster["a"];
         only.Disk.FailsToSync = true;
 
         ProposalOutcome[] outcomes =
@@ -101,8 +101,8 @@ public sealed class SnapshotAndNodeFailureTests
     [Fact]
     public async Task A_pending_read_ends_when_the_node_fails()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
-        TestNode only = cluster["a"];
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: "a");
+        InProcessRaftNode only = cluster["a"];
         LogIndex last = only.Status.Raft!.LastIndex;
         only.State.Gate.Reset();
         Task<ProposalOutcome> first = only.ProposeAsync("wait").AsTask();
@@ -120,7 +120,7 @@ public sealed class SnapshotAndNodeFailureTests
     [Fact]
     public async Task The_folder_of_another_node_is_rejected_and_both_names_are_reported()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(members: "a");
+        await using InProcessRaftCluster cluster = await InProcessRaftCluster.StartAsync(members: "a");
         await cluster["a"].StopAsync();
 
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(

@@ -30,7 +30,7 @@ public sealed class PerUserClusterSecretFileTests : IDisposable
     [UnsupportedOSPlatform("windows")]
     public void Only_the_user_can_read_the_file()
     {
-        Platform.SkipOnWindows("Windows has no Unix file modes.");
+        PlatformSkip.SkipOnWindows("Windows has no Unix file modes.");
 
         PerUserClusterSecretFile.ReadOrCreate(Folder);
 
@@ -46,7 +46,7 @@ public sealed class PerUserClusterSecretFileTests : IDisposable
     [UnsupportedOSPlatform("windows")]
     public void A_file_that_other_users_can_read_or_change_is_rejected(UnixFileMode added)
     {
-        Platform.SkipOnWindows("Windows has no Unix file modes.");
+        PlatformSkip.SkipOnWindows("Windows has no Unix file modes.");
         PerUserClusterSecretFile.ReadOrCreate(Folder);
         System.IO.File.SetUnixFileMode(File, UnixFileMode.UserRead | UnixFileMode.UserWrite | added);
 

@@ -10,7 +10,7 @@ public sealed class CorruptionTests(ITestOutputHelper output) : IDisposable
 {
     private readonly MemoryFiles _files = new();
     private readonly RecordingStorageLogger _log = new();
-    private StorageSettings _settings = StateFolder.Small;
+    private StorageSettings _settings = TemporaryStateFolder.Small;
 
     [Fact]
     public void Any_flipped_byte_in_a_log_of_three_segments_stops_startup_with_file_and_offset()
@@ -122,7 +122,7 @@ public sealed class CorruptionTests(ITestOutputHelper output) : IDisposable
     {
         Fill(segments: 1);
         using (NodeStorage storage = Begin())
-            NodeStorageTests.Publish(storage, StateFolder.Point(3, 1), new string('s', 500));
+            NodeStorageTests.Publish(storage, TemporaryStateFolder.Point(3, 1), new string('s', 500));
         string path = _files.List().Single(name => name.StartsWith("snapshot-", StringComparison.Ordinal));
         byte[] right = Bytes(path);
         for (int offset = 0; offset < right.Length; offset++)
@@ -143,7 +143,7 @@ public sealed class CorruptionTests(ITestOutputHelper output) : IDisposable
         string path = Segments()[^1];
         byte[] before = Bytes(path);
         using (NodeStorage storage = Begin())
-            NodeStorageTests.Store(storage, StateFolder.Entries(5, 12, term: 1, bytes: 300));
+            NodeStorageTests.Store(storage, TemporaryStateFolder.Entries(5, 12, term: 1, bytes: 300));
         byte[] after = Bytes(path);
         int first = Enumerable.Range(0, after.Length).First(i => i >= before.Length || before[i] != after[i]) / 512 * 512;
         for (int lost = first; lost + 512 <= after.Length && after.AsSpan(lost, 512).ContainsAnyExcept((byte)0); lost += 512)
@@ -183,29 +183,29 @@ public sealed class CorruptionTests(ITestOutputHelper output) : IDisposable
     {
         List<LogEntry> entries = [];
         using NodeStorage storage = Begin();
-        NodeStorageTests.Store(storage, new RaftEffect.PersistVote(new Term(1), StateFolder.Self));
+        NodeStorageTests.Store(storage, new RaftEffect.PersistVote(new Term(1), TemporaryStateFolder.Self));
         for (int i = 1, more = batches; more > 0; i++, more -= Segments().Length < segments ? 0 : 1)
         {
             // Some entries contain zeros, which must not be mistaken for a sector that was never written.
-            LogEntry entry = StateFolder.Entry(i, 1, bytes: 40 + (i * 37 % 300));
+            LogEntry entry = TemporaryStateFolder.Entry(i, 1, bytes: 40 + (i * 37 % 300));
             entries.Add(i % 3 == 0 ? entry with { Command = new byte[600] } : entry);
             NodeStorageTests.Store(storage, new RaftEffect.PersistEntries([entries[^1]]));
         }
 
-        return [.. entries.Select(StateFolder.Describe)];
+        return [.. entries.Select(TemporaryStateFolder.Describe)];
     }
 
     private string[] Load()
     {
         using NodeStorage storage = NodeStorage.Open(_files, _settings, _log);
-        return [.. storage.Load().Entries.Select(StateFolder.Describe)];
+        return [.. storage.Load().Entries.Select(TemporaryStateFolder.Describe)];
     }
 
     private NodeStorage Begin()
     {
         NodeStorage storage = NodeStorage.Open(_files, _settings, _log);
         if (storage.Identity is null)
-            storage.SaveIdentity(StateFolder.Identity);
+            storage.SaveIdentity(TemporaryStateFolder.Identity);
         storage.Load();
         return storage;
     }

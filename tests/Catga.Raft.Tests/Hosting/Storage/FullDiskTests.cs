@@ -14,8 +14,8 @@ public sealed class FullDiskTests
     [Fact]
     public void A_full_disk_stops_with_a_clear_error_and_loses_nothing_acknowledged()
     {
-        using StateFolder folder = new();
-        Platform.RequireLinux("A small disk is made with tmpfs, which only Linux has.");
+        using TemporaryStateFolder folder = new();
+        PlatformSkip.RequireLinux("A small disk is made with tmpfs, which only Linux has.");
         Assert.SkipUnless(
             TryRun("mount", "-t", "tmpfs", "-o", $"size={DiskBytes}", "tmpfs", folder.StatePath),
             "A small disk cannot be mounted here; that needs root.");
@@ -29,11 +29,11 @@ public sealed class FullDiskTests
 
             Assert.True(TryRun("mount", "-o", $"remount,size={DiskBytes * 4}", folder.StatePath), "No larger disk.");
             using NodeStorage again = folder.Open();
-            string[] found = [.. again.Load().Entries.Select(StateFolder.Describe)];
+            string[] found = [.. again.Load().Entries.Select(TemporaryStateFolder.Describe)];
 
             Assert.Equal(acknowledged, found.Take(acknowledged.Count));
             Assert.InRange(found.Length, acknowledged.Count, acknowledged.Count + 1);
-            NodeStorageTests.Store(again, StateFolder.Entries(found.Length + 1, found.Length + 1, term: 1));
+            NodeStorageTests.Store(again, TemporaryStateFolder.Entries(found.Length + 1, found.Length + 1, term: 1));
         }
         finally
         {
@@ -41,7 +41,7 @@ public sealed class FullDiskTests
         }
     }
 
-    private static List<string> FillUntilRefused(StateFolder folder, out NodeStorageException refusal)
+    private static List<string> FillUntilRefused(TemporaryStateFolder folder, out NodeStorageException refusal)
     {
         List<string> acknowledged = [];
         using NodeStorage storage = folder.Begin(new StorageSettings { SegmentBytes = 64 * 1024, GrowBytes = 8 * 1024 });
@@ -49,8 +49,8 @@ public sealed class FullDiskTests
         {
             try
             {
-                NodeStorageTests.Store(storage, StateFolder.Entries(index, index, term: 1, bytes: 600));
-                acknowledged.Add(StateFolder.Describe(StateFolder.Entry(index, 1, 600)));
+                NodeStorageTests.Store(storage, TemporaryStateFolder.Entries(index, index, term: 1, bytes: 600));
+                acknowledged.Add(TemporaryStateFolder.Describe(TemporaryStateFolder.Entry(index, 1, 600)));
             }
             catch (NodeStorageException exception)
             {

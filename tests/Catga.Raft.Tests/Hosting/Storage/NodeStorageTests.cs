@@ -9,7 +9,7 @@ namespace Catga.Raft.Tests.Hosting.Storage;
 [Collection(nameof(HeapMeasurementCollection))]
 public sealed class NodeStorageTests : IDisposable
 {
-    private readonly StateFolder _folder = new();
+    private readonly TemporaryStateFolder _folder = new();
 
     [Fact]
     public void A_new_folder_has_no_identity_until_one_is_saved()
@@ -17,12 +17,12 @@ public sealed class NodeStorageTests : IDisposable
         using (NodeStorage storage = _folder.Open())
         {
             Assert.Null(storage.Identity);
-            storage.SaveIdentity(StateFolder.Identity);
+            storage.SaveIdentity(TemporaryStateFolder.Identity);
         }
 
         using NodeStorage again = _folder.Open();
 
-        Assert.Equal(StateFolder.Identity, again.Identity);
+        Assert.Equal(TemporaryStateFolder.Identity, again.Identity);
         Assert.Equal(3, again.Identity!.Founding!.Start.Configuration.FeatureLevel);
         Assert.Equal("http://b:1", again.Identity.Founding.Start.Configuration.AddressOf(new NodeId("b")));
     }
@@ -32,28 +32,28 @@ public sealed class NodeStorageTests : IDisposable
     {
         using (NodeStorage storage = _folder.Open())
         {
-            storage.SaveIdentity(StateFolder.Identity with { Founding = null });
-            storage.SaveIdentity(StateFolder.Identity);
+            storage.SaveIdentity(TemporaryStateFolder.Identity with { Founding = null });
+            storage.SaveIdentity(TemporaryStateFolder.Identity);
         }
 
         using NodeStorage again = _folder.Open();
 
-        Assert.Equal(StateFolder.Identity, again.Identity);
+        Assert.Equal(TemporaryStateFolder.Identity, again.Identity);
         Assert.Empty(again.Load().Entries);
     }
 
     [Fact]
     public void A_vote_and_entries_survive_a_restart()
     {
-        RaftEffect.PersistEntries entries = StateFolder.Entries(1, 40, term: 2);
+        RaftEffect.PersistEntries entries = TemporaryStateFolder.Entries(1, 40, term: 2);
         LogEntry change = new()
         {
-            Index = new LogIndex(41), Term = new Term(2), Kind = EntryKind.Configuration, Configuration = StateFolder.Members,
+            Index = new LogIndex(41), Term = new Term(2), Kind = EntryKind.Configuration, Configuration = TemporaryStateFolder.Members,
         };
         TimeSpan promise = TimeSpan.FromMilliseconds(750);
         using (NodeStorage storage = _folder.Begin())
         {
-            storage.Write(new RaftEffect.PersistVote(new Term(2), StateFolder.Self) { LongestPromise = promise });
+            storage.Write(new RaftEffect.PersistVote(new Term(2), TemporaryStateFolder.Self) { LongestPromise = promise });
             storage.Write(entries);
             storage.Write(new RaftEffect.PersistEntries([change]));
             storage.Sync();
@@ -62,10 +62,10 @@ public sealed class NodeStorageTests : IDisposable
         using NodeStorage again = _folder.Open();
         DurableState state = again.Load();
 
-        Assert.Equal((new Term(2), StateFolder.Self, promise), (state.Term, state.VotedFor, state.LongestPromise));
-        Assert.Equal([.. entries.Entries.Select(StateFolder.Describe), StateFolder.Describe(change)],
-            state.Entries.Select(StateFolder.Describe));
-        Assert.Equal(StateFolder.Members, state.Entries[^1].Configuration);
+        Assert.Equal((new Term(2), TemporaryStateFolder.Self, promise), (state.Term, state.VotedFor, state.LongestPromise));
+        Assert.Equal([.. entries.Entries.Select(TemporaryStateFolder.Describe), TemporaryStateFolder.Describe(change)],
+            state.Entries.Select(TemporaryStateFolder.Describe));
+        Assert.Equal(TemporaryStateFolder.Members, state.Entries[^1].Configuration);
     }
 
     [Fact]
@@ -73,8 +73,8 @@ public sealed class NodeStorageTests : IDisposable
     {
         using (NodeStorage storage = _folder.Begin())
         {
-            Store(storage, StateFolder.Entries(1, 60, term: 1));
-            Store(storage, new RaftEffect.TruncateSuffix(new LogIndex(5)), StateFolder.Entries(5, 7, term: 3));
+            Store(storage, TemporaryStateFolder.Entries(1, 60, term: 1));
+            Store(storage, new RaftEffect.TruncateSuffix(new LogIndex(5)), TemporaryStateFolder.Entries(5, 7, term: 3));
         }
 
         using NodeStorage again = _folder.Open();
@@ -87,11 +87,11 @@ public sealed class NodeStorageTests : IDisposable
     {
         using (NodeStorage storage = _folder.Begin())
         {
-            Store(storage, new RaftEffect.PersistVote(new Term(4), StateFolder.Self));
+            Store(storage, new RaftEffect.PersistVote(new Term(4), TemporaryStateFolder.Self));
             for (int i = 1; i <= 100; i++)
-                Store(storage, StateFolder.Entries(i, i, term: 4));
+                Store(storage, TemporaryStateFolder.Entries(i, i, term: 4));
             storage.Write(new RaftEffect.DropPrefix(new LogIndex(0)));
-            Publish(storage, StateFolder.Point(90, 4), "state at 90");
+            Publish(storage, TemporaryStateFolder.Point(90, 4), "state at 90");
             Store(storage, new RaftEffect.DropPrefix(new LogIndex(88)));
         }
 
@@ -99,7 +99,7 @@ public sealed class NodeStorageTests : IDisposable
         using NodeStorage again = _folder.Open();
         DurableState state = again.Load();
 
-        Assert.Equal((new Term(4), StateFolder.Self), (state.Term, state.VotedFor));
+        Assert.Equal((new Term(4), TemporaryStateFolder.Self), (state.Term, state.VotedFor));
         Assert.Equal(91, state.Entries[0].Index.Value);
         Assert.Equal(100, state.Entries[^1].Index.Value);
     }
@@ -108,23 +108,23 @@ public sealed class NodeStorageTests : IDisposable
     public void A_read_respects_its_limits_but_returns_at_least_one_entry()
     {
         using NodeStorage storage = _folder.Begin();
-        Store(storage, StateFolder.Entries(1, 50, term: 1, bytes: 1000));
+        Store(storage, TemporaryStateFolder.Entries(1, 50, term: 1, bytes: 1000));
 
         Assert.Equal(3, storage.ReadEntries(new LogIndex(10), maxEntries: 3, maxBytes: 1_000_000).Count);
         Assert.Equal(2, storage.ReadEntries(new LogIndex(10), maxEntries: 100, maxBytes: 2500).Count);
         Assert.Single(storage.ReadEntries(new LogIndex(50), maxEntries: 100, maxBytes: 1));
         Assert.Empty(storage.ReadEntries(new LogIndex(51), maxEntries: 100, maxBytes: 1));
         Assert.Equal(
-            StateFolder.Describe(StateFolder.Entry(10, 1, 1000)),
-            StateFolder.Describe(storage.ReadEntries(new LogIndex(10), 1, 1)[0]));
+            TemporaryStateFolder.Describe(TemporaryStateFolder.Entry(10, 1, 1000)),
+            TemporaryStateFolder.Describe(storage.ReadEntries(new LogIndex(10), 1, 1)[0]));
     }
 
     [Fact]
     public void Entries_before_the_start_of_the_log_are_not_read()
     {
         using NodeStorage storage = _folder.Begin();
-        Store(storage, StateFolder.Entries(1, 50, term: 1));
-        Publish(storage, StateFolder.Point(40, 1), "state");
+        Store(storage, TemporaryStateFolder.Entries(1, 50, term: 1));
+        Publish(storage, TemporaryStateFolder.Point(40, 1), "state");
         Store(storage, new RaftEffect.DropPrefix(new LogIndex(30)));
 
         Assert.Empty(storage.ReadEntries(new LogIndex(30), 10, 1000));
@@ -144,16 +144,16 @@ public sealed class NodeStorageTests : IDisposable
         new Random(1).NextBytes(content);
         using (NodeStorage storage = _folder.Begin())
         {
-            Store(storage, StateFolder.Entries(1, 20, term: 1));
-            using (Stream target = storage.CreateSnapshot(StateFolder.Point(10, 1)))
+            Store(storage, TemporaryStateFolder.Entries(1, 20, term: 1));
+            using (Stream target = storage.CreateSnapshot(TemporaryStateFolder.Point(10, 1)))
                 target.Write(content);
-            Assert.True(storage.PublishSnapshot(StateFolder.Point(10, 1)));
+            Assert.True(storage.PublishSnapshot(TemporaryStateFolder.Point(10, 1)));
         }
 
         using NodeStorage again = _folder.Open();
         DurableState state = again.Load();
 
-        Assert.Equal(StateFolder.Point(10, 1), state.Snapshot);
+        Assert.Equal(TemporaryStateFolder.Point(10, 1), state.Snapshot);
         Assert.Equal(11, state.Entries[0].Index.Value);
         Assert.Equal(content, ReadAll(again.OpenSnapshot().Content));
         Assert.Equal(content, ReadInPieces(again));
@@ -164,16 +164,16 @@ public sealed class NodeStorageTests : IDisposable
     {
         using (NodeStorage storage = _folder.Begin())
         {
-            Store(storage, StateFolder.Entries(1, 60, term: 1));
-            Install(storage, StateFolder.Point(100, 5), "their state");
-            Store(storage, StateFolder.Entries(101, 103, term: 5));
+            Store(storage, TemporaryStateFolder.Entries(1, 60, term: 1));
+            Install(storage, TemporaryStateFolder.Point(100, 5), "their state");
+            Store(storage, TemporaryStateFolder.Entries(101, 103, term: 5));
         }
 
         Assert.Single(_folder.Snapshots());
         using NodeStorage again = _folder.Open();
         DurableState state = again.Load();
 
-        Assert.Equal(StateFolder.Point(100, 5), state.Snapshot);
+        Assert.Equal(TemporaryStateFolder.Point(100, 5), state.Snapshot);
         Assert.Equal("101.5 102.5 103.5", string.Join(' ', state.Entries));
         Assert.Equal("their state"u8, ReadAll(again.OpenSnapshot().Content));
     }
@@ -182,12 +182,12 @@ public sealed class NodeStorageTests : IDisposable
     public void A_local_snapshot_is_discarded_if_a_newer_one_was_installed()
     {
         using NodeStorage storage = _folder.Begin();
-        Store(storage, StateFolder.Entries(1, 60, term: 1));
-        using (Stream target = storage.CreateSnapshot(StateFolder.Point(50, 1)))
+        Store(storage, TemporaryStateFolder.Entries(1, 60, term: 1));
+        using (Stream target = storage.CreateSnapshot(TemporaryStateFolder.Point(50, 1)))
             target.Write("mine"u8);
-        Install(storage, StateFolder.Point(100, 5), "theirs");
+        Install(storage, TemporaryStateFolder.Point(100, 5), "theirs");
 
-        Assert.False(storage.PublishSnapshot(StateFolder.Point(50, 1)));
+        Assert.False(storage.PublishSnapshot(TemporaryStateFolder.Point(50, 1)));
 
         Assert.Equal("theirs"u8, ReadAll(storage.OpenSnapshot().Content));
     }
@@ -196,10 +196,10 @@ public sealed class NodeStorageTests : IDisposable
     public void A_restarted_snapshot_transfer_discards_the_earlier_chunks()
     {
         using NodeStorage storage = _folder.Begin();
-        storage.Write(new RaftEffect.WriteSnapshot(StateFolder.Point(9, 1), 0, "half a"u8.ToArray()));
-        storage.Write(new RaftEffect.WriteSnapshot(StateFolder.Point(12, 2), 0, "whole "u8.ToArray()));
-        storage.Write(new RaftEffect.WriteSnapshot(StateFolder.Point(12, 2), 6, "one"u8.ToArray()));
-        Store(storage, new RaftEffect.InstallSnapshot(StateFolder.Point(12, 2)));
+        storage.Write(new RaftEffect.WriteSnapshot(TemporaryStateFolder.Point(9, 1), 0, "half a"u8.ToArray()));
+        storage.Write(new RaftEffect.WriteSnapshot(TemporaryStateFolder.Point(12, 2), 0, "whole "u8.ToArray()));
+        storage.Write(new RaftEffect.WriteSnapshot(TemporaryStateFolder.Point(12, 2), 6, "one"u8.ToArray()));
+        Store(storage, new RaftEffect.InstallSnapshot(TemporaryStateFolder.Point(12, 2)));
 
         Assert.Equal("whole one"u8, ReadAll(storage.OpenSnapshot().Content));
     }
@@ -207,12 +207,12 @@ public sealed class NodeStorageTests : IDisposable
     [Fact]
     public void An_in_memory_log_can_start_at_any_index()
     {
-        SnapshotPoint start = StateFolder.Point(1_700_000_000, 1_700_000_000);
+        SnapshotPoint start = TemporaryStateFolder.Point(1_700_000_000, 1_700_000_000);
         using NodeStorage storage = NodeStorage.InMemory(NullLogger.Instance);
-        storage.SaveIdentity(StateFolder.Identity with { Founding = StateFolder.Identity.Founding! with { Start = start } });
+        storage.SaveIdentity(TemporaryStateFolder.Identity with { Founding = TemporaryStateFolder.Identity.Founding! with { Start = start } });
 
         DurableState state = storage.Load();
-        Store(storage, StateFolder.Entries(1_700_000_001, 1_700_000_002, 1_700_000_001));
+        Store(storage, TemporaryStateFolder.Entries(1_700_000_001, 1_700_000_002, 1_700_000_001));
 
         Assert.Equal((start, start.Term, null), (state.Snapshot, state.Term, state.VotedFor));
         Assert.Equal(2, storage.ReadEntries(new LogIndex(1_700_000_001), 9, 999).Count);
@@ -223,15 +223,15 @@ public sealed class NodeStorageTests : IDisposable
     public void A_log_in_memory_stays_small_when_its_beginning_is_dropped()
     {
         using NodeStorage storage = NodeStorage.InMemory(NullLogger.Instance);
-        storage.SaveIdentity(StateFolder.Identity);
+        storage.SaveIdentity(TemporaryStateFolder.Identity);
         storage.Load();
         long before = GC.GetTotalMemory(forceFullCollection: true);
 
         for (int i = 0; i < 200; i++)
         {
             int first = (i * 1000) + 1;
-            Store(storage, StateFolder.Entries(first, first + 999, term: 1, bytes: 500));
-            Publish(storage, StateFolder.Point(first + 999, 1), "state");
+            Store(storage, TemporaryStateFolder.Entries(first, first + 999, term: 1, bytes: 500));
+            Publish(storage, TemporaryStateFolder.Point(first + 999, 1), "state");
             Store(storage, new RaftEffect.DropPrefix(new LogIndex(first + 999)));
         }
 

@@ -8,7 +8,7 @@ namespace Catga.Raft.Tests.Hosting.Storage;
 /// <summary>Another program has a file of the node open, as virus scanners do on Windows.</summary>
 public sealed class SharingViolationTests : IDisposable
 {
-    private readonly SimulatedFiles _disk = new();
+    private readonly SimulatedFileSystem _disk = new();
     private readonly RecordingStorageLogger _log = new();
     private Func<FileOperation, string, bool> _isHeld = (_, _) => false;
     private TimeSpan _waited;
@@ -31,7 +31,7 @@ public sealed class SharingViolationTests : IDisposable
         using (NodeStorage storage = Begin())
         {
             Compact(storage, 1, 40);
-            storage.Write(StateFolder.Entries(41, 42, term: 1));
+            storage.Write(TemporaryStateFolder.Entries(41, 42, term: 1));
             storage.Sync();
         }
 
@@ -112,7 +112,7 @@ public sealed class SharingViolationTests : IDisposable
     [Fact]
     public void A_second_node_on_a_folder_fails_within_about_a_second()
     {
-        using StateFolder folder = new();
+        using TemporaryStateFolder folder = new();
         using NodeStorage first = folder.Begin();
 
         NodeStorageException failure = Assert.Throws<NodeStorageException>(() => DiskFiles.Take(folder.NodePath, Retry));
@@ -123,9 +123,9 @@ public sealed class SharingViolationTests : IDisposable
 
     private static void Compact(NodeStorage storage, long from, long to)
     {
-        storage.Write(StateFolder.Entries(from, to, term: 1));
+        storage.Write(TemporaryStateFolder.Entries(from, to, term: 1));
         storage.Sync();
-        SnapshotPoint point = StateFolder.Point(to, term: 1);
+        SnapshotPoint point = TemporaryStateFolder.Point(to, term: 1);
         using (Stream snapshot = storage.CreateSnapshot(point))
             snapshot.WriteByte(1);
         storage.PublishSnapshot(point);
@@ -134,12 +134,12 @@ public sealed class SharingViolationTests : IDisposable
     }
 
     private NodeStorage Open() => NodeStorage.Open(
-        new ScannedFiles(_disk, (operation, name) => _isHeld(operation, name)), StateFolder.Small, _log, Retry);
+        new SharingViolationFileSystem(_disk, (operation, name) => _isHeld(operation, name)), TemporaryStateFolder.Small, _log, Retry);
 
     private NodeStorage Begin()
     {
         NodeStorage storage = Open();
-        storage.SaveIdentity(StateFolder.Identity);
+        storage.SaveIdentity(TemporaryStateFolder.Identity);
         storage.Load();
         return storage;
     }

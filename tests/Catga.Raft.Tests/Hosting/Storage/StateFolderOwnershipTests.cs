@@ -7,7 +7,7 @@ namespace Catga.Raft.Tests.Hosting.Storage;
 /// <summary>A folder belongs to one node, and only one process can open it.</summary>
 public sealed class StateFolderOwnershipTests : IDisposable
 {
-    private readonly StateFolder _folder = new();
+    private readonly TemporaryStateFolder _folder = new();
 
     [Fact]
     public void A_second_process_on_the_same_folder_fails_with_the_folder_and_its_holder()
@@ -71,7 +71,7 @@ public sealed class StateFolderOwnershipTests : IDisposable
         ProcessStartInfo start = new(Environment.ProcessPath!) { RedirectStandardError = true, UseShellExecute = false };
         if (Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet")
             start.ArgumentList.Add(typeof(StateFolderOwnershipTests).Assembly.Location);
-        start.Environment[SecondProcess.Variable] = _folder.StatePath;
+        start.Environment[FolderLockChildProcess.Variable] = _folder.StatePath;
         using Process process = Process.Start(start)!;
         string said = process.StandardError.ReadToEnd();
         process.WaitForExit();

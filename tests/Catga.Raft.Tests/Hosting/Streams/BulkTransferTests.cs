@@ -14,11 +14,11 @@ public sealed class BulkTransferTests
     public async Task A_ping_overtakes_megabytes_of_queued_data()
     {
         const int Chunks = 512;
-        await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", new TransportTestHostSettings
         {
             Adjust = options => options with { MaxQueuedBytes = 64 * 1024 * 1024 },
         });
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
         using ManualResetEventSlim gate = new();
         List<object> heard = [];
@@ -51,10 +51,10 @@ public sealed class BulkTransferTests
     public async Task A_peer_that_does_not_read_uses_bounded_memory_and_does_not_affect_other_peers()
     {
         const int Chunks = 4000;
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
-        await using RawPeer slow = await RawPeer.MeetAsync(one, "slow");
+        await using RawPeerClient slow = await RawPeerClient.MeetAsync(one, "slow");
         await Poll.UntilAsync("the slow one is in", () => one.Transport.Find(new NodeId("slow")) is not null);
         long before = GC.GetTotalMemory(forceFullCollection: true);
 
@@ -71,8 +71,8 @@ public sealed class BulkTransferTests
     [Fact]
     public async Task A_command_of_maximum_size_fits_in_one_frame()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
         byte[] command = new byte[1024 * 1024];
         new Random(1).NextBytes(command);
@@ -89,9 +89,9 @@ public sealed class BulkTransferTests
     [Trait("Suite", "Full")]
     public async Task A_frame_that_takes_longer_than_the_silence_limit_arrives()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
-        using SlowProxy link = new(two.Port) { BytesPerSecond = 140_000 };
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
+        using ThrottlingTcpProxy link = new(two.Port) { BytesPerSecond = 140_000 };
         one.Transport.SetPeers([link.Address]);
         await Poll.UntilAsync(() => one.Transport.Find(two.Self.Node) is not null);
 
@@ -103,8 +103,8 @@ public sealed class BulkTransferTests
     [Fact]
     public async Task A_message_too_large_for_a_frame_is_dropped_and_the_stream_stays_open()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, two);
 
         one.Transport.Send(two.Self, Append(new byte[2 * 1024 * 1024]));

@@ -10,7 +10,7 @@ namespace Catga.Raft.Tests.Hosting.Streams;
 /// <summary>Two nodes connect with exactly one stream, regardless of which one knows the other.</summary>
 public sealed class PeerConnectionTests
 {
-    private static readonly PeerNodeSettings Impatient = new()
+    private static readonly TransportTestHostSettings Impatient = new()
     {
         Adjust = options => options with { HeadStart = TimeSpan.FromMilliseconds(50) },
     };
@@ -18,32 +18,32 @@ public sealed class PeerConnectionTests
     [Fact]
     public async Task Every_message_arrives_unchanged_and_in_order()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await ConnectAsync(one, two);
 
-        foreach (object message in Samples.Messages)
+        foreach (object message in SampleMessages.Messages)
         {
             Say(one, two, message);
             Say(two, one, message);
         }
 
-        foreach ((PeerNode hearer, PeerNode speaker) in ((PeerNode, PeerNode)[])[(one, two), (two, one)])
+        foreach ((TransportTestHost hearer, TransportTestHost speaker) in ((TransportTestHost, TransportTestHost)[])[(one, two), (two, one)])
         {
-            await Poll.UntilAsync("all was heard", () => hearer.Events.HeardCount == Samples.Messages.Count);
+            await Poll.UntilAsync("all was heard", () => hearer.Events.HeardCount == SampleMessages.Messages.Count);
             Assert.Equal((speaker.Self, "met"), hearer.Events.Told[0]);
             Assert.Equal(
-                Samples.Messages.Select(Samples.Describe),
-                hearer.Events.Told.Skip(1).Select(told => Samples.Describe(told.What)));
+                SampleMessages.Messages.Select(SampleMessages.Describe),
+                hearer.Events.Told.Skip(1).Select(told => SampleMessages.Describe(told.What)));
         }
     }
 
     [Fact]
     public async Task Connected_peers_know_each_others_clock_time()
     {
-        PeerNodeSettings fast = new() { Clock = new SkewedClock { Skew = TimeSpan.FromDays(2) } };
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two", fast);
+        TransportTestHostSettings fast = new() { Clock = new SkewedClock { Skew = TimeSpan.FromDays(2) } };
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", fast);
         await ConnectAsync(one, two);
 
         await Poll.UntilAsync(
@@ -62,21 +62,21 @@ public sealed class PeerConnectionTests
     [InlineData(false)]
     public async Task Two_nodes_connect_if_only_one_knows_the_other(bool isLowerTheOneThatKnows)
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", Impatient);
-        await using PeerNode two = await PeerNode.StartAsync("two", Impatient);
-        (PeerNode lower, PeerNode higher) = ConnectionTieBreaker.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
-        (PeerNode knowing, PeerNode known) = isLowerTheOneThatKnows ? (lower, higher) : (higher, lower);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", Impatient);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", Impatient);
+        (TransportTestHost lower, TransportTestHost higher) = ConnectionTieBreaker.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
+        (TransportTestHost knowing, TransportTestHost known) = isLowerTheOneThatKnows ? (lower, higher) : (higher, lower);
 
         knowing.Transport.SetPeers([known.Address]);
 
-        await PeerNode.MetAsync(one, two);
+        await TransportTestHost.MetAsync(one, two);
     }
 
     [Fact]
     public async Task The_node_with_the_lower_endpoint_opens_the_connection()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", PeerNodeSettings.Patient);
-        await using PeerNode two = await PeerNode.StartAsync("two", PeerNodeSettings.Patient);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", TransportTestHostSettings.Patient);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", TransportTestHostSettings.Patient);
 
         await IntroduceBothAsync(one, two);
 
@@ -87,11 +87,11 @@ public sealed class PeerConnectionTests
     [Fact]
     public async Task If_both_nodes_connect_one_working_stream_remains()
     {
-        PeerNodeSettings eager = new() { Adjust = options => options with { HeadStart = TimeSpan.Zero } };
+        TransportTestHostSettings eager = new() { Adjust = options => options with { HeadStart = TimeSpan.Zero } };
         for (int round = 0; round < 20; round++)
         {
-            await using PeerNode one = await PeerNode.StartAsync("one", eager);
-            await using PeerNode two = await PeerNode.StartAsync("two", eager);
+            await using TransportTestHost one = await TransportTestHost.StartAsync("one", eager);
+            await using TransportTestHost two = await TransportTestHost.StartAsync("two", eager);
 
             await IntroduceBothAsync(one, two);
 
@@ -112,11 +112,11 @@ public sealed class PeerConnectionTests
     [Fact]
     public async Task Two_nodes_connect_twice_if_the_connection_from_the_lower_endpoint_is_late()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
-        (PeerNode lower, PeerNode higher) = ConnectionTieBreaker.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
+        (TransportTestHost lower, TransportTestHost higher) = ConnectionTieBreaker.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
         Task early = higher.Transport.DialAsync(lower.Address, TestContext.Current.CancellationToken);
-        await PeerNode.MetAsync(one, two);
+        await TransportTestHost.MetAsync(one, two);
 
         Task late = lower.Transport.DialAsync(higher.Address, TestContext.Current.CancellationToken);
 
@@ -130,8 +130,8 @@ public sealed class PeerConnectionTests
     [Fact]
     public async Task A_message_for_another_incarnation_is_dropped()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await ConnectAsync(one, two);
 
         one.Transport.Send(new MemberId("two", 99), new TimeoutNow(new Term(1)));
@@ -144,8 +144,8 @@ public sealed class PeerConnectionTests
     [Fact]
     public async Task A_node_that_is_removed_from_the_peer_list_is_disconnected()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two");
         await ConnectAsync(one, two);
 
         two.Transport.SetPeers([]);
@@ -159,15 +159,15 @@ public sealed class PeerConnectionTests
     }
 
     /// <summary>Connects two nodes once. If both dialled, a second stream could replace the first one later.</summary>
-    internal static async Task ConnectAsync(PeerNode one, PeerNode two)
+    internal static async Task ConnectAsync(TransportTestHost one, TransportTestHost two)
     {
-        (PeerNode lower, PeerNode higher) = ConnectionTieBreaker.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
+        (TransportTestHost lower, TransportTestHost higher) = ConnectionTieBreaker.IsLower(one.Address, two.Address) ? (one, two) : (two, one);
         lower.Transport.SetPeers([higher.Address]);
-        await PeerNode.MetAsync(one, two);
+        await TransportTestHost.MetAsync(one, two);
         higher.Transport.SetPeers([lower.Address]);
     }
 
-    internal static void Say(PeerNode from, PeerNode to, object message)
+    internal static void Say(TransportTestHost from, TransportTestHost to, object message)
     {
         if (message is RaftMessage consensus)
             from.Transport.Send(to.Self, consensus);
@@ -175,15 +175,15 @@ public sealed class PeerConnectionTests
             from.Transport.Send(to.Self, (FormationMessage)message);
     }
 
-    private static Task IntroduceBothAsync(PeerNode one, PeerNode two)
+    private static Task IntroduceBothAsync(TransportTestHost one, TransportTestHost two)
     {
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
-        return PeerNode.MetAsync(one, two);
+        return TransportTestHost.MetAsync(one, two);
     }
 
-    private static bool HasOneStream(PeerNode node) => node.Events.MetCount - node.Events.PartedCount == 1;
+    private static bool HasOneStream(TransportTestHost node) => node.Events.MetCount - node.Events.PartedCount == 1;
 
-    private static bool HaveTheSame(PeerNode one, PeerNode two) =>
+    private static bool HaveTheSame(TransportTestHost one, TransportTestHost two) =>
         one.Transport.Find(two.Self.Node) is not null && two.Transport.Find(one.Self.Node) is not null;
 }

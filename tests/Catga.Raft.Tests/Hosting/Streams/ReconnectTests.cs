@@ -13,20 +13,20 @@ public sealed class ReconnectTests
     [InlineData(2)]
     public async Task A_peer_that_restarts_on_its_port_is_reconnected(int incarnationAfterwards)
     {
-        PeerNodeSettings patient = PeerNodeSettings.Patient;
-        await using PeerNode one = await PeerNode.StartAsync("one", patient);
-        PeerNode two = await PeerNode.StartAsync("two", patient with { Port = FreePorts.Choose(1)[0] });
+        TransportTestHostSettings patient = TransportTestHostSettings.Patient;
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", patient);
+        TransportTestHost two = await TransportTestHost.StartAsync("two", patient with { Port = FreePorts.Choose(1)[0] });
         await PeerConnectionTests.ConnectAsync(one, two);
         MemberId before = two.Self;
         int port = two.Port;
 
         await two.DisposeAsync();
         await Poll.UntilAsync("the first life is over", () => one.Events.PartedCount == 1);
-        await using PeerNode again = await PeerNode.StartAsync(
+        await using TransportTestHost again = await TransportTestHost.StartAsync(
             "two", patient with { Port = port, Incarnation = (ulong)incarnationAfterwards, BornAt = 2_000_000 });
         again.Transport.SetPeers([one.Address]);
 
-        await PeerNode.MetAsync(one, again);
+        await TransportTestHost.MetAsync(one, again);
         Assert.Equal(
             [(before, "met"), (before, "parted"), (again.Self, "met")], one.Events.Told);
     }
@@ -34,15 +34,15 @@ public sealed class ReconnectTests
     [Fact]
     public async Task A_new_incarnation_replaces_an_older_one_whose_stream_is_still_open()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode old = await PeerNode.StartAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost old = await TransportTestHost.StartAsync("two");
         await PeerConnectionTests.ConnectAsync(one, old);
 
-        await using PeerNode young = await PeerNode.StartAsync(
-            "two", new PeerNodeSettings { Incarnation = 2, BornAt = 2_000_000 });
+        await using TransportTestHost young = await TransportTestHost.StartAsync(
+            "two", new TransportTestHostSettings { Incarnation = 2, BornAt = 2_000_000 });
         young.Transport.SetPeers([one.Address]);
 
-        await PeerNode.MetAsync(one, young);
+        await TransportTestHost.MetAsync(one, young);
         await Poll.UntilAsync("the old one knows", () => old.Events.PartedCount > 0);
 
         // The old incarnation may have opened its stream more than once before the new one connected.
@@ -54,8 +54,8 @@ public sealed class ReconnectTests
     [Fact]
     public async Task A_peer_that_starts_late_is_connected_when_it_starts()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one");
-        await using PeerNode two = await PeerNode.CreateAsync("two");
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one");
+        await using TransportTestHost two = await TransportTestHost.CreateAsync("two");
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
         await Poll.UntilAsync(
@@ -63,7 +63,7 @@ public sealed class ReconnectTests
 
         two.Transport.Start(two.Events);
 
-        await PeerNode.MetAsync(one, two);
+        await TransportTestHost.MetAsync(one, two);
     }
 
     [Fact]
@@ -71,15 +71,15 @@ public sealed class ReconnectTests
     [Trait("Suite", "Full")]
     public async Task An_idle_stream_is_kept_alive_by_pings()
     {
-        PeerNodeSettings quick = new()
+        TransportTestHostSettings quick = new()
         {
             Adjust = options => options with
             {
                 PingInterval = TimeSpan.FromMilliseconds(20), SilenceLimit = TimeSpan.FromSeconds(2),
             },
         };
-        await using PeerNode one = await PeerNode.StartAsync("one", quick);
-        await using PeerNode two = await PeerNode.StartAsync("two", quick);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", quick);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", quick);
         await PeerConnectionTests.ConnectAsync(one, two);
         long start = TimeProvider.System.GetTimestamp();
 
@@ -92,14 +92,14 @@ public sealed class ReconnectTests
     [Fact]
     public async Task A_peer_that_sends_nothing_is_disconnected()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", new PeerNodeSettings
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", new TransportTestHostSettings
         {
             Adjust = options => options with
             {
                 PingInterval = TimeSpan.FromMilliseconds(20), SilenceLimit = TimeSpan.FromMilliseconds(300),
             },
         });
-        await using RawPeer silent = await RawPeer.MeetAsync(one, "silent");
+        await using RawPeerClient silent = await RawPeerClient.MeetAsync(one, "silent");
 
         await Poll.UntilAsync("it is given up", () => one.Events.PartedCount == 1);
 
@@ -109,8 +109,8 @@ public sealed class ReconnectTests
     [Fact]
     public async Task A_node_that_cannot_handle_a_message_closes_the_stream_and_reconnects()
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", PeerNodeSettings.Patient);
-        await using PeerNode two = await PeerNode.StartAsync("two", PeerNodeSettings.Patient);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", TransportTestHostSettings.Patient);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", TransportTestHostSettings.Patient);
         await PeerConnectionTests.ConnectAsync(one, two);
         two.Events.OnHeard = (_, _) => throw new InvalidOperationException("a bug of the node");
 

@@ -31,15 +31,15 @@ public sealed class RefusedConnectionTests
     [InlineData(RemoteV6)]
     public async Task A_node_reaches_an_IPv4_only_peer_whose_name_has_an_IPv6_address_first(string first)
     {
-        await using PeerNode peer = await PeerNode.StartAsync("b");
+        await using TransportTestHost peer = await TransportTestHost.StartAsync("b");
         WindowsNetwork network = new((first, Answer.Refuses), ("127.0.0.1", Answer.Accepts));
         RaftTransportOptions options = new()
         {
-            LocalEndpoint = peer.Address, Secret = PeerNode.Secret, ConnectTimeout = TimeSpan.FromSeconds(30),
+            LocalEndpoint = peer.Address, Secret = TransportTestHost.Secret, ConnectTimeout = TimeSpan.FromSeconds(30),
         };
         using PeerConnector connector = new(
             options,
-            new SharedSecret(PeerNode.Secret),
+            new SharedSecret(TransportTestHost.Secret),
             new PeerCertificates(options.Tls, TimeProvider.System, NullLogger<RaftTransport>.Instance),
             network);
 

@@ -22,13 +22,13 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public async Task Https_peers_connect_when_they_trust_each_others_certificates()
     {
-        PeerNodeSettings settings = new()
+        TransportTestHostSettings settings = new()
         {
             Certificate = _certificate,
             Adjust = options => options with { Tls = Trusting(_certificate) },
         };
-        await using PeerNode one = await PeerNode.StartAsync("one", settings);
-        await using PeerNode two = await PeerNode.StartAsync("two", settings);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", settings);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", settings);
 
         await PeerConnectionTests.ConnectAsync(one, two);
 
@@ -40,9 +40,9 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public async Task A_peer_with_an_untrusted_certificate_is_rejected()
     {
-        PeerNodeSettings settings = new() { Certificate = _certificate };
-        await using PeerNode one = await PeerNode.StartAsync("one", settings);
-        await using PeerNode two = await PeerNode.StartAsync("two", settings);
+        TransportTestHostSettings settings = new() { Certificate = _certificate };
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", settings);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", settings);
 
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
@@ -55,9 +55,9 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public async Task Mutual_TLS_takes_the_place_of_a_secret()
     {
-        PeerNodeSettings settings = Mutual(shown: _certificate);
-        await using PeerNode one = await PeerNode.StartAsync("one", settings);
-        await using PeerNode two = await PeerNode.StartAsync("two", settings);
+        TransportTestHostSettings settings = Mutual(shown: _certificate);
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", settings);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", settings);
 
         await PeerConnectionTests.ConnectAsync(one, two);
     }
@@ -67,8 +67,8 @@ public sealed class TlsTests : IDisposable
     [InlineData(false)]
     public async Task With_mutual_TLS_a_peer_without_a_trusted_certificate_is_forbidden(bool showsOne)
     {
-        await using PeerNode one = await PeerNode.StartAsync("one", Mutual(shown: showsOne ? _strange : null));
-        await using PeerNode two = await PeerNode.StartAsync("two", Mutual(shown: showsOne ? _strange : null));
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", Mutual(shown: showsOne ? _strange : null));
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", Mutual(shown: showsOne ? _strange : null));
 
         one.Transport.SetPeers([two.Address]);
         two.Transport.SetPeers([one.Address]);
@@ -89,9 +89,9 @@ public sealed class TlsTests : IDisposable
         PeerTlsOptions tls = Trusting(_certificate);
         tls.ClientCertificate = _certificate;
         tls.ValidateClient = certificate => shown.TryAdd(certificate.Thumbprint, true) | true;
-        PeerNodeSettings settings = Mutual(_certificate) with { Adjust = options => options with { Tls = tls } };
-        await using PeerNode one = await PeerNode.StartAsync("one", settings);
-        await using PeerNode two = await PeerNode.StartAsync("two", settings);
+        TransportTestHostSettings settings = Mutual(_certificate) with { Adjust = options => options with { Tls = tls } };
+        await using TransportTestHost one = await TransportTestHost.StartAsync("one", settings);
+        await using TransportTestHost two = await TransportTestHost.StartAsync("two", settings);
         await PeerConnectionTests.ConnectAsync(one, two);
 
         tls.ClientCertificate = _strange;
@@ -100,12 +100,12 @@ public sealed class TlsTests : IDisposable
         await Poll.UntilAsync("the other certificate is shown", () => shown.ContainsKey(_strange.Thumbprint));
     }
 
-    private PeerNodeSettings Mutual(X509Certificate2? shown)
+    private TransportTestHostSettings Mutual(X509Certificate2? shown)
     {
         PeerTlsOptions tls = Trusting(_certificate);
         tls.ClientCertificate = shown;
         tls.ValidateClient = certificate => certificate.Thumbprint == _certificate.Thumbprint;
-        return new PeerNodeSettings
+        return new TransportTestHostSettings
         {
             Secret = null,
             Certificate = _certificate,

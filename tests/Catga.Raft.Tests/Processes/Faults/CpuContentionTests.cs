@@ -13,21 +13,21 @@ public sealed class CpuContentionTests
     private const int Loops = 24;
 
     // The short version may run in parallel with other work, which adds more load than this test intends.
-    private static readonly int MostChanges = Rounds.Of(brief: 10, extended: 1);
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(Rounds.Of(brief: 4, extended: 20, soak: 120));
+    private static readonly int MostChanges = IterationCount.Of(brief: 10, extended: 1);
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(IterationCount.Of(brief: 4, extended: 20, soak: 120));
 
     [Fact(Explicit = true)]
     public async Task A_busy_machine_keeps_its_leader()
     {
         // The default settings.
-        await using TestCluster cluster =
-            await TestCluster.StartAsync(("ElectionTimeout", "00:00:00.150"), ("HeartbeatInterval", "00:00:00.050"));
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history, count: 2);
+        await using MultiProcessRaftCluster cluster =
+            await MultiProcessRaftCluster.StartAsync(("ElectionTimeout", "00:00:00.150"), ("HeartbeatInterval", "00:00:00.050"));
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history, count: 2);
         await writers.ProgressAsync();
 
         HashSet<long> terms;
-        await using (BusyLoops.Start(Loops))
+        await using (CpuLoadGenerator.Start(Loops))
             terms = await TermsWithALeaderAsync(cluster);
 
         TestContext.Current.SendDiagnosticMessage(
@@ -41,7 +41,7 @@ public sealed class CpuContentionTests
         Assert.InRange(terms.Count - 1, 0, MostChanges);
     }
 
-    private static async Task<HashSet<long>> TermsWithALeaderAsync(TestCluster cluster)
+    private static async Task<HashSet<long>> TermsWithALeaderAsync(MultiProcessRaftCluster cluster)
     {
         HashSet<long> terms = [];
         long start = Stopwatch.GetTimestamp();

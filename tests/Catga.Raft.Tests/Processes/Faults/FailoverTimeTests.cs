@@ -12,20 +12,20 @@ public sealed class FailoverTimeTests
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Stuck = TimeSpan.FromSeconds(30);
 
-    // FlushBeforeAcknowledgementTests and ClusterTests check the same more quickly, so this runs only in eng/faults.
+    // FlushBeforeAcknowledgementTests and ElectionAndReplicationTests check the same more quickly, so this runs only in eng/faults.
     [Fact(Explicit = true)]
     public async Task Writes_resume_soon_after_kill_9_of_the_leader()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync(
             ("ElectionTimeout", "00:00:00.150"), ("HeartbeatInterval", "00:00:00.030"), ("TestRunsLong", "true"));
-        History history = new();
+        WriteHistoryChecker history = new();
         List<TimeSpan> gaps = [];
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 9, soak: 100); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 9, soak: 100); round++)
         {
             await cluster.SettleAsync();
             ClusterNode leader = await cluster.LeaderAsync();
-            history.Add(await leader.Client.CountAsync(Writers.Key, $"before-{round}"));
+            history.Add(await leader.Client.CountAsync(WriteLoadGenerator.Key, $"before-{round}"));
             await leader.Process!.KillAsync();
             long killed = Stopwatch.GetTimestamp();
 
@@ -44,12 +44,12 @@ public sealed class FailoverTimeTests
             ordered[^1].TotalMilliseconds);
         await history.ProveAsync(cluster);
         // The target is 400 ms. The single round of the short version is too few to check it.
-        if (Rounds.IsLong)
+        if (IterationCount.IsLong)
             Assert.InRange(ordered[ordered.Length / 2], TimeSpan.Zero, Soon);
     }
 
     private static Task WriteUntilAcknowledgedAsync(
-        TestCluster cluster, ClusterNode dead, History history, int round)
+        MultiProcessRaftCluster cluster, ClusterNode dead, WriteHistoryChecker history, int round)
     {
         ClusterNode[] alive = [.. cluster.Nodes.Where(node => node != dead)];
         int attempt = 0;
@@ -58,7 +58,7 @@ public sealed class FailoverTimeTests
             async () =>
             {
                 ClusterNode target = alive[attempt % alive.Length];
-                Write write = await target.Client.CountAsync(Writers.Key, $"after-{round}-{attempt++}");
+                ClientWrite write = await target.Client.CountAsync(WriteLoadGenerator.Key, $"after-{round}-{attempt++}");
                 history.Add(write);
                 return write.Outcome == WriteOutcome.Acknowledged;
             },

@@ -22,8 +22,8 @@ public sealed class FlushBeforeAcknowledgementTests
     [Fact]
     public async Task No_acknowledgement_leaves_a_socket_before_its_flush_has_returned()
     {
-        Platform.RequireLinux("The test reads system calls with strace.");
-        Assert.SkipUnless(Command.Exists("strace"), "strace: eng/install servers.");
+        PlatformSkip.RequireLinux("The test reads system calls with strace.");
+        Assert.SkipUnless(ExternalCommand.Exists("strace"), "strace: eng/install servers.");
         FlushOrderChecker acknowledgements = new(quorum: 2);
 
         acknowledgements.Follow(await TraceAnElectionAsync());
@@ -52,7 +52,7 @@ public sealed class FlushBeforeAcknowledgementTests
         ];
         FlushOrderChecker proof = new(quorum: 1);
 
-        proof.Follow(new TraceReader(new Dictionary<int, int> { [7] = 7, [8] = 7 }).Read(trace));
+        proof.Follow(new StraceOutputParser(new Dictionary<int, int> { [7] = 7, [8] = 7 }).Read(trace));
 
         Assert.Equal(1, proof.Proven);
         Assert.Equal(found, proof.TooEarly.Count);
@@ -62,8 +62,8 @@ public sealed class FlushBeforeAcknowledgementTests
     private static async Task<IReadOnlyList<TraceEvent>> TraceAnElectionAsync()
     {
         // strace slows a node down, and the others must not consider it failed.
-        await using TestCluster cluster =
-            await TestCluster.StartAsync(("ElectionTimeout", "00:00:02"), ("HeartbeatInterval", "00:00:00.2"));
+        await using MultiProcessRaftCluster cluster =
+            await MultiProcessRaftCluster.StartAsync(("ElectionTimeout", "00:00:02"), ("HeartbeatInterval", "00:00:00.2"));
         ClusterNode leader = await cluster.LeaderAsync();
         string output = Path.Combine(Path.GetDirectoryName(leader.StatePath)!, "trace");
         await using Strace strace =
@@ -86,7 +86,7 @@ public sealed class FlushBeforeAcknowledgementTests
         using NodeClient client = new(endpoint);
         for (int number = first; number < first + Writes; number++)
         {
-            Write write = await client.CountAsync(Writers.Key, $"traced-{number:D6}");
+            ClientWrite write = await client.CountAsync(WriteLoadGenerator.Key, $"traced-{number:D6}");
             Assert.Equal(WriteOutcome.Acknowledged, write.Outcome);
         }
     }

@@ -14,9 +14,9 @@ public sealed class LeaderPauseTests
     [Fact]
     public async Task A_leader_that_resumes_after_a_three_second_pause_serves_no_stale_read_and_steps_down()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         await writers.ProgressAsync();
         ClusterNode old = await cluster.LeaderAsync();
 
@@ -24,15 +24,15 @@ public sealed class LeaderPauseTests
         await cluster.LeaderAsync(other: old);
         // These requests wait in the old leader's sockets. When it resumes, it still considers itself the leader.
         long floor = history.HighestAcknowledged;
-        Task<long?>[] reads = [.. Enumerable.Range(0, 32).Select(_ => old.Client.ReadAsync(Writers.Key))];
-        Task<Write>[] writes =
-            [.. Enumerable.Range(0, 32).Select(each => old.Client.CountAsync(Writers.Key, $"to-the-sleeper-{each}"))];
+        Task<long?>[] reads = [.. Enumerable.Range(0, 32).Select(_ => old.Client.ReadAsync(WriteLoadGenerator.Key))];
+        Task<ClientWrite>[] writes =
+            [.. Enumerable.Range(0, 32).Select(each => old.Client.CountAsync(WriteLoadGenerator.Key, $"to-the-sleeper-{each}"))];
         await Poll.LastAsync(Pause);
         old.Process.Resume();
 
         Assert.All(
             await Task.WhenAll(reads), value => Assert.True(value is null || value >= floor, $"{value} < {floor}"));
-        foreach (Write write in await Task.WhenAll(writes))
+        foreach (ClientWrite write in await Task.WhenAll(writes))
             history.Add(write);
         await writers.ProgressAsync();
         await writers.StopAsync();
@@ -43,14 +43,14 @@ public sealed class LeaderPauseTests
     [Fact(Explicit = true)]
     public async Task Reads_on_every_node_are_current_while_leaders_are_paused_and_resumed()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         ConcurrentQueue<string> stale = new();
         using CancellationTokenSource stopped = new();
         Task[] readers = [.. cluster.Nodes.Select(node => ReadAsync(node, history, stale, stopped.Token))];
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 2, soak: 20); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 2, soak: 20); round++)
         {
             await writers.ProgressAsync();
             ClusterNode leader = await cluster.LeaderAsync();
@@ -71,18 +71,18 @@ public sealed class LeaderPauseTests
     public async Task A_write_that_the_old_leader_could_not_commit_has_an_unknown_outcome()
     {
         // Long enough to freeze the followers and reach the leader before it steps down.
-        await using TestCluster cluster =
-            await TestCluster.StartAsync(("ElectionTimeout", "00:00:02"), ("HeartbeatInterval", "00:00:00.1"));
+        await using MultiProcessRaftCluster cluster =
+            await MultiProcessRaftCluster.StartAsync(("ElectionTimeout", "00:00:02"), ("HeartbeatInterval", "00:00:00.1"));
         ClusterNode old = await cluster.LeaderAsync();
         ClusterNode[] followers = [.. cluster.Nodes.Where(node => node != old)];
-        History history = new();
-        history.Add(await old.Client.CountAsync(Writers.Key, "before"));
+        WriteHistoryChecker history = new();
+        history.Add(await old.Client.CountAsync(WriteLoadGenerator.Key, "before"));
         NodeStatus before = (await old.Client.StatusAsync())!;
 
         foreach (ClusterNode follower in followers)
             follower.Process!.Pause();
-        Task<Write>[] lonely =
-            [.. Enumerable.Range(0, 8).Select(each => old.Client.CountAsync(Writers.Key, $"lonely-{each}"))];
+        Task<ClientWrite>[] lonely =
+            [.. Enumerable.Range(0, 8).Select(each => old.Client.CountAsync(WriteLoadGenerator.Key, $"lonely-{each}"))];
         await Poll.UntilAsync(
             "the writes are in the old leader's log",
             async () => await old.Client.StatusAsync() is { } status && status.LastIndex >= before.LastIndex + 8);
@@ -90,11 +90,11 @@ public sealed class LeaderPauseTests
         foreach (ClusterNode follower in followers)
             follower.Process!.Resume();
         ClusterNode next = await cluster.LeaderAsync(other: old);
-        history.Add(await next.Client.CountAsync(Writers.Key, "after"));
+        history.Add(await next.Client.CountAsync(WriteLoadGenerator.Key, "after"));
         old.Process.Resume();
 
-        Write[] answers = await Task.WhenAll(lonely);
-        foreach (Write answer in answers)
+        ClientWrite[] answers = await Task.WhenAll(lonely);
+        foreach (ClientWrite answer in answers)
             history.Add(answer);
         await history.ProveAsync(cluster);
         Assert.All(answers, answer => Assert.Equal(WriteOutcome.Unknown, answer.Outcome));
@@ -103,12 +103,12 @@ public sealed class LeaderPauseTests
 
     // Reads sequentially. Each read must see all writes that were acknowledged before it began.
     private static async Task ReadAsync(
-        ClusterNode node, History history, ConcurrentQueue<string> stale, CancellationToken cancellationToken)
+        ClusterNode node, WriteHistoryChecker history, ConcurrentQueue<string> stale, CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
             long floor = history.HighestAcknowledged;
-            if (await node.Client.ReadAsync(Writers.Key) is { } value && value < floor)
+            if (await node.Client.ReadAsync(WriteLoadGenerator.Key) is { } value && value < floor)
                 stale.Enqueue($"{node.Name} read {value} after {floor} was acknowledged");
         }
     }

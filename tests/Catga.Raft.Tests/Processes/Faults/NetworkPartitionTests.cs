@@ -13,20 +13,20 @@ public sealed class NetworkPartitionTests
     [Fact]
     public async Task The_old_leader_has_stepped_down_before_the_new_ones_first_write()
     {
-        if (await NetworkLab.WhyNotAsync() is { } reason)
+        if (await NetworkNamespaceTestbed.WhyNotAsync() is { } reason)
             Assert.Skip(reason);
-        await using NetworkLab lab = await NetworkLab.CreateAsync(nodes: 3);
-        await using TestCluster cluster =
-            TestCluster.Create(lab.Endpoints, lab, ("Secret", "the secret of this very test"));
+        await using NetworkNamespaceTestbed lab = await NetworkNamespaceTestbed.CreateAsync(nodes: 3);
+        await using MultiProcessRaftCluster cluster =
+            MultiProcessRaftCluster.Create(lab.Endpoints, lab, ("Secret", "the secret of this very test"));
         await cluster.StartAllAsync();
-        History history = new();
+        WriteHistoryChecker history = new();
         List<(TimeSpan SteppedDown, TimeSpan NewWrite)> rounds = [];
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 3, soak: 20); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 3, soak: 20); round++)
         {
             await cluster.SettleAsync();
             ClusterNode old = await cluster.LeaderAsync();
-            history.Add(await old.Client.CountAsync(Writers.Key, $"before-{round}"));
+            history.Add(await old.Client.CountAsync(WriteLoadGenerator.Key, $"before-{round}"));
             int isolated = cluster.Nodes.ToList().IndexOf(old);
             using CancellationTokenSource written = new();
             long begun = Stopwatch.GetTimestamp();
@@ -37,7 +37,7 @@ public sealed class NetworkPartitionTests
             await written.CancelAsync();
 
             rounds.Add((await lastReign, newWrite));
-            history.Add(await old.Client.CountAsync(Writers.Key, $"to-the-old-{round}", TimeSpan.FromSeconds(1)));
+            history.Add(await old.Client.CountAsync(WriteLoadGenerator.Key, $"to-the-old-{round}", TimeSpan.FromSeconds(1)));
             await lab.HealAsync(isolated);
         }
 
@@ -70,7 +70,7 @@ public sealed class NetworkPartitionTests
     }
 
     private static async Task<TimeSpan> WriteElsewhereAsync(
-        TestCluster cluster, ClusterNode old, History history, int round, long begun)
+        MultiProcessRaftCluster cluster, ClusterNode old, WriteHistoryChecker history, int round, long begun)
     {
         ClusterNode[] others = [.. cluster.Nodes.Where(node => node != old)];
         int attempt = 0;
@@ -78,7 +78,7 @@ public sealed class NetworkPartitionTests
         await Poll.UntilAsync("the others write", async () =>
         {
             ClusterNode target = others[attempt % others.Length];
-            Write write = await target.Client.CountAsync(Writers.Key, $"after-{round}-{attempt++}");
+            ClientWrite write = await target.Client.CountAsync(WriteLoadGenerator.Key, $"after-{round}-{attempt++}");
             history.Add(write);
             written = Stopwatch.GetElapsedTime(begun);
             return write.Outcome == WriteOutcome.Acknowledged;

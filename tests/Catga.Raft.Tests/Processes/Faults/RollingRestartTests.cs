@@ -10,14 +10,14 @@ namespace Catga.Raft.Tests.Processes.Faults;
 public sealed class RollingRestartTests
 {
     // A host waits thirty seconds for unfinished requests before it shuts down.
-    private static readonly TimeSpan SoonEnough = TimeSpan.FromSeconds(Rounds.IsLong ? 10 : 20);
+    private static readonly TimeSpan SoonEnough = TimeSpan.FromSeconds(IterationCount.IsLong ? 10 : 20);
 
     [Fact(Explicit = true)]
     public async Task Each_node_is_asked_to_stop_and_started_again_under_load()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
 
         foreach (ClusterNode node in cluster.Nodes)
         {

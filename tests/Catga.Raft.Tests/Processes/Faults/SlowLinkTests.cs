@@ -78,10 +78,10 @@ public sealed class SlowLinkTests
 
     private static async Task<ProxiedCluster> StartAsync(bool needsSnapshot, Action<ClusterNode, int>? configure = null)
     {
-        TestCluster cluster = TestCluster.Create(
+        MultiProcessRaftCluster cluster = MultiProcessRaftCluster.Create(
             [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")], lab: null,
             ("SnapshotEveryEntries", needsSnapshot ? "1000" : "100000"), ("ElectionTimeout", "00:00:01"), ("HeartbeatInterval", "00:00:00.050"));
-        ProxiedCluster nodes = new(cluster, [.. cluster.Nodes.Select(node => new SlowProxy(node.Endpoint.Port))]);
+        ProxiedCluster nodes = new(cluster, [.. cluster.Nodes.Select(node => new ThrottlingTcpProxy(node.Endpoint.Port))]);
         foreach ((int index, ClusterNode node) in cluster.Nodes.Index())
         {
             node.Members = [.. nodes.Proxies.Select(proxy => proxy.Address)];
@@ -103,7 +103,7 @@ public sealed class SlowLinkTests
         await follower.Process!.KillAsync();
         await Parallel.ForAsync(0, Backlog, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (_, _) => await WriteAsync(leader));
         await nodes.Cluster.DrainAsync();
-        foreach (SlowProxy proxy in nodes.Proxies)
+        foreach (ThrottlingTcpProxy proxy in nodes.Proxies)
             (proxy.BytesPerSecond, proxy.Delay) = (bytesPerSecond, delay);
 
         long before = nodes.Bytes;
@@ -118,7 +118,7 @@ public sealed class SlowLinkTests
         TestContext.Current.TestOutputHelper!.WriteLine($"{bytes / 1e6:0.0} MB in {time.TotalSeconds:0.0} s, including {newBytes / 1e6:0.0} MB of new writes");
         Assert.InRange(bytes, Backlog * WriteBytes, isBounded ? ((Backlog * WriteBytes) + newBytes) * 3 / 2 : long.MaxValue);
         await nodes.Cluster.DrainAsync();
-        Assert.Equal(_writes, await follower.Client.ReadAsync(Writers.Key, isLocal: true));
+        Assert.Equal(_writes, await follower.Client.ReadAsync(WriteLoadGenerator.Key, isLocal: true));
         return follower;
 
         // During writes, the follower is always behind by the entries that are on the link.
@@ -139,16 +139,16 @@ public sealed class SlowLinkTests
     }
 
     // The state keeps each ID, so the snapshot is as large as the log.
-    private Task<Write> TryWriteAsync(ClusterNode leader) =>
-        leader.Client.CountAsync(Writers.Key, $"{Interlocked.Increment(ref _writes)}".PadLeft(WriteBytes, '0'));
+    private Task<ClientWrite> TryWriteAsync(ClusterNode leader) =>
+        leader.Client.CountAsync(WriteLoadGenerator.Key, $"{Interlocked.Increment(ref _writes)}".PadLeft(WriteBytes, '0'));
 
     private async Task WriteAsync(ClusterNode leader)
     {
-        Write write = await TryWriteAsync(leader);
+        ClientWrite write = await TryWriteAsync(leader);
         Assert.True(write.Outcome == WriteOutcome.Acknowledged, write.Reason);
     }
 
-    private sealed record ProxiedCluster(TestCluster Cluster, SlowProxy[] Proxies) : IAsyncDisposable
+    private sealed record ProxiedCluster(MultiProcessRaftCluster Cluster, ThrottlingTcpProxy[] Proxies) : IAsyncDisposable
     {
         public long Bytes => Proxies.Sum(proxy => proxy.Bytes);
 

@@ -15,8 +15,8 @@ public sealed class StaleDiskRestoreTests
     [Fact(Explicit = true)]
     public async Task A_restored_node_gets_its_missing_entries_from_the_current_leader()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
         ClusterNode restored = await CopyAFollowerAsync(cluster, history);
         await WriteAsync(cluster, history);
 
@@ -33,10 +33,10 @@ public sealed class StaleDiskRestoreTests
     [Fact(Explicit = true)]
     public async Task No_write_is_lost_when_a_restored_node_and_a_lagging_node_rejoin_a_node_that_has_all_writes()
     {
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 20); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 1, soak: 20); round++)
         {
-            await using TestCluster cluster = await TestCluster.StartAsync();
-            History history = new();
+            await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+            WriteHistoryChecker history = new();
             (_, ClusterNode restored, ClusterNode absent) = await AcknowledgeWithoutOneAsync(cluster, history);
 
             await restored.Process!.KillAsync();
@@ -52,16 +52,16 @@ public sealed class StaleDiskRestoreTests
     [Fact(Explicit = true)]
     public async Task Only_the_node_whose_committed_entries_were_replaced_stops_and_reports_its_folder()
     {
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 10); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 1, soak: 10); round++)
         {
-            await using TestCluster cluster = await TestCluster.StartAsync();
+            await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
             (ClusterNode leader, ClusterNode restored, ClusterNode absent) =
-                await AcknowledgeWithoutOneAsync(cluster, new History());
+                await AcknowledgeWithoutOneAsync(cluster, new WriteHistoryChecker());
             await Task.WhenAll(leader.Process!.KillAsync(), restored.Process!.KillAsync());
             restored.RestoreCopy();
             await Task.WhenAll(restored.StartAsync(), absent.StartAsync());
-            History later = new();
-            await using Writers writers = Writers.Start(cluster, later);
+            WriteHistoryChecker later = new();
+            await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, later);
             await writers.ProgressAsync();
 
             leader.Launch();
@@ -80,7 +80,7 @@ public sealed class StaleDiskRestoreTests
         }
     }
 
-    private static async Task<ClusterNode> CopyAFollowerAsync(TestCluster cluster, History history)
+    private static async Task<ClusterNode> CopyAFollowerAsync(MultiProcessRaftCluster cluster, WriteHistoryChecker history)
     {
         await WriteAsync(cluster, history);
         ClusterNode follower = await cluster.FollowerAsync();
@@ -95,7 +95,7 @@ public sealed class StaleDiskRestoreTests
     /// Copies the folder of a follower, then stops another node and lets the remaining two acknowledge writes.
     /// </summary>
     private static async Task<(ClusterNode Leader, ClusterNode Copied, ClusterNode Absent)> AcknowledgeWithoutOneAsync(
-        TestCluster cluster, History history)
+        MultiProcessRaftCluster cluster, WriteHistoryChecker history)
     {
         ClusterNode copied = await CopyAFollowerAsync(cluster, history);
         ClusterNode leader = await cluster.LeaderAsync(other: copied);
@@ -105,9 +105,9 @@ public sealed class StaleDiskRestoreTests
         return (leader, copied, absent);
     }
 
-    private static async Task WriteAsync(TestCluster cluster, History history)
+    private static async Task WriteAsync(MultiProcessRaftCluster cluster, WriteHistoryChecker history)
     {
-        await using Writers writers = Writers.Start(cluster, history);
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         await writers.ProgressAsync();
         await writers.StopAsync();
     }

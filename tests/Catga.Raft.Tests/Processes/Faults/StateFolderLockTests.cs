@@ -11,7 +11,7 @@ public sealed class StateFolderLockTests
     [Fact]
     public async Task A_second_process_on_the_same_folder_is_refused()
     {
-        await using TestCluster cluster = TestCluster.Create(
+        await using MultiProcessRaftCluster cluster = MultiProcessRaftCluster.Create(
             [$"http://127.0.0.1:{FreePorts.Choose(1)[0]}"], lab: null);
         await cluster.StartAllAsync();
         ClusterNode first = cluster.Nodes[0];

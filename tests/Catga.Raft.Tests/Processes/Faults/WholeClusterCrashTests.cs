@@ -14,12 +14,12 @@ public sealed class WholeClusterCrashTests
     [Fact]
     public async Task Acknowledged_writes_exist_exactly_once_after_kill_9_of_all_three_nodes()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
 
-        for (int round = 0; round < Rounds.Of(brief: 1, extended: 3, soak: 20); round++)
+        for (int round = 0; round < IterationCount.Of(brief: 1, extended: 3, soak: 20); round++)
         {
-            await using Writers writers = Writers.Start(cluster, history);
+            await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
             await writers.ProgressAsync(RandomNumberGenerator.GetInt32(1, MostWritesBetween));
 
             await Task.WhenAll(cluster.Nodes.Select(node => node.Process!.KillAsync()));

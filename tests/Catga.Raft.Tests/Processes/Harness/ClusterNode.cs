@@ -5,7 +5,7 @@ using Catga.TestKit.Waiting;
 namespace Catga.Raft.Tests.Processes.Harness;
 
 /// <summary>A node of a test cluster, which keeps its settings when its process restarts.</summary>
-internal sealed class ClusterNode(Uri endpoint, string folder, string[] around, NetworkLab? lab) : IAsyncDisposable
+internal sealed class ClusterNode(Uri endpoint, string folder, string[] around, NetworkNamespaceTestbed? lab) : IAsyncDisposable
 {
     private string _programFolder = AppContext.BaseDirectory;
 

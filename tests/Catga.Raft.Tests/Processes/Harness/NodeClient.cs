@@ -18,7 +18,7 @@ internal sealed class NodeClient : IDisposable
 
     private readonly HttpClient _http;
 
-    public NodeClient(Uri endpoint, NetworkLab? lab = null) => _http = new HttpClient(new SocketsHttpHandler
+    public NodeClient(Uri endpoint, NetworkNamespaceTestbed? lab = null) => _http = new HttpClient(new SocketsHttpHandler
     {
         ConnectCallback = lab is null ? null : (_, token) => lab.ConnectAsync(IPAddress.Parse(endpoint.Host), token),
         ConnectTimeout = TimeSpan.FromSeconds(1),
@@ -30,7 +30,7 @@ internal sealed class NodeClient : IDisposable
     };
 
     /// <summary>Increments a counter, and returns the outcome as the client sees it.</summary>
-    public async Task<Write> CountAsync(string key, string id, TimeSpan? patience = null)
+    public async Task<ClientWrite> CountAsync(string key, string id, TimeSpan? patience = null)
     {
         using CancellationTokenSource deadline = new(patience ?? Patience);
         try
@@ -41,28 +41,28 @@ internal sealed class NodeClient : IDisposable
             JsonElement answer = await response.Content.ReadFromJsonAsync<JsonElement>(deadline.Token);
             return response.StatusCode switch
             {
-                HttpStatusCode.OK => new Write(id, WriteOutcome.Acknowledged)
+                HttpStatusCode.OK => new ClientWrite(id, WriteOutcome.Acknowledged)
                 {
                     Value = answer.GetProperty("value").GetInt64(),
                     Index = answer.GetProperty("index").GetInt64(),
                     Term = answer.GetProperty("term").GetInt64(),
                     Node = answer.GetProperty("node").GetString(),
                 },
-                HttpStatusCode.ServiceUnavailable => new Write(id, WriteOutcome.Refused)
+                HttpStatusCode.ServiceUnavailable => new ClientWrite(id, WriteOutcome.Refused)
                 {
                     Leader = answer.GetProperty("leader").GetString(),
                     Reason = answer.GetProperty("reason").GetString(),
                 },
-                _ => new Write(id, WriteOutcome.Unknown) { Reason = $"{response.StatusCode}" },
+                _ => new ClientWrite(id, WriteOutcome.Unknown) { Reason = $"{response.StatusCode}" },
             };
         }
         catch (Exception exception) when (NeverConnected(exception))
         {
-            return new Write(id, WriteOutcome.Refused) { Reason = exception.Message };
+            return new ClientWrite(id, WriteOutcome.Refused) { Reason = exception.Message };
         }
         catch (Exception exception) when (IsBreak(exception))
         {
-            return new Write(id, WriteOutcome.Unknown) { Reason = exception.Message };
+            return new ClientWrite(id, WriteOutcome.Unknown) { Reason = exception.Message };
         }
     }
 

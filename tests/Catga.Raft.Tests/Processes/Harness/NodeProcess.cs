@@ -25,8 +25,8 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         string[] settings = [.. arguments];
         string node = Path.Combine(folder, "CounterNode");
-        string[] program = Array.Exists(settings, TestSettingsLauncher.IsTestSetting)
-            ? ["--runtimeconfig", $"{node}.runtimeconfig.json", typeof(NodeProcess).Assembly.Location, TestSettingsLauncher.Verb]
+        string[] program = Array.Exists(settings, CounterNodeLauncher.IsTestSetting)
+            ? ["--runtimeconfig", $"{node}.runtimeconfig.json", typeof(NodeProcess).Assembly.Location, CounterNodeLauncher.Verb]
             : [$"{node}.dll"];
         string[] command = [.. around, "dotnet", "exec", .. program, .. settings];
         ProcessStartInfo start = new(command[0], command[1..]) { Environment = { ["DOTNET_TieredPGO"] = "0" } };
@@ -39,7 +39,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     public Task KillAsync()
     {
         if (IsRunning)
-            Signal.SendKill(Id);
+            ProcessSignal.SendKill(Id);
         return WaitForExitAsync();
     }
 
@@ -47,7 +47,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     /// <returns>Its exit code.</returns>
     public async Task<int> TerminateAsync()
     {
-        Signal.SendTerminate(Id);
+        ProcessSignal.SendTerminate(Id);
         await WaitForExitAsync();
         return _process.ExitCode;
     }
@@ -61,9 +61,9 @@ internal sealed class NodeProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    public void Pause() => Signal.SendStop(Id);
+    public void Pause() => ProcessSignal.SendStop(Id);
 
-    public void Resume() => Signal.SendContinue(Id);
+    public void Resume() => ProcessSignal.SendContinue(Id);
 
     public async ValueTask DisposeAsync()
     {

@@ -14,7 +14,7 @@ internal sealed record NodeStatus(
     long Commit,
     long Applied,
     int FeatureLevel,
-    IReadOnlyList<NodeMember> Members)
+    IReadOnlyList<ReportedClusterMember> Members)
 {
     public IEnumerable<string?> Voters => Members.Where(member => member.Voter).Select(member => member.Node);
 }

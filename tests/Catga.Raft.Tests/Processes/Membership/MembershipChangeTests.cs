@@ -8,13 +8,13 @@ namespace Catga.Raft.Tests.Processes.Membership;
 [Trait("Suite", "Full")]
 public sealed class MembershipChangeTests
 {
-    // ReplacementTests checks the same more quickly, so this runs only in eng/faults.
+    // MemberReplacementAndRemovalTests checks the same more quickly, so this runs only in eng/faults.
     [Fact(Explicit = true)]
     public async Task A_fourth_member_is_added_and_removed_under_load()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         await writers.ProgressAsync();
         ClusterNode fourth = cluster.AddJoiner();
         await fourth.StartAsync();
@@ -38,9 +38,9 @@ public sealed class MembershipChangeTests
     [Fact(Explicit = true)]
     public async Task The_leader_is_removed_under_load()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         await writers.ProgressAsync();
         ClusterNode leader = await cluster.LeaderAsync();
 
@@ -57,13 +57,13 @@ public sealed class MembershipChangeTests
         await history.ProveAsync(cluster);
     }
 
-    // ClusterTests checks the same more quickly, so this runs only in eng/faults.
+    // ElectionAndReplicationTests checks the same more quickly, so this runs only in eng/faults.
     [Fact(Explicit = true)]
     public async Task Leadership_is_handed_over_under_load()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         await writers.ProgressAsync();
         ClusterNode leader = await cluster.LeaderAsync();
         ClusterNode target = cluster.Nodes.First(node => node != leader);

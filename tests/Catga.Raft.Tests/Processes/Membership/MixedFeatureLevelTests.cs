@@ -16,9 +16,9 @@ public sealed class MixedFeatureLevelTests
     [Fact(Explicit = true)]
     public async Task The_feature_level_rises_when_the_last_old_node_is_upgraded_and_then_excludes_old_nodes()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync((Level, $"{Old}"));
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync((Level, $"{Old}"));
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
 
         foreach (ClusterNode node in cluster.Nodes)
         {
@@ -47,9 +47,9 @@ public sealed class MixedFeatureLevelTests
     [Fact(Explicit = true)]
     public async Task An_unfinished_upgrade_can_be_rolled_back_under_load()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync((Level, $"{Old}"));
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync((Level, $"{Old}"));
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
 
         foreach (ClusterNode node in cluster.Nodes.Take(2))
             await RestartAsync(node, New);
@@ -71,6 +71,6 @@ public sealed class MixedFeatureLevelTests
         await node.StartAsync();
     }
 
-    private static async Task<int> LevelAsync(TestCluster cluster) =>
+    private static async Task<int> LevelAsync(MultiProcessRaftCluster cluster) =>
         (await (await cluster.LeaderAsync()).Client.StatusAsync())!.FeatureLevel;
 }

@@ -9,13 +9,13 @@ namespace Catga.Raft.Tests.Processes.Membership;
 [Trait("Suite", "Full")]
 public sealed class StateLossRecoveryTests
 {
-    // ReplacementTests checks the same more quickly, so this runs only in eng/faults.
+    // MemberReplacementAndRemovalTests checks the same more quickly, so this runs only in eng/faults.
     [Fact(Explicit = true)]
     public async Task A_wiped_node_is_replaced_by_its_new_incarnation_under_load()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         await writers.ProgressAsync();
         ClusterNode wiped = await cluster.FollowerAsync();
         string former = (await wiped.Client.StatusAsync())!.Incarnation!;
@@ -37,9 +37,9 @@ public sealed class StateLossRecoveryTests
     [Fact(Explicit = true)]
     public async Task A_node_that_lags_beyond_the_logs_start_is_brought_back_by_a_snapshot()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(("SnapshotEveryEntries", "300"));
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history, count: 32);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync(("SnapshotEveryEntries", "300"));
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history, count: 32);
         await writers.ProgressAsync();
         ClusterNode lagging = await cluster.FollowerAsync();
         await lagging.Process!.KillAsync();
@@ -56,9 +56,9 @@ public sealed class StateLossRecoveryTests
     [Fact(Explicit = true)]
     public async Task An_operator_re_forms_the_cluster_after_two_of_three_nodes_lose_their_state()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
-        History history = new();
-        await using Writers writers = Writers.Start(cluster, history);
+        await using MultiProcessRaftCluster cluster = await MultiProcessRaftCluster.StartAsync();
+        WriteHistoryChecker history = new();
+        await using WriteLoadGenerator writers = WriteLoadGenerator.Start(cluster, history);
         await writers.ProgressAsync();
         await writers.StopAsync();
         await cluster.SettleAsync();
@@ -74,7 +74,7 @@ public sealed class StateLossRecoveryTests
         await Poll.UntilAsync(
             "the survivor says that state is lost",
             async () => await survivor.Client.StatusAsync() is { Phase: "StateLost" });
-        Write refused = await survivor.Client.CountAsync(Writers.Key, "too-early");
+        ClientWrite refused = await survivor.Client.CountAsync(WriteLoadGenerator.Key, "too-early");
         history.Add(refused);
         Assert.Equal(WriteOutcome.Refused, refused.Outcome);
         Assert.Null(await survivor.Client.OrderAsync(HttpMethod.Post, "/reform"));
@@ -82,7 +82,7 @@ public sealed class StateLossRecoveryTests
             await survivor.Client.StatusAsync() is { IsLeader: true } status
             && status.Cluster != former && status.Voters.Count() == 3);
 
-        await using Writers again = Writers.Start(cluster, history);
+        await using WriteLoadGenerator again = WriteLoadGenerator.Start(cluster, history);
         await again.ProgressAsync();
         await again.StopAsync();
         await history.ProveAsync(cluster);

@@ -50,10 +50,10 @@ internal sealed class Strace : IAsyncDisposable
     /// <summary>Detaches, and reads what happened.</summary>
     public async Task<IReadOnlyList<TraceEvent>> StopAsync()
     {
-        Signal.SendTerminate(_process.Id);
+        ProcessSignal.SendTerminate(_process.Id);
         using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(60));
         await _process.WaitForExitAsync(deadline.Token);
-        return new TraceReader(_threads).Read(File.ReadLines(_output));
+        return new StraceOutputParser(_threads).Read(File.ReadLines(_output));
     }
 
     public async ValueTask DisposeAsync()

@@ -40,13 +40,13 @@ internal sealed class DiskQueue(Action<TimeSpan, Action> after)
             action();
             return true;
         }
-        catch (NodeDiedException)
+        catch (SimulatedCrashException)
         {
             return false;
         }
         catch (Exception refusal) when (refusal is NodeStorageException or InvalidOperationException)
         {
-            throw new SimulationException($"Durability: the storage refuses. {refusal.Message}");
+            throw new InvariantViolationException($"Durability: the storage refuses. {refusal.Message}");
         }
     }
 }

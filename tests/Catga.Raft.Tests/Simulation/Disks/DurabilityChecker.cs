@@ -6,9 +6,9 @@ namespace Catga.Raft.Tests.Simulation.Disks;
 /// Records, across restarts of a node, what its storage has written and reported as durable, and compares that with
 /// what the node loads at its next startup.
 /// </summary>
-internal sealed class DurabilityChecker(MemberId self, StoredState durable)
+internal sealed class DurabilityChecker(MemberId self, PersistedStateModel durable)
 {
-    private readonly StoredState _durable = durable;
+    private readonly PersistedStateModel _durable = durable;
     private readonly List<Action> _unsynced = [];
 
     // The storage can keep these open after they are replaced.
@@ -106,5 +106,5 @@ internal sealed class DurabilityChecker(MemberId self, StoredState durable)
     private static string Last(SnapshotPoint snapshot, IReadOnlyList<LogEntry> entries) =>
         entries.Count == 0 ? snapshot.Index.ToString() : entries[^1].ToString();
 
-    private SimulationException Broken(string how) => new($"Durability: {self} {how}");
+    private InvariantViolationException Broken(string how) => new($"Durability: {self} {how}");
 }

@@ -13,7 +13,7 @@ internal sealed class SimulatedVirusScanner(SimulatedCluster world, SimulatedNod
     public SharingRetry Retry => SharingRetry.Unlogged with { RetriesDeniedAccess = true, Pause = Stall };
 
     public IFileSystem Watch(IFileSystem disk) => world.Profile.SharingViolation > 0
-        ? new ScannedFiles(disk, IsHeld) { Ignored = world.Bug.IgnoresViolationOf }
+        ? new SharingViolationFileSystem(disk, IsHeld) { Ignored = world.Bug.IgnoresViolationOf }
         : disk;
 
     private bool IsHeld(FileOperation operation, string name)

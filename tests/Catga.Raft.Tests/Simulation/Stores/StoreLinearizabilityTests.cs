@@ -11,15 +11,15 @@ public sealed class StoreLinearizabilityTests(ITestOutputHelper output)
     /// <summary>The seeds of the short run, with every profile of faults.</summary>
     private static readonly int[] Seeds = [1, 2, 3, 4, 5, 6];
 
-    private static readonly RandomBug[] Bugs =
+    private static readonly RandomizedBugCase[] Bugs =
     [
-        new(new PlantedBug("reads what the node has, and calls it linearizable") { ReadsLocally = true }, FaultProfile.Storm, 20)
+        new(new InjectedBug("reads what the node has, and calls it linearizable") { ReadsLocally = true }, FaultProfile.Storm, 20)
         {
-            NewState = () => new CounterStore(),
+            NewState = () => new StoreBackedCounterStateMachine(),
         },
-        new(new PlantedBug("commits without looking at what was read"), FaultProfile.Storm, 20)
+        new(new InjectedBug("commits without looking at what was read"), FaultProfile.Storm, 20)
         {
-            NewState = () => new CounterStore(looksAtNothing: true),
+            NewState = () => new StoreBackedCounterStateMachine(looksAtNothing: true),
         },
     ];
 
@@ -39,7 +39,7 @@ public sealed class StoreLinearizabilityTests(ITestOutputHelper output)
         foreach (int seed in Seeds)
         {
             SimulatedCluster history = SimulatedCluster.Run(
-                seed, SimulationOptions.NodesFor(seed), profile, Duration, () => new CounterStore());
+                seed, SimulationOptions.NodesFor(seed), profile, Duration, () => new StoreBackedCounterStateMachine());
             committed += history.InvariantChecker.Committed;
             repeats += history.InvariantChecker.Repeats;
         }
@@ -52,7 +52,7 @@ public sealed class StoreLinearizabilityTests(ITestOutputHelper output)
     [MemberData(nameof(BugNames))]
     public void A_bug_that_is_planted_in_the_store_is_caught(string name)
     {
-        RandomBug planted = Bugs.Single(one => one.Bug.Name == name);
+        RandomizedBugCase planted = Bugs.Single(one => one.Bug.Name == name);
 
         (int Seed, string Failure)? caught = planted.Catch();
 

@@ -6,7 +6,7 @@ using Catga.Service.Tests.Events.Shop;
 namespace Catga.Service.Tests.Events.Content;
 
 /// <summary>Tests messages in the formats that libraries for other languages write.</summary>
-public sealed class ForeignMessageFormatTests(Databases databases)
+public sealed class ForeignMessageFormatTests(TestDatabaseFixture databases)
 {
     [Theory]
     [InlineData("""{"order_id":7,"customer_name":"Zoë","state":1}""")]
@@ -60,7 +60,7 @@ public sealed class ForeignMessageFormatTests(Databases databases)
     [InlineData("""{"orderId":7,"customerName":"Zoë","state":9}""", "$.state has a number that ParcelState does not define.")]
     public async Task An_incomplete_message_gets_one_warning(string content, string expected)
     {
-        await using App shop = await StartAsync(static _ => { });
+        await using EventTestApplication shop = await StartAsync(static _ => { });
 
         _ = await shop.ReceiveAsync(Shipped.Name, content);
         _ = await shop.ReceiveAsync(Shipped.Name, content);
@@ -72,7 +72,7 @@ public sealed class ForeignMessageFormatTests(Databases databases)
     [Fact]
     public async Task A_timestamp_in_the_Python_format_can_be_saved_on_PostgreSQL()
     {
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = call => call.Get<ShopContext>().Database.ExecuteSqlAsync(
                 $"""UPDATE "CatgaReplies" SET "ExpiresAt" = {((Shipped)call.Message).SentAt}""", call.Cancelled),
@@ -85,7 +85,7 @@ public sealed class ForeignMessageFormatTests(Databases databases)
         Assert.True(result.IsSuccess);
     }
 
-    private static Task<App> StartAsync(Action<Shipped> receive) => new App
+    private static Task<EventTestApplication> StartAsync(Action<Shipped> receive) => new EventTestApplication
     {
         Script = call =>
         {
@@ -97,7 +97,7 @@ public sealed class ForeignMessageFormatTests(Databases databases)
     private static async Task<Shipped> ReceiveAsync(string content)
     {
         Shipped? received = null;
-        await using App shop = await StartAsync(message => received = message);
+        await using EventTestApplication shop = await StartAsync(message => received = message);
         _ = (await shop.ReceiveAsync(Shipped.Name, content)).GetValueOrThrow();
         return received!;
     }

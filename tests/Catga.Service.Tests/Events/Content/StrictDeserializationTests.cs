@@ -5,12 +5,12 @@ using Catga.Service.Tests.Events.Shop;
 namespace Catga.Service.Tests.Events.Content;
 
 /// <summary>Tests messages from other senders in a service that uses the one-call setup.</summary>
-public sealed class StrictDeserializationTests(Databases databases)
+public sealed class StrictDeserializationTests(TestDatabaseFixture databases)
 {
     [Fact]
     public async Task An_incomplete_message_is_refused_with_the_names_of_its_members()
     {
-        await using App shop = await StartAsync();
+        await using EventTestApplication shop = await StartAsync();
 
         UndeliverableMessageException refusal = await Assert.ThrowsAsync<UndeliverableMessageException>(
             () => shop.ReceiveAsync(Shipped.Name, """{"customerName":null,"state":1}"""));
@@ -22,7 +22,7 @@ public sealed class StrictDeserializationTests(Databases databases)
     [Fact]
     public async Task A_setting_allows_incomplete_messages_and_a_time_with_an_offset_is_converted_to_UTC()
     {
-        await using App shop = await StartAsync("Catga:Messages:RefusesIncompleteMessages=false");
+        await using EventTestApplication shop = await StartAsync("Catga:Messages:RefusesIncompleteMessages=false");
 
         _ = await shop.ReceiveAsync(Shipped.Name, """{"sent_at":"2026-03-01T13:30:00+01:00[Europe/Paris]"}""");
 
@@ -32,7 +32,7 @@ public sealed class StrictDeserializationTests(Databases databases)
     [Fact]
     public async Task Ambiguous_times_and_time_spans_are_rejected()
     {
-        await using App shop = await new App().StartAsync(services =>
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services =>
             services.AddNotificationHandler<Booked, First<Booked>>().UseShop(databases.Create()).AddMessageReceiver());
 
         UndeliverableMessageException refusal = await Assert.ThrowsAsync<UndeliverableMessageException>(
@@ -41,12 +41,12 @@ public sealed class StrictDeserializationTests(Databases databases)
         Assert.Contains("$.from is a time without an offset. $.length is not a time span", refusal.Message);
     }
 
-    private Task<App> StartAsync(params string[] settings) => new App
+    private Task<EventTestApplication> StartAsync(params string[] settings) => new EventTestApplication
     {
         Settings = settings,
         Script = call =>
         {
-            call.Get<App>().CallLog.Enqueue($"{((Shipped)call.Message).SentAt:O}");
+            call.Get<EventTestApplication>().CallLog.Enqueue($"{((Shipped)call.Message).SentAt:O}");
             return Task.CompletedTask;
         },
     }.StartAsync(services =>

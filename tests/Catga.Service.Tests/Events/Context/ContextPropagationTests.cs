@@ -14,7 +14,7 @@ using Microsoft.AspNetCore.Http;
 namespace Catga.Service.Tests.Events.Context;
 
 /// <summary>Follows the headers and the trace of one request through three services.</summary>
-public sealed class ContextPropagationTests(TestBroker broker, Databases databases)
+public sealed class ContextPropagationTests(RabbitMqFixture broker, TestDatabaseFixture databases)
 {
     private readonly ConcurrentQueue<string> _stops = [];
 
@@ -25,24 +25,24 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
     {
         var trace = ActivityTraceId.CreateRandom();
         Guid? conversation = null;
-        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(broker.Address, queue => queue.Handler<LabelOrdered>(context =>
+        await using MassTransitTestService carrier = await MassTransitTestService.StartAsync(broker.Address, queue => queue.Handler<LabelOrdered>(context =>
         {
             conversation = context.ConversationId;
             _stops.Enqueue($"carrier {context.Headers.Get<string>("x-tenant-id")}");
             return context.Publish(new LabelPrinted(context.Message.OrderId));
         }));
-        await using App warehouse = await StartWarehouseAsync();
-        App[] shop = await StartShopAsync();
+        await using EventTestApplication warehouse = await StartWarehouseAsync();
+        EventTestApplication[] shop = await StartShopAsync();
         try
         {
-            App follower = await Poll.UntilAsync("a follower", () => Task.FromResult(Array.Find(
+            EventTestApplication follower = await Poll.UntilAsync("a follower", () => Task.FromResult(Array.Find(
                 shop, node => node.Get<IClusterCoordinator>() is { IsLeader: false, LeaderEndpoint: not null })));
             using HttpClient client = new() { BaseAddress = follower.Address };
             client.DefaultRequestHeaders.Add("X-Tenant-ID", "acme");
             client.DefaultRequestHeaders.Add("X-Correlation-ID", "basket-7");
             client.DefaultRequestHeaders.Add("traceparent", $"00-{trace}-{ActivitySpanId.CreateRandom()}-01");
 
-            using HttpResponseMessage response = await client.PostAsync(new Uri("/orders", UriKind.Relative), content: null, App.TestToken);
+            using HttpResponseMessage response = await client.PostAsync(new Uri("/orders", UriKind.Relative), content: null, EventTestApplication.TestToken);
             response.EnsureSuccessStatusCode();
             await warehouse.UntilAsync("five stops", () => Task.FromResult(_stops.Count >= 5));
 
@@ -61,10 +61,10 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
         + $"{Activity.Current?.TraceId}";
 
     // This service uses a context hook instead of a header name, and its DbContext reads the tenant when it is created.
-    private Task<App> StartWarehouseAsync()
+    private Task<EventTestApplication> StartWarehouseAsync()
     {
         Action<DbContextOptionsBuilder> database = databases.Create();
-        return new App
+        return new EventTestApplication
         {
             Script = call =>
             {
@@ -75,17 +75,17 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
                 return Task.CompletedTask;
             },
         }.StartAsync(services => services
-            .AddScoped<Tenant>().AddContextHook<TenantHook>()
+            .AddScoped<Tenant>().AddContextHook<TenantContextHook>()
             .AddNotificationHandler<OrderTaken, First<OrderTaken>>().AddMessage<LabelOrdered>()
             .AddDbContext<ShopContext>(database).AddScoped<ShopContext, TenantContext>().UseDatabase<ShopContext>()
             .AddBroker(broker.Address, bus => bus.UsesMassTransit = true));
     }
 
-    private Task<App[]> StartShopAsync()
+    private Task<EventTestApplication[]> StartShopAsync()
     {
         string name = $"shop-{Guid.NewGuid():N}";
         Uri[] members = [.. FreePorts.Choose(3).Select(port => new Uri($"http://localhost:{port}"))];
-        return Task.WhenAll(members.Select(address => new App
+        return Task.WhenAll(members.Select(address => new EventTestApplication
         {
             Name = name,
             Address = address,
@@ -115,7 +115,7 @@ public sealed class ContextPropagationTests(TestBroker broker, Databases databas
         internal string? Tenant { get; } = tenant.Id;
     }
 
-    internal sealed class ShopHandler(App app, CommandScope commands, IOutbox outbox)
+    internal sealed class ShopHandler(EventTestApplication app, CommandScope commands, IOutbox outbox)
         : IRequestHandler<TakeOrder, Unit>, INotificationHandler<LabelPrinted>
     {
         public ValueTask<CatgaResult<Unit>> HandleAsync(TakeOrder request, CancellationToken cancellationToken)

@@ -5,21 +5,21 @@ using Catga.TestKit.Waiting;
 namespace Catga.Service.Tests.Events.Faults;
 
 /// <summary>The batch of docs/guides/batches.md on three processes.</summary>
-public sealed class BatchCrashTests(Databases databases)
+public sealed class BatchCrashTests(TestDatabaseFixture databases)
 {
     private const int Hanging = 40;
 
-    private static readonly int Items = Rounds.Of(brief: 200, extended: 10_000);
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(Rounds.Of(brief: 3, extended: 15));
+    private static readonly int Items = IterationCount.Of(brief: 200, extended: 10_000);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(IterationCount.Of(brief: 3, extended: 15));
 
     [Fact]
     [Trait("Kind", "Elections")]
     public async Task The_final_command_runs_once_with_exact_counts_despite_kills_failures_and_stops()
     {
         string[] settings = [$"ConnectionStrings:Shop={databases.CreateOnPostgres()};Maximum Pool Size=30"];
-        await using Replica survivor = Replica.Of("CheckoutNode", databases.Folder, settings);
-        await using Replica first = Replica.Of("CheckoutNode", databases.Folder, settings);
-        await using Replica second = Replica.Of("CheckoutNode", databases.Folder, settings);
+        await using RestartableServiceProcess survivor = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
+        await using RestartableServiceProcess first = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
+        await using RestartableServiceProcess second = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
         await survivor.StartAsync("CreatesTables=true");
         await Task.WhenAll(first.StartAsync(), second.StartAsync());
         Guid id = Guid.NewGuid();
@@ -53,7 +53,7 @@ public sealed class BatchCrashTests(Databases databases)
         Task WaitForAsync(Func<BatchStatus, bool> condition) => Poll.UntilAsync(
             "progress", async () => condition(await survivor.ReadAsync<BatchStatus>($"/batches/{id}")), Limit);
 
-        async Task StartAsync(Replica replica)
+        async Task StartAsync(RestartableServiceProcess replica)
         {
             using HttpResponseMessage response =
                 await replica.Http.PostAsJsonAsync($"/batches/{id}", invoices, TestContext.Current.CancellationToken);

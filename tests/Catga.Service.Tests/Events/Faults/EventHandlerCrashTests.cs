@@ -9,11 +9,11 @@ using RabbitMQ.Client;
 namespace Catga.Service.Tests.Events.Faults;
 
 /// <summary>An event has three handlers, one of which fails twice, while the three replicas are killed one after another.</summary>
-public sealed class EventHandlerCrashTests(TestBroker broker, Databases databases)
+public sealed class EventHandlerCrashTests(RabbitMqFixture broker, TestDatabaseFixture databases)
 {
     private const int OrdersBetweenKills = 30;
 
-    private static readonly int Kills = Rounds.Of(brief: 3, extended: 3, soak: 9);
+    private static readonly int Kills = IterationCount.Of(brief: 3, extended: 3, soak: 9);
 
     private readonly ConcurrentQueue<Guid> _orders = [];
 
@@ -25,8 +25,8 @@ public sealed class EventHandlerCrashTests(TestBroker broker, Databases database
     public async Task Each_handler_takes_effect_once(bool hasDatabase, bool hasBroker)
     {
         // One handler's queue has a fixed name, so it is left over from the previous test case.
-        await broker.Address.UseChannelAsync(channel => channel.QueueDeleteAsync("thanks", cancellationToken: App.TestToken));
-        Replica[] replicas = Describe(hasDatabase, hasBroker);
+        await broker.Address.UseChannelAsync(channel => channel.QueueDeleteAsync("thanks", cancellationToken: EventTestApplication.TestToken));
+        RestartableServiceProcess[] replicas = Describe(hasDatabase, hasBroker);
         try
         {
             await replicas[0].StartAsync("CreatesTables=true");
@@ -59,14 +59,14 @@ public sealed class EventHandlerCrashTests(TestBroker broker, Databases database
         }
     }
 
-    private Task<string> PlaceAsync(Replica[] replicas, int next)
+    private Task<string> PlaceAsync(RestartableServiceProcess[] replicas, int next)
     {
         var id = Guid.NewGuid();
         _orders.Enqueue(id);
         return Poll.UntilAsync($"order {id}", () => replicas[next++ % replicas.Length].TryAsync(HttpMethod.Post, $"/orders/{id}"));
     }
 
-    private Replica[] Describe(bool hasDatabase, bool hasBroker)
+    private RestartableServiceProcess[] Describe(bool hasDatabase, bool hasBroker)
     {
         string name = $"events-{Guid.NewGuid():N}";
         Uri[] members = [.. FreePorts.Choose(3).Select(port => new Uri($"http://localhost:{port}"))];
@@ -85,7 +85,7 @@ public sealed class EventHandlerCrashTests(TestBroker broker, Databases database
 
         return
         [
-            .. members.Select(address => new Replica(
+            .. members.Select(address => new RestartableServiceProcess(
                 "EventNode",
                 address,
                 Path.Combine(databases.Folder, $"{name}-{address.Port}.log"),

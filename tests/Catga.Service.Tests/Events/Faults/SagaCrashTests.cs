@@ -4,7 +4,7 @@ using CheckoutNode;
 namespace Catga.Service.Tests.Events.Faults;
 
 /// <summary>The saga of docs/guides/sagas.md on two processes, one of which is killed during a step.</summary>
-public sealed class SagaCrashTests(Databases databases)
+public sealed class SagaCrashTests(TestDatabaseFixture databases)
 {
     private const int Shipped = 0;
     private const int Refused = 1;
@@ -20,9 +20,9 @@ public sealed class SagaCrashTests(Databases databases)
     public async Task Every_order_is_shipped_or_compensated_once_although_a_replica_is_killed()
     {
         string[] settings = [$"ConnectionStrings:Shop={databases.CreateOnPostgres()};Maximum Pool Size=30"];
-        await using Replica victim = Replica.Of("CheckoutNode", databases.Folder, settings);
-        await using Replica survivor = Replica.Of("CheckoutNode", databases.Folder, settings);
-        Replica[] replicas = [victim, survivor];
+        await using RestartableServiceProcess victim = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
+        await using RestartableServiceProcess survivor = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
+        RestartableServiceProcess[] replicas = [victim, survivor];
         await victim.StartAsync("CreatesTables=true", "CarrierHangs=true");
         await survivor.StartAsync();
 
@@ -54,7 +54,7 @@ public sealed class SagaCrashTests(Databases databases)
     }
 
     // The carrier hangs for these orders. An operator stops the first two steps, and the third exceeds its deadline.
-    private static async Task StopStepsAsync(Replica[] replicas)
+    private static async Task StopStepsAsync(RestartableServiceProcess[] replicas)
     {
         foreach (string end in (string[])["waiting", "running", "deadline"])
         {
@@ -74,7 +74,7 @@ public sealed class SagaCrashTests(Databases databases)
         }
     }
 
-    private static async Task LoseConfirmationAsync(Replica[] replicas)
+    private static async Task LoseConfirmationAsync(RestartableServiceProcess[] replicas)
     {
         Guid id = Guid.Parse($"eeeeeeee{Guid.NewGuid().ToString()[8..]}");
         foreach (string fact in (string[])["accept/3600", "reserve", "pay"])
@@ -86,7 +86,7 @@ public sealed class SagaCrashTests(Databases databases)
         await ExpectAsync(replicas[1], id, "cancel refund ship");
     }
 
-    private static async Task BlockCustomerAsync(Replica[] replicas)
+    private static async Task BlockCustomerAsync(RestartableServiceProcess[] replicas)
     {
         Guid[] orders = [.. Enumerable.Range(0, 40).Select(_ => Guid.NewGuid())];
         foreach (Guid id in orders)
@@ -99,7 +99,7 @@ public sealed class SagaCrashTests(Databases databases)
             await ExpectAsync(replicas[1], id, "cancel");
     }
 
-    private static async Task SendUnmatchedMessageAsync(Replica[] replicas)
+    private static async Task SendUnmatchedMessageAsync(RestartableServiceProcess[] replicas)
     {
         Guid id = Guid.Parse($"{Shipped}{Guid.NewGuid().ToString()[1..]}");
         await PostAsync(replicas, $"/orders/{id}/pay");
@@ -115,21 +115,21 @@ public sealed class SagaCrashTests(Databases databases)
         Assert.Equal(0, await replicas[1].ReadAsync<int>("/runs/Failed"));
     }
 
-    private static async Task ExpectAsync(Replica replica, Guid id, string expected) => Assert.Equal(
+    private static async Task ExpectAsync(RestartableServiceProcess replica, Guid id, string expected) => Assert.Equal(
         expected,
         await Poll.UntilAsync(expected, async () =>
             (await ReadOutcomesAsync(replica)).GetValueOrDefault(id) is { } outcome && outcome.Length >= expected.Length ? outcome : null));
 
-    private static Task<Checkout[]> ReadOpenAsync(Replica replica) => replica.ReadAsync<Checkout[]>("/checkouts/stuck?before=2999-01-01T00:00:00Z");
+    private static Task<Checkout[]> ReadOpenAsync(RestartableServiceProcess replica) => replica.ReadAsync<Checkout[]>("/checkouts/stuck?before=2999-01-01T00:00:00Z");
 
-    private static Task<Dictionary<Guid, string>> ReadOutcomesAsync(Replica replica) =>
+    private static Task<Dictionary<Guid, string>> ReadOutcomesAsync(RestartableServiceProcess replica) =>
         replica.ReadAsync<Dictionary<Guid, string>>("/outcomes");
 
     // A request to the killed replica is sent again, so some requests arrive twice.
-    private static Task<string> PostAsync(Replica[] replicas, string path, int next = 0) =>
+    private static Task<string> PostAsync(RestartableServiceProcess[] replicas, string path, int next = 0) =>
         Poll.UntilAsync(path, () => replicas[next++ % replicas.Length].TryAsync(HttpMethod.Post, path));
 
-    private Task PlaceAsync(Replica[] replicas, int count) => Task.WhenAll(Enumerable.Range(0, count).Select(number =>
+    private Task PlaceAsync(RestartableServiceProcess[] replicas, int count) => Task.WhenAll(Enumerable.Range(0, count).Select(number =>
     {
         int kind = number % Expected.Length;
         Guid id = Guid.Parse($"{kind}{Guid.NewGuid().ToString()[1..]}");

@@ -7,20 +7,20 @@ namespace Catga.Service.Tests.Events.Faults;
 
 /// <summary>Follows the README of the example with a web application and a worker.</summary>
 [Trait("Suite", "Full")]
-public sealed class SignupsExampleTests(Databases databases)
+public sealed class SignupsExampleTests(TestDatabaseFixture databases)
 {
     [Fact]
     public async Task A_member_who_signs_up_while_the_worker_is_down_is_welcomed_when_it_returns()
     {
         string database = $"ConnectionStrings:Signups=Data Source={Path.Combine(databases.Folder, "signups.db")}";
-        await using var web = Replica.Of("Signups.Web", databases.Folder, database);
-        await using var worker = Replica.Of("Signups.Worker", databases.Folder, database);
+        await using var web = RestartableServiceProcess.Of("Signups.Web", databases.Folder, database);
+        await using var worker = RestartableServiceProcess.Of("Signups.Worker", databases.Folder, database);
         await web.StartAsync();
         await worker.StartAsync();
         await worker.KillAsync();
 
         using HttpResponseMessage response =
-            await web.Http.PostAsJsonAsync("/members", new { Email = "ada@example.com" }, App.TestToken);
+            await web.Http.PostAsJsonAsync("/members", new { Email = "ada@example.com" }, EventTestApplication.TestToken);
         response.EnsureSuccessStatusCode();
         await Poll.UntilAsync("the shared handler has run", async () => (await ReadAsync()).Credits > 0);
         Assert.False((await ReadAsync()).IsWelcomed);

@@ -5,7 +5,7 @@ using Catga.TestKit.Waiting;
 namespace Catga.Service.Tests.Events.Faults;
 
 /// <summary>Measures real processes whose handlers wait. The two sides of a ratio are measured alternately.</summary>
-public sealed class SlowHandlerThroughputTests(Databases databases)
+public sealed class SlowHandlerThroughputTests(TestDatabaseFixture databases)
 {
     private const int Turns = 3;
 
@@ -13,7 +13,7 @@ public sealed class SlowHandlerThroughputTests(Databases databases)
     [Fact(Explicit = true)]
     public async Task A_40_second_handler_finishes_once_and_does_not_delay_another_handler_of_the_event()
     {
-        await using RolloutProcesses sales = new(databases, "Handlers=Render,Tally");
+        await using RollingUpdateProcesses sales = new(databases, "Handlers=Render,Tally");
         await sales.Add().StartAsync();
         await sales.Add("IsWorker=true").StartAsync();
 
@@ -37,8 +37,8 @@ public sealed class SlowHandlerThroughputTests(Databases databases)
     {
         // With two runs at a time on each replica, a two-core machine is not the bottleneck.
         string[] settings = ["Handlers=Print", "Catga:Jobs:QueueLimits:default=2"];
-        await using RolloutProcesses one = new(databases, settings);
-        await using RolloutProcesses three = new(databases, settings);
+        await using RollingUpdateProcesses one = new(databases, settings);
+        await using RollingUpdateProcesses three = new(databases, settings);
         await Task.WhenAll(one.Add().StartAsync(), three.Add().StartAsync());
         await Task.WhenAll(three.Add().StartAsync(), three.Add().StartAsync());
         await Task.WhenAll(MeasureRateAsync(one, 20), MeasureRateAsync(three, 90));
@@ -65,7 +65,7 @@ public sealed class SlowHandlerThroughputTests(Databases databases)
     public async Task Requests_stay_quick_while_the_handlers_of_200_events_wait_for_an_api(string handler)
     {
         // The limit of the queue would allow its handlers to take the whole pool.
-        await using RolloutProcesses sales = new(databases, $"Handlers={handler}", "Catga:Jobs:QueueLimits:default=200");
+        await using RollingUpdateProcesses sales = new(databases, $"Handlers={handler}", "Catga:Jobs:QueueLimits:default=200");
         await sales.Add().StartAsync();
         await MeasureRequestsAsync(sales.Web);
 
@@ -93,7 +93,7 @@ public sealed class SlowHandlerThroughputTests(Databases databases)
     private static double Median(List<double> values) => values.Order().ElementAt(values.Count / 2);
 
     /// <summary>Returns the events per second, from the request until the last handler has begun.</summary>
-    private static async Task<double> MeasureRateAsync(RolloutProcesses sales, int count)
+    private static async Task<double> MeasureRateAsync(RollingUpdateProcesses sales, int count)
     {
         int first = sales.Count;
         DateTimeOffset start = TimeProvider.System.GetUtcNow();
@@ -102,7 +102,7 @@ public sealed class SlowHandlerThroughputTests(Databases databases)
     }
 
     /// <summary>Returns the durations, in milliseconds, of commands that write a row. The service must be ready after each.</summary>
-    private static async Task<double[]> MeasureRequestsAsync(Replica web)
+    private static async Task<double[]> MeasureRequestsAsync(RestartableServiceProcess web)
     {
         double[] times = new double[100];
         for (int request = 0; request < times.Length; request++)

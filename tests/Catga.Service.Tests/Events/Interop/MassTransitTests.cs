@@ -7,18 +7,18 @@ using MassTransit;
 namespace Catga.Service.Tests.Events.Interop;
 
 /// <summary>The exchanges and the failures of a service with MassTransit. The tests share its exchanges.</summary>
-public sealed class MassTransitTests(TestBroker broker)
+public sealed class MassTransitTests(RabbitMqFixture broker)
 {
     private readonly ConcurrentQueue<string> _received = [];
 
     [Fact]
     public async Task A_message_with_an_entity_name_uses_that_exchange()
     {
-        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(broker.Address, _ => { });
-        await using App shop = await new App().StartAsync(services =>
+        await using MassTransitTestService carrier = await MassTransitTestService.StartAsync(broker.Address, _ => { });
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services =>
             AddBroker(services).AddNotificationHandler<ParcelWeighed, First<ParcelWeighed>>());
 
-        await carrier.Bus.Publish(new ParcelWeighed(7), App.TestToken);
+        await carrier.Bus.Publish(new ParcelWeighed(7), EventTestApplication.TestToken);
 
         await shop.WaitForCallLogAsync(1);
     }
@@ -26,16 +26,16 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task Consumers_of_all_faults_and_of_interface_faults_receive_the_original_exception()
     {
-        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(broker.Address, queue =>
+        await using MassTransitTestService carrier = await MassTransitTestService.StartAsync(broker.Address, queue =>
         {
             queue.Handler<Fault>(context => NoteAsync($"any {context.Message.Exceptions[0].ExceptionType}"));
             queue.Handler<Fault<IParcelEvent>>(context =>
                 NoteAsync($"parcel {context.Message.Message.ParcelId} {context.Message.Exceptions[0].Message}"));
         });
-        await using App shop = await new App { Script = _ => throw new TimeoutException("Nobody answers.") }
+        await using EventTestApplication shop = await new EventTestApplication { Script = _ => throw new TimeoutException("Nobody answers.") }
             .StartAsync(services => AddBroker(services).AddNotificationHandler<ParcelLost, First<ParcelLost>>());
 
-        await carrier.Bus.Publish(new ParcelLost(7), App.TestToken);
+        await carrier.Bus.Publish(new ParcelLost(7), EventTestApplication.TestToken);
         await shop.UntilAsync("both consumers", () => Task.FromResult(_received.Count >= 2));
 
         Assert.Equal(["any System.TimeoutException", "parcel 7 Nobody answers."], _received.Order(StringComparer.Ordinal));
@@ -44,7 +44,7 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task A_direct_exchange_delivers_by_its_keys_in_both_directions()
     {
-        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(
+        await using MassTransitTestService carrier = await MassTransitTestService.StartAsync(
             broker.Address,
             queue =>
             {
@@ -58,7 +58,7 @@ public sealed class MassTransitTests(TestBroker broker)
                 bus.Publish<ParcelRouted>(exchange => exchange.ExchangeType = "direct");
                 bus.Send<ParcelRouted>(send => send.UseRoutingKeyFormatter(context => context.Message.Country));
             });
-        await using App shop = await new App { Script = call => NoteAsync($"shop {((ParcelRouted)call.Message).ParcelId}") }
+        await using EventTestApplication shop = await new EventTestApplication { Script = call => NoteAsync($"shop {((ParcelRouted)call.Message).ParcelId}") }
             .StartAsync(services => AddBroker(services)
                 .Configure<RabbitMqOptions>(bus =>
                 {
@@ -70,7 +70,7 @@ public sealed class MassTransitTests(TestBroker broker)
                 })
                 .AddNotificationHandler<ParcelRouted, First<ParcelRouted>>());
 
-        await carrier.Bus.Publish(new ParcelRouted(1, "fr"), App.TestToken);
+        await carrier.Bus.Publish(new ParcelRouted(1, "fr"), EventTestApplication.TestToken);
         await shop.PublishAsync(new ParcelRouted(2, "de"));
         await shop.UntilAsync("both messages", () => Task.FromResult(_received.Count >= 2));
 
@@ -80,9 +80,9 @@ public sealed class MassTransitTests(TestBroker broker)
     [Fact]
     public async Task The_built_in_fault_types_receive_MassTransit_faults()
     {
-        await using MassTransitCarrier carrier = await MassTransitCarrier.StartAsync(
+        await using MassTransitTestService carrier = await MassTransitTestService.StartAsync(
             broker.Address, queue => queue.Handler<ParcelFound>(_ => throw new TimeoutException("Nobody answers.")));
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = call => NoteAsync(call.Message is MassTransitFault<ParcelFound> fault
                 ? $"parcel {fault.Message.ParcelId} {fault.Exceptions[0].ExceptionType}"

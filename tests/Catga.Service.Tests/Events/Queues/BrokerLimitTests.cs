@@ -15,22 +15,22 @@ public sealed class BrokerLimitTests(OwnBroker broker) : IClassFixture<OwnBroker
     public async Task During_a_memory_alarm_the_service_goes_on_receiving()
     {
         const int Messages = 500;
-        App? shop = null;
-        await using App sender = await new App().StartAsync(services =>
+        EventTestApplication? shop = null;
+        await using EventTestApplication sender = await new EventTestApplication().StartAsync(services =>
             services.AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>());
         string name = sender.Name;
         await sender.DisposeAsync();
         await broker.Address.UseChannelAsync(channel => Task.WhenAll(Enumerable.Range(0, Messages).Select(order =>
             channel.BasicPublishAsync(
                 name, Placed.Name, mandatory: true, new global::RabbitMQ.Client.BasicProperties { MessageId = $"{order}" },
-                """{"orderId":7}"""u8.ToArray(), App.TestToken).AsTask())));
+                """{"orderId":7}"""u8.ToArray(), EventTestApplication.TestToken).AsTask())));
         await broker.Server.ControlAsync("set_vm_memory_high_watermark", "0");
         try
         {
-            shop = await new App
+            shop = await new EventTestApplication
             {
                 Name = name,
-                Script = call => call.Get<App>().EnqueueAsync(new Billed(7)),
+                Script = call => call.Get<EventTestApplication>().EnqueueAsync(new Billed(7)),
             }.StartAsync(services => services
                 .AddBroker(broker.Address, bus => bus.RequiresQueue = false).AddInMemoryOutbox()
                 .AddMessage<Billed>().AddNotificationHandler<Placed, First<Placed>>(),
@@ -48,14 +48,14 @@ public sealed class BrokerLimitTests(OwnBroker broker) : IClassFixture<OwnBroker
     [Fact]
     public async Task During_a_memory_alarm_the_service_stops_within_seconds()
     {
-        await using App shop = await new App().StartAsync(services =>
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services =>
             services.AddBroker(broker.Address).AddInMemoryOutbox().AddNotificationHandler<Placed, First<Placed>>());
         await broker.Server.ControlAsync("set_vm_memory_high_watermark", "0");
         try
         {
             await shop.EnqueueAsync(new Placed(7));
             await Poll.UntilAsync("the broker blocks the service", async () =>
-                (await shop.Get<HealthCheckService>().CheckHealthAsync(App.TestToken)).Entries["rabbitmq"].Status
+                (await shop.Get<HealthCheckService>().CheckHealthAsync(EventTestApplication.TestToken)).Entries["rabbitmq"].Status
                     == HealthStatus.Unhealthy);
             long start = Stopwatch.GetTimestamp();
 
@@ -74,7 +74,7 @@ public sealed class BrokerLimitTests(OwnBroker broker) : IClassFixture<OwnBroker
     public async Task A_message_of_2_MB_needs_no_setting()
     {
         int length = 0;
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = call => Task.FromResult(length = ((Scanned)call.Message).Text.Length),
         }.StartAsync(services => services.AddBroker(broker.Address).AddNotificationHandler<Scanned, First<Scanned>>());
@@ -92,7 +92,7 @@ public sealed class BrokerLimitTests(OwnBroker broker) : IClassFixture<OwnBroker
     public async Task Forty_slow_messages_of_one_key_are_handled_in_time(string timeout, int lostChannels)
     {
         ConcurrentQueue<int> handled = [];
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Settings = [$"Catga:RabbitMq:AcknowledgementTimeout={timeout}"],
             Script = async call =>
@@ -123,24 +123,24 @@ public sealed class OwnBroker : IAsyncLifetime
 
     public OwnBroker() => Server = new(_folder);
 
-    internal BrokerServer Server { get; }
+    internal RabbitMqServer Server { get; }
 
     internal Uri Address
     {
         get
         {
-            Assert.SkipUnless(BrokerServer.IsInstalled, "RabbitMQ is not installed.");
-            return Server.AddressOf(BrokerServer.User);
+            Assert.SkipUnless(RabbitMqServer.IsInstalled, "RabbitMQ is not installed.");
+            return Server.AddressOf(RabbitMqServer.User);
         }
     }
 
     public async ValueTask InitializeAsync()
     {
-        if (!BrokerServer.IsInstalled)
+        if (!RabbitMqServer.IsInstalled)
             return;
 
         // Only the extended suite needs the short timeout. Other tests could exceed it on a busy machine.
-        Server.Start($"consumer_timeout = {Rounds.Of(brief: 1_800_000, extended: 7_500)}");
+        Server.Start($"consumer_timeout = {IterationCount.Of(brief: 1_800_000, extended: 7_500)}");
         await Server.WaitAsync();
     }
 

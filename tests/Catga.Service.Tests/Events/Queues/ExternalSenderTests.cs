@@ -8,20 +8,20 @@ using RabbitMQ.Client;
 namespace Catga.Service.Tests.Events.Queues;
 
 /// <summary>What a service with the default settings does with the messages of other senders.</summary>
-public sealed class ExternalSenderTests(TestBroker broker)
+public sealed class ExternalSenderTests(RabbitMqFixture broker)
 {
     private const string Order = """{"orderId":7}""";
 
     [Fact]
     public async Task After_a_delay_only_the_failed_handler_runs_again_and_still_has_the_headers()
     {
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = call =>
             {
                 call.FailIf(call is { Handler: "First", Count: 1 });
                 if (call.Handler == "First")
-                    call.Get<App>().CallLog.Enqueue(call.Get<ReceivedMessage>().Envelope!.Headers.GetValueOrDefault("x-tenant-id", "none"));
+                    call.Get<EventTestApplication>().CallLog.Enqueue(call.Get<ReceivedMessage>().Envelope!.Headers.GetValueOrDefault("x-tenant-id", "none"));
 
                 return Task.CompletedTask;
             },
@@ -39,7 +39,7 @@ public sealed class ExternalSenderTests(TestBroker broker)
     public async Task The_id_in_the_body_is_used_only_if_the_MessageId_property_is_missing()
     {
         ConcurrentQueue<Guid> ids = [];
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = call =>
             {
@@ -65,17 +65,17 @@ public sealed class ExternalSenderTests(TestBroker broker)
             // The new version has bound the queue to the new message.
         }
 
-        await using (App old = await StartAsync(isNew: false))
+        await using (EventTestApplication old = await StartAsync(isNew: false))
         {
             await broker.Address.SendAsync(name, Billed.Name, Order);
             await old.UntilAsync("the failure", () => Task.FromResult(old.Log.Contains(Billed.Name, StringComparison.Ordinal)));
         }
 
-        await using App updated = await StartAsync(isNew: true);
+        await using EventTestApplication updated = await StartAsync(isNew: true);
 
         await updated.WaitForCallLogAsync(1);
 
-        Task<App> StartAsync(bool isNew) => new App { Name = name }.StartAsync(services =>
+        Task<EventTestApplication> StartAsync(bool isNew) => new EventTestApplication { Name = name }.StartAsync(services =>
         {
             AddFirst(services, bus => bus.RetryDelays = [.. Enumerable.Repeat(TimeSpan.FromSeconds(1), 100)]);
             if (isNew)
@@ -86,7 +86,7 @@ public sealed class ExternalSenderTests(TestBroker broker)
     [Fact]
     public async Task A_message_without_a_type_is_handled_if_its_queue_has_only_one_message_type()
     {
-        await using App shop = await new App().StartAsync(services => AddFirst(services));
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => AddFirst(services));
 
         await broker.Address.SendAsync(exchange: "", shop.Name, Order);
 
@@ -96,13 +96,13 @@ public sealed class ExternalSenderTests(TestBroker broker)
     [Fact]
     public async Task A_message_that_another_queue_has_delayed_arrives_like_any_other()
     {
-        await using App shop = await new App().StartAsync(services => AddFirst(services));
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => AddFirst(services));
         Dictionary<string, object?> delay = new()
         {
             [Headers.XMessageTTL] = 1, [Headers.XDeadLetterExchange] = shop.Name, [Headers.XDeadLetterRoutingKey] = Placed.Name,
         };
         await broker.Address.UseChannelAsync(channel => channel.QueueDeclareAsync(
-            $"{shop.Name}-later", durable: true, exclusive: false, autoDelete: false, delay, cancellationToken: App.TestToken));
+            $"{shop.Name}-later", durable: true, exclusive: false, autoDelete: false, delay, cancellationToken: EventTestApplication.TestToken));
 
         await broker.Address.SendAsync(exchange: "", $"{shop.Name}-later", Order);
 

@@ -9,7 +9,7 @@ using RabbitMQ.Client;
 namespace Catga.Service.Tests.Events.Queues;
 
 /// <summary>What deployments and operators do to a service that receives messages.</summary>
-public sealed class QueueOperationsTests(TestBroker broker)
+public sealed class QueueOperationsTests(RabbitMqFixture broker)
 {
     private const string Order = """{"orderId":7}""";
 
@@ -17,14 +17,14 @@ public sealed class QueueOperationsTests(TestBroker broker)
     public async Task A_failed_message_follows_its_handler_to_another_queue()
     {
         string name = $"shop-{Guid.NewGuid():N}";
-        await using (App before = await StartAsync<InServiceQueue>(new() { Name = name, Script = FailUnlessFirst }))
+        await using (EventTestApplication before = await StartAsync<InServiceQueue>(new() { Name = name, Script = FailUnlessFirst }))
         {
             await before.PublishAsync(new Placed(7));
             await WaitForFailuresAsync(before, 1);
         }
 
-        await using App after = await StartAsync<InOwnQueue>(new() { Name = name });
-        _ = await after.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: App.TestToken);
+        await using EventTestApplication after = await StartAsync<InOwnQueue>(new() { Name = name });
+        _ = await after.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: EventTestApplication.TestToken);
         await after.WaitForCallLogAsync(2);
 
         // Both handlers share the script, so they have failed as one delivery.
@@ -34,7 +34,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
     [Fact]
     public async Task Failed_messages_with_the_same_id_or_maximum_size_headers_are_all_listed_and_can_be_resent()
     {
-        await using App shop = await StartAsync<InServiceQueue>(new() { Script = FailUnlessFirst });
+        await using EventTestApplication shop = await StartAsync<InServiceQueue>(new() { Script = FailUnlessFirst });
         IFailedDeliveries failures = shop.Get<IFailedDeliveries>();
 
         await broker.Address.SendAsync(shop.Name, Placed.Name, Order, message => message.MessageId = "7");
@@ -44,20 +44,20 @@ public sealed class QueueOperationsTests(TestBroker broker)
         await WaitForFailuresAsync(shop, 3);
 
         Assert.Equal(3, shop.CallLog.Count(entry => entry == nameof(InServiceQueue)));
-        Assert.Equal(3, (await failures.GetFailedAsync(10, App.TestToken)).Count);
-        Assert.Equal(3, await failures.SendAgainAsync(cancellationToken: App.TestToken));
+        Assert.Equal(3, (await failures.GetFailedAsync(10, EventTestApplication.TestToken)).Count);
+        Assert.Equal(3, await failures.SendAgainAsync(cancellationToken: EventTestApplication.TestToken));
     }
 
     [Fact]
     public async Task The_binding_is_restored_after_its_exchange_is_deleted_and_recreated()
     {
         FakeTimeProvider clock = new();
-        await using App shop = await new App().StartAsync(services => services
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => services
             .AddSingleton<TimeProvider>(clock).AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>());
         await broker.Address.UseChannelAsync(async channel =>
         {
-            await channel.ExchangeDeleteAsync(shop.Name, cancellationToken: App.TestToken);
-            await channel.ExchangeDeclareAsync(shop.Name, ExchangeType.Topic, durable: true, cancellationToken: App.TestToken);
+            await channel.ExchangeDeleteAsync(shop.Name, cancellationToken: EventTestApplication.TestToken);
+            await channel.ExchangeDeclareAsync(shop.Name, ExchangeType.Topic, durable: true, cancellationToken: EventTestApplication.TestToken);
         });
 
         clock.Advance(TimeSpan.FromSeconds(30));
@@ -71,7 +71,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
     public async Task Stopping_lets_the_running_handler_finish_and_starts_no_new_one()
     {
         TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Settings = ["Catga:RabbitMq:StopTimeout=00:02:00"], Script = call => mayEnd.Task.WaitAsync(call.Cancelled),
         }.StartAsync(services => services.AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>());
@@ -80,7 +80,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
         await shop.WaitForCallLogAsync(1);
 
         Task stopping = shop.Services.GetServices<IHostedService>()
-            .Single(service => service.GetType().Assembly == typeof(RabbitMqOptions).Assembly).StopAsync(App.TestToken);
+            .Single(service => service.GetType().Assembly == typeof(RabbitMqOptions).Assembly).StopAsync(EventTestApplication.TestToken);
         mayEnd.SetResult();
         await stopping;
         await shop.UntilAsync("the second message returns", async () => await broker.Address.CountAsync(shop.Name) > 0);
@@ -91,7 +91,7 @@ public sealed class QueueOperationsTests(TestBroker broker)
     [Fact]
     public async Task A_routing_key_that_is_too_long_is_rejected_with_a_clear_error()
     {
-        await using App shop = await new App().StartAsync(services => services.AddMessage<Billed>()
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => services.AddMessage<Billed>()
             .AddBroker(broker.Address, bus => bus.ForMessage<Billed>().RoutingKey = _ => new('x', 256)));
 
         CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => shop.PublishAsync(new Billed(7)));
@@ -105,10 +105,10 @@ public sealed class QueueOperationsTests(TestBroker broker)
         return Task.CompletedTask;
     }
 
-    private static Task WaitForFailuresAsync(App shop, int count) =>
-        shop.UntilAsync("the failures", async () => await shop.Get<IFailedDeliveries>().CountAsync(App.TestToken) == count);
+    private static Task WaitForFailuresAsync(EventTestApplication shop, int count) =>
+        shop.UntilAsync("the failures", async () => await shop.Get<IFailedDeliveries>().CountAsync(EventTestApplication.TestToken) == count);
 
-    private Task<App> StartAsync<THandler>(App app)
+    private Task<EventTestApplication> StartAsync<THandler>(EventTestApplication app)
         where THandler : Scripted<Placed> => app.StartAsync(services => services
         .AddBroker(broker.Address, bus => bus.RetryDelays = [])
         .AddNotificationHandler<Placed, First<Placed>>().AddNotificationHandler<Placed, THandler>());

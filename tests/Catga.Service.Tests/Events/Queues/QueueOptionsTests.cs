@@ -9,13 +9,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace Catga.Service.Tests.Events.Queues;
 
 /// <summary>Queues and messages that have their own options. Each test has its own names of queues.</summary>
-public sealed class QueueOptionsTests(TestBroker broker)
+public sealed class QueueOptionsTests(RabbitMqFixture broker)
 {
     [Fact]
     public async Task Each_handler_has_its_queue_its_retries_and_its_failure()
     {
         bool isBroken = true;
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = call =>
             {
@@ -30,25 +30,25 @@ public sealed class QueueOptionsTests(TestBroker broker)
         IFailedDeliveries failures = shop.Get<IFailedDeliveries>();
 
         await shop.PublishAsync(new Placed(7));
-        await shop.UntilAsync("two failures", async () => await failures.CountAsync(App.TestToken) == 2);
+        await shop.UntilAsync("two failures", async () => await failures.CountAsync(EventTestApplication.TestToken) == 2);
         Assert.Equal(["First", "Letter", "Mail", "Mail"], shop.CallLog.Order(StringComparer.Ordinal));
-        IReadOnlyList<FailedDelivery> failed = await failures.GetFailedAsync(10, App.TestToken);
+        IReadOnlyList<FailedDelivery> failed = await failures.GetFailedAsync(10, EventTestApplication.TestToken);
         Volatile.Write(ref isBroken, false);
-        _ = (await failures.DiscardAsync(failed.Single(each => each.Queue == "mails").FailureId, App.TestToken)).GetValueOrThrow();
-        _ = (await failures.SendAgainAsync(failed[0].Id, App.TestToken)).GetValueOrThrow();
+        _ = (await failures.DiscardAsync(failed.Single(each => each.Queue == "mails").FailureId, EventTestApplication.TestToken)).GetValueOrThrow();
+        _ = (await failures.SendAgainAsync(failed[0].Id, EventTestApplication.TestToken)).GetValueOrThrow();
         await shop.WaitForCallLogAsync(5);
 
         Assert.Equal("Letter", shop.CallLog.Last());
-        Assert.Equal(0, await failures.CountAsync(App.TestToken));
+        Assert.Equal(0, await failures.CountAsync(EventTestApplication.TestToken));
     }
 
     [Fact]
     public async Task A_handler_that_has_got_its_own_queue_no_longer_gets_the_message_through_the_old_one()
     {
         string name = $"shop-{Guid.NewGuid():N}";
-        await (await new App { Name = name }.StartAsync(services =>
+        await (await new EventTestApplication { Name = name }.StartAsync(services =>
             services.AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>())).DisposeAsync();
-        await (await new App { Name = name }.StartAsync(services =>
+        await (await new EventTestApplication { Name = name }.StartAsync(services =>
             services.AddBroker(broker.Address).AddNotificationHandler<Placed, Moved>())).DisposeAsync();
 
         await broker.Address.SendAsync(name, Placed.Name, """{"orderId":7}""");
@@ -59,7 +59,7 @@ public sealed class QueueOptionsTests(TestBroker broker)
     [Fact]
     public async Task Slow_messages_respect_the_concurrency_limit_of_their_queue_and_do_not_block_their_key_in_other_queues()
     {
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = call => call.Handler == "Slow" ? Task.Delay(Timeout.Infinite, call.Cancelled) : Task.CompletedTask,
         }.StartAsync(services => services
@@ -77,11 +77,11 @@ public sealed class QueueOptionsTests(TestBroker broker)
     [Fact]
     public async Task A_permanent_error_is_not_retried()
     {
-        await using App shop = await new App { Script = _ => throw new CatgaException(CatgaError.Permanent("Sold out.")) }
+        await using EventTestApplication shop = await new EventTestApplication { Script = _ => throw new CatgaException(CatgaError.Permanent("Sold out.")) }
             .StartAsync(services => services.AddBroker(broker.Address).AddNotificationHandler<Placed, First<Placed>>());
 
         await shop.PublishAsync(new Placed(7));
-        await shop.UntilAsync("the failure", async () => await shop.Get<IFailedDeliveries>().CountAsync(App.TestToken) == 1);
+        await shop.UntilAsync("the failure", async () => await shop.Get<IFailedDeliveries>().CountAsync(EventTestApplication.TestToken) == 1);
 
         Assert.Equal(["First"], shop.CallLog);
     }
@@ -96,14 +96,14 @@ public sealed class QueueOptionsTests(TestBroker broker)
         TaskCompletionSource sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
         ConcurrentQueue<int> handled = [];
         uint withBroker = 0;
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Script = async call =>
             {
                 await sent.Task;
                 int order = ((Placed)call.Message).OrderId;
                 if (order == 10)
-                    withBroker = await broker.Address.CountAsync(call.Get<App>().Name);
+                    withBroker = await broker.Address.CountAsync(call.Get<EventTestApplication>().Name);
 
                 clock.Advance(TimeSpan.FromMinutes(order <= 10 ? 4 : 0));
                 handled.Enqueue(order);
@@ -132,7 +132,7 @@ public sealed class QueueOptionsTests(TestBroker broker)
     public async Task The_exchange_routing_keys_and_RequiresQueue_can_be_set_per_message_type()
     {
         string exchange = $"orders-{Guid.NewGuid():N}";
-        await using App shop = await new App().StartAsync(services => services
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => services
             .AddBroker(broker.Address, bus =>
             {
                 RabbitMqMessageOptions<Placed> placed = bus.ForMessage<Placed>();
@@ -154,7 +154,7 @@ public sealed class QueueOptionsTests(TestBroker broker)
     public async Task The_service_connects_to_the_host_that_is_reachable()
     {
         int silent = FreePorts.Choose(1)[0];
-        await using App shop = await new App
+        await using EventTestApplication shop = await new EventTestApplication
         {
             Settings = [$"Catga:RabbitMq:Hosts:0=127.0.0.1:{silent}", $"Catga:RabbitMq:Hosts:1={broker.Address.Authority}"],
         }.StartAsync(services => services
@@ -168,7 +168,7 @@ public sealed class QueueOptionsTests(TestBroker broker)
     [Fact]
     public async Task Options_for_a_queue_that_nobody_reads_are_reported()
     {
-        await using App shop = await new App().StartAsync(services => services
+        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => services
             .AddBroker(broker.Address, bus => bus.ForQueue("mail").MaxParallelMessages = 1)
             .AddNotificationHandler<Placed, First<Placed>>());
 

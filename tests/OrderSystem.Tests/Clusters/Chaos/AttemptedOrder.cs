@@ -7,25 +7,25 @@ namespace OrderSystem.Tests.Clusters.Chaos;
 internal sealed record AttemptedOrder(string Customer, string Key, decimal Price)
 {
     /// <summary>The combined outcome of all attempts.</summary>
-    public Verdict Verdict { get; set; } = Verdict.NotExecuted;
+    public ClientAttemptOutcome Verdict { get; set; } = ClientAttemptOutcome.NotExecuted;
 
     /// <summary>The order id from the confirmation.</summary>
     public string? Id { get; set; }
 
     /// <summary>The outcome of the payment; null if none was attempted.</summary>
-    public Verdict? Payment { get; set; }
+    public ClientAttemptOutcome? Payment { get; set; }
 
     /// <summary>Records one attempt to place the order.</summary>
-    public void Note(Attempt attempt)
+    public void Note(ClientAttempt attempt)
     {
-        if (attempt.Verdict == Verdict.Done)
+        if (attempt.Verdict == ClientAttemptOutcome.Done)
         {
-            Verdict = Verdict.Done;
+            Verdict = ClientAttemptOutcome.Done;
             Id = attempt.Reply!.Body.GetProperty("id").GetString();
         }
-        else if (attempt.Verdict == Verdict.Unknown)
+        else if (attempt.Verdict == ClientAttemptOutcome.Unknown)
         {
-            Verdict = Verdict.Unknown;
+            Verdict = ClientAttemptOutcome.Unknown;
         }
     }
 }

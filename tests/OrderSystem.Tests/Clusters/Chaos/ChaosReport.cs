@@ -19,13 +19,13 @@ internal sealed class ChaosReport
     /// <summary>The longest period in which no request succeeded.</summary>
     public TimeSpan LongestGap { get; private set; }
 
-    public void Note(Attempt attempt)
+    public void Note(ClientAttempt attempt)
     {
         lock (_lock)
         {
-            NotExecuted += attempt.Verdict == Verdict.NotExecuted ? 1 : 0;
-            Unknown += attempt.Verdict == Verdict.Unknown ? 1 : 0;
-            if (attempt.Verdict != Verdict.Done)
+            NotExecuted += attempt.Verdict == ClientAttemptOutcome.NotExecuted ? 1 : 0;
+            Unknown += attempt.Verdict == ClientAttemptOutcome.Unknown ? 1 : 0;
+            if (attempt.Verdict != ClientAttemptOutcome.Done)
                 return;
 
             Done++;

@@ -13,7 +13,7 @@ public sealed class ChaosTests
     private const int Clients = 8;
 
     // The starting nodes need the processor.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(Rounds.Of(100, 1));
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(IterationCount.Of(100, 1));
 
     private static readonly Dictionary<string, string> Settings = new()
     {
@@ -35,15 +35,15 @@ public sealed class ChaosTests
     {
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, Settings);
         ChaosReport report = new();
-        CountingClients counting = new();
-        OrderingClients ordering = new();
+        CounterLoadGenerator counting = new();
+        OrderLoadGenerator ordering = new();
         FaultInjector faultInjector = new(cluster, _seed);
 
         Task chaos = StrikeAsync(faultInjector, ordering);
         await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
         {
             Random random = new(_seed + number + 1);
-            using Caller caller = new(cluster.Nodes, random, report);
+            using RetryingClient caller = new(cluster.Nodes, random, report);
             while (!chaos.IsCompleted)
             {
                 await AskAsync(caller, $"customer-{number}", random, counting, ordering);
@@ -54,27 +54,27 @@ public sealed class ChaosTests
 
         OrderNode leader = await cluster.LeaderAsync();
         int leaderships = cluster.Probe.Intervals.Read()
-            .Where(line => line[0] == IntervalTask.Start).DistinctBy(line => line[2]).Count();
+            .Where(line => line[0] == RunRecordingSingletonTask.Start).DistinctBy(line => line[2]).Count();
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"seed {_seed}; {faultInjector}; {leaderships} leaderships\n"
             + $"{Describe(ordering)}; {counting.History.Count} operations on "
             + $"counters\nall tries: {report}");
-        IReadOnlyList<OrderReply> orders = await ShopAudit.CheckOrdersAsync(leader, ordering.Orders);
-        await ShopAudit.CheckStatisticsAsync(leader, orders);
-        Linearizability.Check(counting.History);
+        IReadOnlyList<OrderReply> orders = await OrderConsistencyChecker.CheckOrdersAsync(leader, ordering.Orders);
+        await OrderConsistencyChecker.CheckStatisticsAsync(leader, orders);
+        LinearizabilityChecker.Check(counting.History);
         Assert.NotEmpty(orders);
     }
 
     // On a busy machine, no node may have had the time for an order before it was killed again.
-    private static async Task StrikeAsync(FaultInjector faultInjector, OrderingClients ordering)
+    private static async Task StrikeAsync(FaultInjector faultInjector, OrderLoadGenerator ordering)
     {
-        await faultInjector.StrikeAsync(TimeSpan.FromSeconds(Rounds.Of(brief: 4, extended: 15, soak: 60)));
+        await faultInjector.StrikeAsync(TimeSpan.FromSeconds(IterationCount.Of(brief: 4, extended: 15, soak: 60)));
         await Poll.UntilAsync("an order is confirmed", () =>
-            ordering.Orders.Any(order => order.Verdict == Verdict.Done));
+            ordering.Orders.Any(order => order.Verdict == ClientAttemptOutcome.Done));
     }
 
     private static Task AskAsync(
-        Caller caller, string customer, Random random, CountingClients counting, OrderingClients ordering) =>
+        RetryingClient caller, string customer, Random random, CounterLoadGenerator counting, OrderLoadGenerator ordering) =>
         random.Next(4) switch
         {
             0 => counting.AskAsync(caller, isRead: false),
@@ -82,10 +82,10 @@ public sealed class ChaosTests
             _ => ordering.OrderAsync(caller, customer, random),
         };
 
-    private static string Describe(OrderingClients ordering)
+    private static string Describe(OrderLoadGenerator ordering)
     {
-        ILookup<Verdict, AttemptedOrder> byVerdict = ordering.Orders.ToLookup(order => order.Verdict);
-        return $"{ordering.Orders.Count} orders posted: {byVerdict[Verdict.Done].Count()} acknowledged, "
-            + $"{byVerdict[Verdict.NotExecuted].Count()} refused, {byVerdict[Verdict.Unknown].Count()} unknown";
+        ILookup<ClientAttemptOutcome, AttemptedOrder> byVerdict = ordering.Orders.ToLookup(order => order.Verdict);
+        return $"{ordering.Orders.Count} orders posted: {byVerdict[ClientAttemptOutcome.Done].Count()} acknowledged, "
+            + $"{byVerdict[ClientAttemptOutcome.NotExecuted].Count()} refused, {byVerdict[ClientAttemptOutcome.Unknown].Count()} unknown";
     }
 }

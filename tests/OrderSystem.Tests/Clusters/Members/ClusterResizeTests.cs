@@ -65,7 +65,7 @@ public sealed class ClusterResizeTests
     [Trait("Suite", "Soak")]
     public async Task The_cluster_grows_and_shrinks_when_the_dns_records_change()
     {
-        using DnsServer dns = DnsServer.Start();
+        using FakeSrvDnsServer dns = FakeSrvDnsServer.Start();
         Dictionary<string, string> settings = new(Settings)
         {
             ["Cluster__Membership__DnsService"] = "_http._tcp.shop.test",
@@ -94,7 +94,7 @@ public sealed class ClusterResizeTests
         OrderNode[] first = [.. cluster.Nodes];
         return ContinuousOrderClients.OrderDuringAsync(cluster, first, async () =>
         {
-            for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 5); round++)
+            for (int round = 0; round < IterationCount.Of(brief: 1, extended: 1, soak: 5); round++)
             {
                 OrderNode[] added = [cluster.Add(), cluster.Add()];
                 foreach (OrderNode node in added)
@@ -121,7 +121,7 @@ public sealed class ClusterResizeTests
 
     private static async Task<string> RunAsync(params string[] arguments)
     {
-        CommandRun run = await OrderSystemProcess.RunAsync(
+        ExternalCommandResult run = await OrderSystemProcess.RunAsync(
             new() { ["Cluster__Secret"] = OrderCluster.Secret }, ["members", .. arguments]);
         Assert.Equal((0, ""), (run.ExitCode, run.Errors));
         return run.Output;

@@ -9,7 +9,7 @@ internal static class ContinuousOrderClients
     private const int Clients = 4;
 
     // The starting nodes need the processor.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(Rounds.Of(500, 50));
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(IterationCount.Of(500, 50));
 
     // Longer than any failover on a busy machine, but short enough to detect a cluster that waits for a missing node.
     private static readonly TimeSpan LongestFailover = TimeSpan.FromSeconds(30);
@@ -21,12 +21,12 @@ internal static class ContinuousOrderClients
     public static async Task OrderDuringAsync(OrderCluster cluster, IReadOnlyList<OrderNode> nodes, Func<Task> change)
     {
         ChaosReport report = new();
-        OrderingClients ordering = new();
+        OrderLoadGenerator ordering = new();
         Task changing = change();
         await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
         {
             Random random = new(number);
-            using Caller caller = new(nodes, random, report);
+            using RetryingClient caller = new(nodes, random, report);
             while (!changing.IsCompleted)
             {
                 await ordering.OrderAsync(caller, $"customer-{number}", random);
@@ -36,7 +36,7 @@ internal static class ContinuousOrderClients
         await changing;
 
         TestContext.Current.TestOutputHelper!.WriteLine($"{ordering.Orders.Count} orders; {report}");
-        Assert.NotEmpty(await ShopAudit.CheckOrdersAsync(await cluster.LeaderAsync(), ordering.Orders));
+        Assert.NotEmpty(await OrderConsistencyChecker.CheckOrdersAsync(await cluster.LeaderAsync(), ordering.Orders));
         Assert.True(report.LongestGap < LongestFailover, $"{report}");
     }
 }

@@ -20,12 +20,12 @@ public sealed class LeaderChangeAvailabilityTests
 
     [Fact(Explicit = true)]
     public Task Rolling_restarts_under_load_refuse_no_order() => ServeAsync(
-        Rounds.Of(brief: 1_000, extended: 2_000, soak: 50_000),
+        IterationCount.Of(brief: 1_000, extended: 2_000, soak: 50_000),
         async (cluster, clients) =>
         {
             // In production, a cluster is already warm when it is updated.
             await clients.WarmUpAsync();
-            for (int round = 0; round < Rounds.Of(brief: 1, extended: 1, soak: 6); round++)
+            for (int round = 0; round < IterationCount.Of(brief: 1, extended: 1, soak: 6); round++)
             {
                 foreach (OrderNode node in cluster.Nodes)
                 {
@@ -37,10 +37,10 @@ public sealed class LeaderChangeAvailabilityTests
 
     [Fact(Explicit = true)]
     public Task Leaders_that_are_killed_under_load_refuse_no_order_and_lose_none() => ServeAsync(
-        Rounds.Of(brief: 1_000, extended: 2_000, soak: 50_000),
+        IterationCount.Of(brief: 1_000, extended: 2_000, soak: 50_000),
         async (cluster, clients) =>
         {
-            for (int round = 0; round < Rounds.Of(brief: 2, extended: 3, soak: 18); round++)
+            for (int round = 0; round < IterationCount.Of(brief: 2, extended: 3, soak: 18); round++)
             {
                 // If each leader were killed before its first response, orders would wait until their timeout.
                 await clients.ProgressAsync(4 * Clients);
@@ -55,7 +55,7 @@ public sealed class LeaderChangeAvailabilityTests
         atLeast: 1_000,
         async (cluster, clients) =>
         {
-            for (int round = 0; round < Rounds.Of(brief: 5, extended: 5, soak: 100); round++)
+            for (int round = 0; round < IterationCount.Of(brief: 5, extended: 5, soak: 100); round++)
             {
                 OrderNode leader = await cluster.LeaderAsync();
                 leader.Pause();
@@ -67,15 +67,15 @@ public sealed class LeaderChangeAvailabilityTests
             }
         });
 
-    private static async Task ServeAsync(int atLeast, Func<OrderCluster, BusyClients, Task> change)
+    private static async Task ServeAsync(int atLeast, Func<OrderCluster, FailoverOrderClients, Task> change)
     {
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, Settings);
-        BusyClients clients = new(cluster.Nodes);
+        FailoverOrderClients clients = new(cluster.Nodes);
 
         await clients.OrderAsync(Clients, change(cluster, clients), atLeast);
 
         Assert.Empty(clients.Refusals);
-        await ShopAudit.CheckOrdersAsync(await cluster.LeaderAsync(), clients.Orders);
+        await OrderConsistencyChecker.CheckOrdersAsync(await cluster.LeaderAsync(), clients.Orders);
     }
 
     private static Task StartAsync(OrderNode node)

@@ -13,10 +13,10 @@ public sealed class RollingRestartTests
     private const int Clients = 16;
     private const int LastRequests = 4;
 
-    private static readonly int Stored = Rounds.Of(brief: 1_000, extended: 10_000, soak: 100_000);
+    private static readonly int Stored = IterationCount.Of(brief: 1_000, extended: 10_000, soak: 100_000);
 
     // The starting nodes need the processor.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(Rounds.Of(500, 50));
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(IterationCount.Of(500, 50));
 
     // Starting nodes keep the processor busy. That must not make a leader lose its followers in this test, and the
     // first orders, which are slow on nodes that have just started, must not time out.
@@ -24,7 +24,7 @@ public sealed class RollingRestartTests
     {
         ["Cluster__ElectionTimeout"] = "00:00:03",
         ["Cluster__HeartbeatInterval"] = "00:00:00.100",
-        ["Cluster__Forwarding__Timeout"] = $"00:00:{Rounds.Of(40, 10)}",
+        ["Cluster__Forwarding__Timeout"] = $"00:00:{IterationCount.Of(40, 10)}",
         ["Probe__Counters"] = "true",
     };
 
@@ -42,20 +42,20 @@ public sealed class RollingRestartTests
     [InlineData(true, Traits = ["Suite", "Soak"])]
     public async Task Nodes_that_return_at_other_addresses_under_load_refuse_nothing_and_lose_nothing(bool losesFolders)
     {
-        if (await NetworkLab.WhyNotAsync() is { } reason)
+        if (await NetworkNamespaceTestbed.WhyNotAsync() is { } reason)
             Assert.Skip(reason);
-        await using NetworkLab lab = await NetworkLab.CreateAsync(nodes: 3);
+        await using NetworkNamespaceTestbed lab = await NetworkNamespaceTestbed.CreateAsync(nodes: 3);
         await RestartUnderLoadAsync(Stored, losesFolders, lab);
     }
 
-    private static async Task RestartUnderLoadAsync(int stored, bool losesFolders = false, NetworkLab? lab = null)
+    private static async Task RestartUnderLoadAsync(int stored, bool losesFolders = false, NetworkNamespaceTestbed? lab = null)
     {
         await using OrderCluster cluster = await OrderCluster.StartAsync(isPersistent: true, Settings, lab: lab);
         await cluster.FillAsync(stored);
-        BalancedNode[] nodes = [.. cluster.Nodes.Select(node => new BalancedNode(node))];
-        SteadyClients clients = new(nodes);
+        LoadBalancedNode[] nodes = [.. cluster.Nodes.Select(node => new LoadBalancedNode(node))];
+        NonRetryingOrderClients clients = new(nodes);
 
-        Task<int[]> restarts = RestartAllAsync(nodes, clients, Rounds.Of(brief: 1, extended: 1, soak: 3), async node =>
+        Task<int[]> restarts = RestartAllAsync(nodes, clients, IterationCount.Of(brief: 1, extended: 1, soak: 3), async node =>
         {
             if (losesFolders)
                 TemporaryFolder.Delete(cluster.StateOf(node));
@@ -80,17 +80,17 @@ public sealed class RollingRestartTests
         OrderNode leader = await cluster.LeaderAsync();
         if (stored > 0)
             Assert.True(await leader.ServesAsync(stored - 1), "What was in the store before the first stop is missing.");
-        IReadOnlyList<OrderReply> orders = await ShopAudit.CheckOrdersAsync(leader, clients.Orders);
-        await ShopAudit.CheckStatisticsAsync(leader, orders);
+        IReadOnlyList<OrderReply> orders = await OrderConsistencyChecker.CheckOrdersAsync(leader, clients.Orders);
+        await OrderConsistencyChecker.CheckStatisticsAsync(leader, orders);
     }
 
     private static async Task<int[]> RestartAllAsync(
-        BalancedNode[] nodes, SteadyClients clients, int rounds, Func<OrderNode, Task> whileStopped)
+        LoadBalancedNode[] nodes, NonRetryingOrderClients clients, int rounds, Func<OrderNode, Task> whileStopped)
     {
         List<int> exitCodes = [];
         for (int round = 0; round < rounds; round++)
         {
-            foreach (BalancedNode node in nodes)
+            foreach (LoadBalancedNode node in nodes)
             {
                 string customer = $"last-{round}-{node.Node.Name}";
                 exitCodes.Add(await node.RestartAsync(

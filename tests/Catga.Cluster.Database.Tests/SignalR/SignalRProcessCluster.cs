@@ -1,0 +1,114 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Catga.Cluster.Database.Tests.Ledgers;
+using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Cluster.Database.Tests.SignalR;
+
+/// <summary>Three processes of the SignalR example, with the default timings.</summary>
+internal sealed class SignalRProcessCluster : IAsyncDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("catga-signalr-").FullName;
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly bool _hasDatabase;
+
+    /// <summary>Prepares the nodes, without starting them.</summary>
+    /// <param name="database">A connection string for PostgreSQL; null for the replicated store.</param>
+    /// <param name="maxKeys">The limit of claims per node.</param>
+    public SignalRProcessCluster(string? database, int maxKeys)
+    {
+        string[] endpoints = [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")];
+        Dictionary<string, string> settings = new()
+        {
+            ["ASPNETCORE_ENVIRONMENT"] = "Development",
+            ["Cluster__Secret"] = "a secret that all nodes share",
+            ["Cluster__Tasks__MaxKeys"] = $"{maxKeys}",
+        };
+        if (database is not null)
+        {
+            (settings["Database"], _hasDatabase) = (database, true);
+        }
+        else
+        {
+            settings["Cluster__PersistentStatePath"] = Path.Combine(_folder, "state");
+            foreach ((int index, string endpoint) in endpoints.Index())
+                settings[$"Cluster__Members__{index}"] = endpoint;
+        }
+
+        string output = Path.GetRelativePath(Path.Combine(AppContext.BaseDirectory, "../../.."), AppContext.BaseDirectory);
+        string program = Path.Combine("../../../../../examples/SignalRServer", output, "SignalRServer.dll");
+        Nodes =
+        [
+            .. endpoints.Select(endpoint =>
+                new LedgerNodeProcess(endpoint, Path.Combine(_folder, $"{new Uri(endpoint).Port}.log"), settings) { Program = program }),
+        ];
+    }
+
+    public LedgerNodeProcess[] Nodes { get; }
+
+    public List<SignalRClient> Clients { get; } = [];
+
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
+
+    public static async Task<bool> AcceptsConnectionsAsync(LedgerNodeProcess node) =>
+        await node.GetAsync("/health/connections/ready") is not null;
+
+    public async Task StartAsync()
+    {
+        foreach (LedgerNodeProcess node in Nodes)
+        {
+            node.Start();
+
+            // The first node creates the database.
+            if (_hasDatabase && node == Nodes[0])
+                await Poll.UntilAsync("the first node knows a leader", node.FindLeaderAsync);
+        }
+
+        await LeaderAsync();
+    }
+
+    public Task<LedgerNodeProcess> LeaderAsync() => LedgerProcessCluster.FindLeaderAsync(Nodes, except: null);
+
+    /// <summary>Starts a client, which the cluster disposes.</summary>
+    public async Task<SignalRClient> ConnectAsync(SignalRClient client)
+    {
+        Clients.Add(client);
+        await client.Connection.StartAsync(TestToken);
+        return client;
+    }
+
+    /// <summary>Sends a request as a user.</summary>
+    /// <returns>The body of the response, or the error code.</returns>
+    public async Task<string> PostAsync(LedgerNodeProcess node, string path, string login = "acme/ada")
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, node.Endpoint + path) { Headers = { { "X-Demo-Login", login } } };
+        using HttpResponseMessage response = await _http.SendAsync(request, TestToken);
+        return response.IsSuccessStatusCode
+            ? (await response.Content.ReadAsStringAsync(TestToken)).Trim('"')
+            : (await response.Content.ReadFromJsonAsync<JsonElement>(TestToken)).GetProperty("code").GetString()!;
+    }
+
+    public Task<string> UnlockAsync(LedgerNodeProcess sender, SignalRClient device) =>
+        PostAsync(sender, $"/devices/{device.Name}/unlock", $"{device.Tenant}/ada");
+
+    /// <summary>Waits until a device gets commands. SignalR reports a connection before its hub has claimed the key.</summary>
+    public Task ReachAsync(SignalRClient device) => Poll.UntilAsync(
+        $"{device.Name} gets commands",
+        async () => await UnlockAsync(Nodes[0], device) == device.ReplyTo($"{device.Tenant}/ada"));
+
+    public async Task DisconnectAllAsync()
+    {
+        await Task.WhenAll(Clients.Select(client => client.Connection.DisposeAsync().AsTask()));
+        Clients.Clear();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (LedgerNodeProcess node in Nodes)
+            await node.DisposeAsync();
+        await DisconnectAllAsync();
+        _http.Dispose();
+        LedgerProcessCluster.KeepLogs(_folder);
+    }
+}

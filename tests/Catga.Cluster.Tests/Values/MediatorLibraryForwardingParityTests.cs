@@ -1,0 +1,283 @@
+using System.Security.Claims;
+using System.Text.Json.Serialization;
+using Catga.Cluster.Mediator;
+using Catga.Cluster.Tests.Fakes;
+using Catga.Messaging;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Catga.Cluster.Tests.Values;
+
+/// <summary>A follower forwards the messages of both libraries with the same checks and guarantees.</summary>
+public sealed class MediatorLibraryForwardingParityTests
+{
+    private static readonly Guid Id = Guid.Parse("01900000-0000-7000-8000-000000000001");
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task A_follower_warns_about_an_internal_member(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Lossy>(services, library));
+
+        await nodes.Follower.Services.SendAsync(library, new Lossy { Tenant = "north" });
+
+        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("Lossy.Tenant is not part of the JSON"));
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task With_the_attribute_a_follower_does_not_send_an_internal_member(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Exact>(services, library));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Exact { Tenant = "north" });
+
+        Assert.Equal(CatgaErrorCodes.Invalid, result.Error?.Code);
+        Assert.Equal(0, RunsOn(nodes.Leader));
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga, true)]
+    [InlineData(MediatorLibrary.Catga, false)]
+    [InlineData(MediatorLibrary.Mediator, true)]
+    [InlineData(MediatorLibrary.Mediator, false)]
+    public async Task The_leader_warns_about_an_internal_member_of_a_response(MediatorLibrary library, bool isForwarded)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Answered>(services, library));
+
+        await (isForwarded ? nodes.Follower : nodes.Leader).Services.SendAsync(library, new Answered(Hidden: 1));
+
+        Assert.Single(nodes.Leader.Log.Lines, line => line.Contains("Answered behaves differently") && line.Contains("Reply.Hidden"));
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task A_response_that_cannot_be_sent_leaves_the_outcome_unknown(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Answered>(services, library));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Answered(HasCycle: true));
+
+        Assert.Equal(ClusterErrorCodes.OutcomeUnknown, result.Error?.Code);
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task The_leader_accepts_a_former_name(MediatorLibrary library)
+    {
+        int number = 0;
+        await using LeaderFollowerFixture nodes = await StartAsync(services => _ = number++ == 0 ? Add<Renamed>(services, library) : Add<Named>(services, library));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Named(1));
+
+        Assert.Null(result.Error);
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task The_leader_rejects_a_message_that_it_cannot_read(MediatorLibrary library)
+    {
+        int number = 0;
+        await using LeaderFollowerFixture nodes = await StartAsync(services => _ = number++ == 0 ? Add<Retyped>(services, library) : Add<Named>(services, library));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Named(1));
+
+        Assert.Equal(CatgaErrorCodes.Invalid, result.Error?.Code);
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task The_check_of_an_endpoint_learns_that_its_message_is_serialized(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services, library));
+        Named message = new(1);
+        int calls = 0;
+        nodes.Follower.Services.GetRequiredService<IOptions<MessageSerializerOptions>>()
+            .Value.Observers.Add(message, () => calls++);
+
+        await nodes.Follower.Services.SendAsync(library, message);
+
+        Assert.Equal(1, calls);
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga, "CATGA7107", "CATGA7108")]
+    [InlineData(MediatorLibrary.Mediator, "CATGA7964", "CATGA7964")]
+    public async Task Startup_reports_members_with_the_user(MediatorLibrary library, string ignoredCode, string sentCode)
+    {
+        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, library));
+
+        Assert.Single(node.Log.Lines, line => line.Contains(ignoredCode) && line.Contains("WithUsers.Ignored"));
+        Assert.Single(node.Log.Lines, line => line.Contains(sentCode) && line.Contains("WithUsers.Sent"));
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task A_repeated_id_runs_once_for_each_type_and_reaches_the_handler(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => WithContext(Add<Ship>(Add<Pay>(services, library), library), library));
+
+        await nodes.Follower.Services.SendAsync(library, new Pay(Id));
+        CatgaResult<Reply> repeated = await nodes.Follower.Services.SendAsync(library, new Pay(Id));
+        CatgaResult<Reply> other = await nodes.Follower.Services.SendAsync(library, new Ship(Id));
+
+        Assert.Equal([Id, Id], [repeated.Value?.Id, other.Value?.Id]);
+        Assert.Equal(2, RunsOn(nodes.Leader));
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task A_context_hook_takes_a_scoped_value_to_the_leader(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => WithContext(Add<Named>(services.AddContextHook<TenantHook>(), library), library));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(
+            library, new Named(1), scope => scope.GetRequiredService<Tenant>().Name = "north");
+
+        Assert.Equal("north", result.Value?.Tenant);
+        Assert.DoesNotContain(nodes.Follower.Log.Lines, line => line.Contains("CATGA7962"));
+    }
+
+    [Fact]
+    public async Task Without_the_opt_in_Mediator_ignores_ids_and_hooks_and_startup_warns()
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Pay>(services.AddContextHook<TenantHook>(), MediatorLibrary.Mediator));
+
+        await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Pay(Id));
+        CatgaResult<Reply> repeated = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Pay(Id));
+
+        Assert.Equal(2, RunsOn(nodes.Leader));
+        Assert.True(repeated.Value is { Tenant: null, Id: var id } && id == Guid.Empty);
+        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("CATGA7962") && line.Contains(nameof(Pay)));
+    }
+
+    [Fact]
+    public async Task A_name_that_two_of_Mediators_messages_share_is_reported_and_stops_no_other_message()
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(
+            services => Add<Lossy>(Add<Retyped>(Add<Named>(services, MediatorLibrary.Mediator), MediatorLibrary.Mediator), MediatorLibrary.Mediator));
+
+        CatgaResult<Reply> shared = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Named(1));
+        CatgaResult<Reply> other = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Lossy());
+
+        Assert.Equal(ClusterErrorCodes.UnknownMessage, shared.Error?.Code);
+        Assert.Null(other.Error);
+        Assert.Single(nodes.Leader.Log.Lines, line => line.Contains("CATGA7963") && line.Contains("shop.named"));
+    }
+
+    [Fact]
+    public async Task A_derived_message_of_Mediator_arrives_with_its_type_and_runs_once()
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Refund>(services, MediatorLibrary.Mediator));
+
+        await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new CardRefund("1234"));
+
+        Assert.Equal(new CardRefund("1234"), Assert.Single(nodes.Leader.Services.GetRequiredService<List<object>>()));
+    }
+
+    [Fact]
+    public async Task Startup_reports_a_message_with_its_own_handler_whose_base_type_has_the_attribute()
+    {
+        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0], builder => Add<CardRefund>(Add<Refund>(builder.Services, MediatorLibrary.Mediator), MediatorLibrary.Mediator));
+
+        Assert.Contains("CardRefund runs on any node", Assert.Single(node.Log.Lines, line => line.Contains("CATGA7966")));
+    }
+
+    private static int RunsOn(HttpNodeWithFakeRaft node) => node.Services.GetRequiredService<List<object>>().Count;
+
+    private static Task<LeaderFollowerFixture> StartAsync(Action<IServiceCollection> register) => LeaderFollowerFixture.StartAsync(builder => register(builder.Services));
+
+    private static IServiceCollection Add<T>(IServiceCollection services, MediatorLibrary library)
+        where T : IMessageOfBoth<Reply> =>
+        services.AddScoped<Tenant>().AddSingleton(new List<object>()).AddForwarded<T, Reply, Replying<T>>(library);
+
+    private static IServiceCollection WithContext(IServiceCollection services, MediatorLibrary library) =>
+        library == MediatorLibrary.Mediator ? services.AddMediatorContextForwarding() : services;
+
+    // The nodes have different releases of one message, and each registers the handlers that it needs.
+#pragma warning disable CATGA011
+    [ForwardToLeader]
+    internal sealed record Lossy(int Number = 0) : IMessageOfBoth<Reply>
+    {
+        internal string? Tenant { get; init; }
+    }
+
+    [ForwardToLeader]
+    [RefuseLostValues]
+    internal sealed record Exact(int Number = 0) : IMessageOfBoth<Reply>
+    {
+        internal string? Tenant { get; init; }
+    }
+
+    [ForwardToLeader]
+    internal sealed record Answered(int Hidden = 0, bool HasCycle = false) : IMessageOfBoth<Reply>;
+
+    [ForwardToLeader]
+    [MessageName("shop.named")]
+    internal sealed record Named(int Number) : IMessageOfBoth<Reply>;
+
+    [ForwardToLeader]
+    [MessageName("shop.named")]
+    internal sealed record Retyped(bool Number) : IMessageOfBoth<Reply>;
+
+    [ForwardToLeader]
+    [MessageName("shop.renamed", FormerNames = ["shop.named"])]
+    internal sealed record Renamed(int Number) : IMessageOfBoth<Reply>;
+
+    [ForwardToLeader]
+    internal sealed record WithUsers([property: JsonIgnore] ClaimsPrincipal Ignored, ClaimsPrincipal Sent) : IMessageOfBoth<Reply>;
+
+    [ForwardToLeader]
+    internal sealed record Pay([property: JsonIgnore] Guid MessageId) : IMessageOfBoth<Reply>, IIdentified;
+
+    [ForwardToLeader]
+    internal sealed record Ship(Guid MessageId) : IMessageOfBoth<Reply>, IIdentified;
+
+    [ForwardToLeader]
+    [JsonDerivedType(typeof(CardRefund), "card")]
+    internal record Refund : IMessageOfBoth<Reply>;
+
+    internal sealed record CardRefund(string Card) : Refund;
+#pragma warning restore CATGA011
+
+    internal sealed record Reply(string? Tenant, Guid? Id)
+    {
+        public Reply? Next { get; set; }
+
+        internal int Hidden { get; init; }
+    }
+
+    internal sealed class Tenant
+    {
+        public string? Name { get; set; }
+    }
+
+    internal sealed class TenantHook(Tenant tenant) : IContextHook
+    {
+        public void Write(IDictionary<string, string> headers) => headers["x-tenant"] = tenant.Name!;
+
+        public void Restore(IReadOnlyDictionary<string, string> headers) => tenant.Name = headers.GetValueOrDefault("x-tenant", "none");
+    }
+
+    [NotRegistered]
+    internal sealed class Replying<T>(Tenant tenant, List<object> runs) : IRequestHandler<T, Reply>
+        where T : IRequest<Reply>
+    {
+        public ValueTask<CatgaResult<Reply>> HandleAsync(T request, CancellationToken cancellationToken)
+        {
+            runs.Add(request);
+            Reply reply = new(tenant.Name, (request as IIdentified)?.MessageId) { Hidden = (request as Answered)?.Hidden ?? 0 };
+            reply.Next = request is Answered { HasCycle: true } ? reply : null;
+            return new(reply);
+        }
+    }
+}

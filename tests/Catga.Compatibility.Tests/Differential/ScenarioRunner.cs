@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using Catga.Compatibility.Tests.Programs;
+using Catga.TestKit.Versions;
+using Microsoft.CodeAnalysis;
+
+namespace Catga.Compatibility.Tests.Differential;
+
+/// <summary>Runs scenarios on one build of Catga, with separate hosts for each version of the defaults.</summary>
+/// <param name="libraries">The build.</param>
+/// <param name="servers">The database servers.</param>
+/// <param name="provider"><see cref="Sqlite"/> or <see cref="Postgres"/>.</param>
+/// <param name="settings">Additional configuration of all hosts, such as <c>Catga:NoWarn=CATGA7905</c>.</param>
+internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFixture servers, string provider, params string[] settings)
+    : IAsyncDisposable
+{
+    internal const string Sqlite = "SQLite";
+    internal const string Postgres = "PostgreSQL";
+
+    private static readonly ConcurrentDictionary<CatgaAssemblies, Type> Compiled = new();
+
+    private readonly Dictionary<(int Defaults, Placement Placement), IInterpreter> _interpreters = [];
+    private string? _databaseOfNewNodes;
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (IInterpreter interpreter in _interpreters.Values)
+            await interpreter.DisposeAsync();
+    }
+
+    internal async Task<Outcome> RunAsync(Scenario scenario, Placement placement = Placement.SingleNode)
+    {
+        if (placement == Placement.NewSingleNode)
+        {
+            await using IInterpreter unused =
+                await StartAsync(_databaseOfNewNodes ??= await NameDatabaseAsync(), scenario.Defaults, placement);
+            return await RunAsync(unused, scenario, placement);
+        }
+
+        (int, Placement) key = (scenario.Defaults, placement == Placement.Follower ? Placement.Leader : placement);
+        if (!_interpreters.TryGetValue(key, out IInterpreter? interpreter))
+        {
+            interpreter = await StartAsync(await NameDatabaseAsync(), scenario.Defaults, placement);
+            _interpreters.Add(key, interpreter);
+        }
+
+        return await RunAsync(interpreter, scenario, placement);
+    }
+
+    private async Task<Outcome> RunAsync(IInterpreter interpreter, Scenario scenario, Placement placement)
+    {
+        try
+        {
+            return await interpreter.RunAsync(scenario, isOnFollower: placement == Placement.Follower)
+                .WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System);
+        }
+        catch (Exception failure)
+        {
+            throw new InvalidOperationException(
+                $"The scenario didn't complete on {libraries.Root} ({placement}).\n{ScenarioFormatter.Of(scenario)}",
+                failure);
+        }
+    }
+
+    private async Task<IInterpreter> StartAsync(string connection, int defaults, Placement placement)
+    {
+        var interpreter = (IInterpreter)Activator.CreateInstance(Compiled.GetOrAdd(libraries, Compile))!;
+        try
+        {
+            await interpreter.StartAsync(
+                connection,
+                [$"Catga:Defaults={defaults}", .. settings],
+                hasFollower: placement is Placement.Leader or Placement.Follower);
+            return interpreter;
+        }
+        catch
+        {
+            await interpreter.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task<string> NameDatabaseAsync() => provider == Postgres
+        ? $"{await servers.Postgres};Database=d{Guid.NewGuid():N}"
+        : $"Data Source={Path.Combine(servers.CreateFolder(), "database")}";
+
+    private static Type Compile(CatgaAssemblies libraries)
+    {
+        string folder =
+            Path.Combine(Release.Repository, "tests", "Catga.Compatibility.Tests", "Differential", "Samples");
+        byte[] assembly =
+            SampleProgram.Compile(libraries, Directory.GetFiles(folder, "*.cs"), OutputKind.DynamicallyLinkedLibrary);
+        return libraries.Load(assembly, package: null).GetTypes().Single(typeof(IInterpreter).IsAssignableFrom);
+    }
+}
+
+/// <summary>The host on which the caller of a scenario runs.</summary>
+internal enum Placement
+{
+    SingleNode,
+
+    /// <summary>A single node that runs only this scenario, so it hasn't logged any warning before.</summary>
+    NewSingleNode,
+
+    /// <summary>The leader of two replicas.</summary>
+    Leader,
+
+    /// <summary>The other replica, which forwards commands over HTTP.</summary>
+    Follower,
+}

@@ -1,0 +1,80 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using Catga.TestKit.Waiting;
+
+namespace Catga.Compatibility.Tests.Releases.Nodes;
+
+/// <summary>A request to a program of a release, and its response.</summary>
+/// <param name="Method">The method, such as <c>POST</c>.</param>
+/// <param name="Path">The path, with its query.</param>
+/// <param name="Key">The header <c>Idempotency-Key</c>; empty for none.</param>
+/// <param name="Body">The body; null for none.</param>
+/// <param name="Status">The status code of the response.</param>
+/// <param name="Answer">The body of the response; null when it was empty.</param>
+internal sealed record RecordedHttpExchange(
+    string Method, string Path, string Key, JsonElement? Body, HttpStatusCode Status, JsonElement? Answer)
+{
+    private static readonly HttpStatusCode[] TryAgain =
+        [HttpStatusCode.ServiceUnavailable, HttpStatusCode.GatewayTimeout];
+
+    /// <summary>Reads a file of <c>eng/tools/make-release-fixtures</c>, with one exchange in each line.</summary>
+    public static IReadOnlyList<RecordedHttpExchange> ReadAll(string file) => [.. File.ReadLines(file).Select(Parse)];
+
+    /// <summary>Sends the request again, and checks that the response still contains all recorded values.</summary>
+    /// <remarks>Pending messages are delivered after startup, so a query may need some time to match.</remarks>
+    public async Task RepeatAsync(HttpClient http)
+    {
+        string last = "";
+        bool mayHaveRun = false;
+        try
+        {
+            await Poll.UntilAsync($"{Method} {Path} has the same answer", async () =>
+            {
+                (HttpStatusCode status, string answer) = await SendAsync(http);
+                last = $"{(int)status} {answer}";
+                bool isSame = status == Status && (Answer is null || Contains(JsonElement.Parse(answer), Answer.Value));
+
+                // If the leader changes, the outcome of a request is unknown. The retry then finds nothing left to do,
+                // and the following queries check the effect.
+                if (mayHaveRun && Key.Length == 0 && status is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
+                    return true;
+                mayHaveRun |= Method == "POST" && Status < HttpStatusCode.BadRequest && TryAgain.Contains(status);
+                return isSame || Method == "GET" || TryAgain.Contains(status)
+                    ? isSame
+                    : throw new InvalidOperationException("Another answer.");
+            });
+        }
+        catch (Exception different) when (different is TimeoutException or InvalidOperationException)
+        {
+            Assert.Fail($"{Method} {Path} {Key}\nthen: {(int)Status} {Answer}\ntoday: {last}");
+        }
+    }
+
+    private async Task<(HttpStatusCode Status, string Answer)> SendAsync(HttpClient http)
+    {
+        using HttpRequestMessage request = new(new HttpMethod(Method), Path);
+        if (Key.Length > 0)
+            request.Headers.Add("Idempotency-Key", Key);
+        if (Body is { } body)
+            request.Content = new StringContent(body.GetRawText(), Encoding.UTF8, "application/json");
+        using HttpResponseMessage response = await http.SendAsync(request, TestContext.Current.CancellationToken);
+        return (response.StatusCode, await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
+    }
+
+    private static RecordedHttpExchange Parse(string line) =>
+        JsonSerializer.Deserialize<RecordedHttpExchange>(line, JsonSerializerOptions.Web)!;
+
+    /// <summary>Whether a response contains all values of an older one. It may have more members.</summary>
+    private static bool Contains(JsonElement today, JsonElement then) => then.ValueKind switch
+    {
+        JsonValueKind.Object => today.ValueKind == JsonValueKind.Object && then.EnumerateObject().All(member =>
+            today.TryGetProperty(member.Name, out JsonElement value) && Contains(value, member.Value)),
+
+        // Messages with different keys are delivered in any order.
+        JsonValueKind.Array => today.ValueKind == JsonValueKind.Array
+            && today.GetArrayLength() == then.GetArrayLength()
+            && then.EnumerateArray().All(item => today.EnumerateArray().Any(other => Contains(other, item))),
+        _ => JsonElement.DeepEquals(today, then),
+    };
+}

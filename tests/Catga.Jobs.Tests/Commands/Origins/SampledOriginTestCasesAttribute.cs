@@ -1,0 +1,19 @@
+using Catga.Jobs.Tests.Commands.Applications;
+
+namespace Catga.Jobs.Tests.Commands.Origins;
+
+/// <summary>
+/// Makes CI check each rule and origin of a class in one setup. The other setups have <c>Explicit = true</c>, and
+/// <see cref="ServiceCommandTests"/> is their faster counterpart.
+/// </summary>
+/// <param name="offset">Makes different classes choose different setups.</param>
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class SampledOriginTestCasesAttribute(int offset) : Attribute
+{
+    public int Offset => offset;
+
+    // Without a cluster, a mapped endpoint treats exceptions differently in each edition, so that case always runs.
+    internal bool Omits(Rule rule, MessageOrigin origin, SetUp setUp, SetUp[] choices) =>
+        setUp != choices[((int)rule + (int)origin + offset) % choices.Length]
+        && (origin, setUp) != (MessageOrigin.MappedEndpoint, SetUp.DatabaseAlone);
+}

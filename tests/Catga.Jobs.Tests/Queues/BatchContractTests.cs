@@ -1,0 +1,401 @@
+using System.Collections.Concurrent;
+using Catga.Cluster;
+using Catga.Jobs.Batches;
+using Catga.Jobs.Execution;
+using Catga.Jobs.Tests.Harness;
+using Catga.Store;
+using Catga.TestKit.Databases;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+/// <summary>Tests batches on every store. The final command of a batch is an export whose text is the batch ID.</summary>
+public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKind store)
+{
+    private protected ConcurrentQueue<(BatchStatus Batch, string? Tenant)> Reports { get; } = [];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_final_command_runs_once_and_reads_the_counts()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(call => call.Error = call.Text == "bad" ? CatgaError.Permanent("No.") : null).StartAsync();
+
+        Guid id = await StartAsync(site, [new Book("a"), new Mail("bad"), new Quote("b", 1), new Ship("c", 1), new Mail("d")]);
+
+        JobRun failed = Assert.Single(await site.RunUntilIdleAsync());
+        BatchStatus batch = Assert.Single(Reports).Batch;
+        Assert.Equal((5, 0, 4, 1, 0), (batch.Total, batch.Pending, batch.Succeeded, batch.Failed, batch.Stopped));
+        Assert.Equal([failed.Id], batch.FailedRunIds);
+        Assert.Equal($"export {id}", (await site.ReadEffectsAsync())[^1]);
+        Assert.Equal(JobRunState.Succeeded, (await site.FindAsync(batch.FinalRunId!.Value)).State);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.StopBatchAsync(id, Token)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.NotFound, (await site.Jobs.StopBatchAsync(failed.Id, Token)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.NotFound, (await site.Jobs.GetBatchAsync(failed.Id, Token)).Error?.Code);
+    }
+
+    [Fact]
+    public async Task A_handler_starts_a_batch_in_its_transaction_and_an_item_can_start_an_empty_one()
+    {
+        (Guid undone, Guid outer, Guid inner) = (Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        Func<Call, Task> report = site.Act;
+        site.Act = async call =>
+        {
+            await report(call);
+            IJobScheduler jobs = call.Services.GetRequiredService<IJobScheduler>();
+            if (Guid.TryParse(call.Text, out Guid id))
+                (await jobs.EnqueueBatchAsync(id == inner ? [] : [new Book($"{inner}")], new Export($"{id}"), id)).GetValueOrThrow();
+            call.Error = id == undone ? CatgaError.Invalid("No.") : null;
+        };
+
+        Assert.False((await EnqueueManyContractTests.SendAsync(site, new Book($"{undone}"))).IsSuccess);
+        Assert.True((await EnqueueManyContractTests.SendAsync(site, new Book($"{outer}"))).IsSuccess);
+
+        Assert.Empty(await site.RunUntilIdleAsync());
+        Assert.Equal([(inner, 0), (outer, 1)], Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).OrderBy(each => each.Succeeded));
+        Assert.Equal(CatgaErrorCodes.NotFound, (await site.Jobs.GetBatchAsync(undone, Token)).Error?.Code);
+    }
+
+    [Fact]
+    public async Task A_repeated_start_adds_nothing_and_another_tenant_cannot_use_the_id()
+    {
+        ConcurrentQueue<string> items = [];
+        await using TwoReplicaTestApplication site = await CreateSite(call => items.Enqueue($"{call.Services.GetRequiredService<Tenant>().Name} {call.Text}")).StartAsync();
+        (Guid north, Guid south) = (Guid.NewGuid(), Guid.NewGuid());
+
+        CatgaError?[] errors = await Task.WhenAll(site.Replicas.Select(replica => Task.Run(() => StartAsAsync(replica, "north", north, "a"))));
+        Assert.All(errors, Assert.Null);
+        Assert.Null(await StartAsAsync(site.Replicas[^1], "south", south, "a"));
+        await site.RunUntilIdleAsync();
+
+        Assert.Null(await StartAsAsync(site.Replicas[^1], "north", north, "a"));
+        Assert.Equal(CatgaErrorCodes.Conflict, (await StartAsAsync(site.Replicas[^1], "south", north, "a"))?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await StartAsAsync(site.Replicas[^1], "north", north, "b"))?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await StartAsAsync(site.Replicas[^1], "north", Reports.First().Batch.FinalRunId!.Value, "a"))?.Code);
+        await site.RunUntilIdleAsync();
+        Assert.Equal(["north a", "south a"], items.Order(StringComparer.Ordinal));
+        Assert.Equal([(north, "north"), (south, "south")], Reports.Select(each => (each.Batch.Id, each.Tenant)).OrderBy(each => each.Tenant, StringComparer.Ordinal));
+
+        static async Task<CatgaError?> StartAsAsync(IServiceProvider replica, string tenant, Guid id, string text)
+        {
+            await using AsyncServiceScope scope = replica.CreateAsyncScope();
+            scope.ServiceProvider.GetRequiredService<Tenant>().Name = tenant;
+            return (await scope.ServiceProvider.GetRequiredService<IJobScheduler>().EnqueueBatchAsync([new Book(text)], new Export($"{id}"), id, Token)).Error;
+        }
+    }
+
+    [Theory]
+    [InlineData("batch")]
+    [InlineData("run")]
+    [InlineData("handler")]
+    [InlineData("search")]
+    public async Task Stopping_affects_one_batch_and_its_final_command_still_runs(string way)
+    {
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        Guid stopped = await StartAsync(site, Enumerable.Repeat(new Mail("wrong"), 600));
+        Guid other = await StartAsync(site, [new Mail("right")]);
+        Func<Call, Task> report = site.Act;
+        site.Act = call => call.Text == "stop" ? call.Services.GetRequiredService<IJobScheduler>().StopBatchAsync(stopped).AsTask() : report(call);
+
+        Assert.Null(way switch
+        {
+            "batch" => (await site.Jobs.StopBatchAsync(stopped, Token)).Error,
+            "run" => (await site.Jobs.StopRunAsync(stopped, Token)).Error,
+            "handler" => (await EnqueueManyContractTests.SendAsync(site, new Book("stop"))).Error,
+            _ => (await site.Jobs.StopRunsAsync(new() { Text = "wrong" }, Token)).Error,
+        });
+        await WaitForReportAsync(site);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.StartRunAsync(other, Token)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.CancelAsync(other, Token)).Error?.Code);
+        (await site.Jobs.ResumeQueueAsync("mails", Token)).GetValueOrThrow();
+        await site.RunUntilIdleAsync();
+
+        Assert.Equal(
+            [(stopped, 0, 600, way != "search"), (other, 1, 0, false)],
+            Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded, each.Batch.Stopped, each.Batch.IsStopRequested)));
+    }
+
+    [Fact]
+    public async Task No_item_starts_after_the_call_to_stop_has_returned()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("wrong"), 300));
+
+        (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+
+        Assert.Equal(0, (await site.ReadQueueAsync("mails")).Waiting);
+        await WaitForReportAsync(site);
+        Assert.Equal(300, Assert.Single(Reports).Batch.Stopped);
+    }
+
+    [Fact]
+    public async Task An_item_that_is_retried_before_the_end_counts_with_its_last_outcome()
+    {
+        bool isRepaired = false;
+        await using TwoReplicaTestApplication site = await CreateSite(call => call.Error = call.Text == "held" || isRepaired ? null : CatgaError.Permanent("No.")).StartAsync();
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        Guid id = await StartAsync(site, [new Book("retried"), new Book("discarded"), new Book("late"), new Mail("held")]);
+        await site.WakeUntilAsync("three failures", async () => (await ReadAsync(site, id)).Failed == 3);
+        IReadOnlyList<Guid> failed = (await ReadAsync(site, id)).FailedRunIds;
+
+        isRepaired = true;
+        (await site.Jobs.RetryRunAsync(failed[0], Token)).GetValueOrThrow();
+        (await site.Jobs.DiscardRunAsync(failed[1], Token)).GetValueOrThrow();
+        (await site.Jobs.ResumeQueueAsync("mails", Token)).GetValueOrThrow();
+        await site.RunUntilIdleAsync();
+        (await site.Jobs.RetryRunAsync(failed[2], Token)).GetValueOrThrow();
+        await site.RunUntilIdleAsync();
+
+        Assert.All([Assert.Single(Reports).Batch, await ReadAsync(site, id)], batch => Assert.Equal((2, 2), (batch.Succeeded, batch.Failed)));
+    }
+
+    // The first page waits, so only a sweep sees the later items.
+    [Fact]
+    public async Task The_counts_outlive_the_history()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.IdWindow = TimeSpan.Zero).StartAsync(replicas: 1);
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        Guid id = await StartAsync(site, [.. Enumerable.Repeat(new Mail("held"), 250), new Book("early")]);
+        RunSearch early = new() { Name = typeof(Book).FullName };
+        await site.UntilAsync("the early item", async () => await site.FindAsync(early) is [{ State: JobRunState.Succeeded }]);
+
+        Assert.False(await IsTrimmedAsync());
+        await site.AdvanceUntilAsync("a trimmed item", IsTrimmedAsync, steps: 20);
+        (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+        await WaitForReportAsync(site);
+
+        Assert.Equal((1, 0, 250), Reports.Select(each => (each.Batch.Succeeded, each.Batch.Failed, each.Batch.Stopped)).Single());
+
+        async Task<bool> IsTrimmedAsync()
+        {
+            await site.Replicas[0].GetRequiredService<JobHistoryTrimmer>()
+                .TrimQueueAsync(BackgroundAttribute.DefaultQueue, site.Clock.GetUtcNow().AddSeconds(1), Token);
+            return await site.FindAsync(early) is [];
+        }
+    }
+
+    [Fact]
+    public async Task A_batch_that_is_too_large_stores_nothing()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.MaxCommandBytes = 1_000).StartAsync();
+        Export final = new("never");
+
+        CatgaError? many = (await site.Jobs.EnqueueBatchAsync(Enumerable.Repeat(new Mail("a"), int.MaxValue), final, null, Token)).Error;
+        CatgaError? large = (await site.Jobs.EnqueueBatchAsync([new Mail("a"), new Mail(new('x', 1_000))], final, null, Token)).Error;
+        await Assert.ThrowsAsync<InvalidOperationException>(() => site.Jobs.EnqueueBatchAsync([new Mail("a"), "no command"], final, null, Token).AsTask());
+
+        Assert.Equal((ClusterErrorCodes.TooLarge, ClusterErrorCodes.TooLarge), (many?.Code, large?.Code));
+        Assert.Contains("at most 100000 items", many!.Message, StringComparison.Ordinal);
+        Assert.Empty(await site.FindAsync(new RunSearch()));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task Busy_workers_do_not_outrun_the_stop_of_a_batch()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 4)).StartAsync();
+        Func<Call, Task> report = site.Act;
+        site.Act = async call =>
+        {
+            using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));
+            await Task.WhenAll(report(call), work.WaitForNextTickAsync(call.Cancelled).AsTask());
+        };
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("wrong"), 3_000));
+        await site.UntilAsync("all items", async () => (await site.ReadQueueAsync("mails")).Waiting == 3_000);
+        (await site.Jobs.ResumeQueueAsync("mails", Token)).GetValueOrThrow();
+        await site.WakeUntilAsync("busy workers", () => Task.FromResult(site.Calls.DistinctBy(call => call.Replica).Count() == 2));
+
+        int before = site.Calls.Count;
+        (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+        await WaitForReportAsync(site);
+
+        BatchStatus batch = Assert.Single(Reports).Batch;
+        TestContext.Current.TestOutputHelper!.WriteLine($"{site.Calls.Count - before} started after the call");
+        Assert.InRange(site.Calls.Count - before, 0, 200);
+        Assert.Equal(3_000, batch.Succeeded + batch.Stopped);
+    }
+
+    private Task WaitForReportAsync(TwoReplicaTestApplication site) => site.UntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
+
+    private protected static async Task<Guid> StartAsync(TwoReplicaTestApplication site, IEnumerable<object> items)
+    {
+        Guid id = Guid.NewGuid();
+        return (await site.Jobs.EnqueueBatchAsync(items, then: new Export($"{id}"), id, Token)).GetValueOrThrow();
+    }
+
+    private protected static async Task<BatchStatus> ReadAsync(TwoReplicaTestApplication site, Guid id) =>
+        (await site.Jobs.GetBatchAsync(id, Token)).GetValueOrThrow();
+
+    private protected TwoReplicaTestApplication CreateSite(
+        Action<Call>? runItem = null, Action<JobOptions>? configure = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults: 2)
+    {
+        More = more,
+        Configure = (_, jobs) => configure?.Invoke(jobs),
+        Act = async call =>
+        {
+            if (call.Text.Split(' ') is not ["export", var id])
+            {
+                runItem?.Invoke(call);
+                return;
+            }
+
+            CatgaResult<BatchStatus> batch = await call.Services.GetRequiredService<IJobScheduler>().GetBatchAsync(Guid.Parse(id));
+            Reports.Enqueue((batch.GetValueOrThrow(), call.Services.GetRequiredService<Tenant>().Name));
+        },
+    };
+}
+
+[Trait("Suite", "Full")]
+public sealed class PostgresBatchTests(DatabaseServersFixture servers) : BatchContractTests(servers, StoreKind.Postgres);
+
+[Trait("Suite", "Combinations")]
+public sealed class SqliteBatchTests(DatabaseServersFixture servers) : BatchContractTests(servers, StoreKind.Sqlite);
+
+[Trait("Suite", "Combinations")]
+public sealed class MariaDbBatchTests(DatabaseServersFixture servers) : BatchContractTests(servers, StoreKind.MariaDb);
+
+public sealed class ReplicatedStoreBatchTests(DatabaseServersFixture servers) : BatchContractTests(servers, StoreKind.Replicated)
+{
+    [Fact]
+    public async Task A_batch_whose_compressed_items_exceed_a_transaction_stores_nothing()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        IEnumerable<Mail> items = Enumerable.Range(0, 1_500).Select(_ => new Mail(Random.Shared.GetHexString(2_000)));
+
+        CatgaResult<Guid> result = await site.Jobs.EnqueueBatchAsync(items, new Export("never"), null, TestContext.Current.CancellationToken);
+
+        Assert.Equal(ClusterErrorCodes.TooLarge, result.Error?.Code);
+        Assert.Empty(await site.FindAsync(new RunSearch()));
+    }
+
+    [Theory]
+    [InlineData(20_000, false)]
+    [InlineData(10_000, true)]
+    [Trait("Suite", "Full")]
+    public async Task The_documented_numbers_of_items_fit_in_a_transaction(int count, bool hasGuid)
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync();
+        IEnumerable<Mail> items = Enumerable.Range(0, count).Select(number => new Mail(hasGuid ? $"{Guid.NewGuid()}" : $"{number}"));
+
+        Guid id = await StartAsync(site, items);
+
+        Assert.Equal(count, (await ReadAsync(site, id)).Total);
+    }
+
+    [Fact]
+    public async Task Pages_that_exceed_a_transaction_are_unpacked_in_parts()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(
+            more: static services => services.Configure<StoreOptions>(store => store.MaxTransactionBytes = 60_000)).StartAsync();
+
+        await StartAsync(site, Enumerable.Repeat(new Mail("a"), 300));
+
+        await site.WakeUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
+        Assert.Equal(300, Assert.Single(Reports).Batch.Succeeded);
+    }
+
+    [Fact]
+    public async Task Items_that_are_stopped_before_they_are_unpacked_never_start_and_get_their_stop_events()
+    {
+        StopCounter stops = new();
+        await using TwoReplicaTestApplication site = await CreateSite(
+            more: services => services.AddSingleton(stops).AddNotificationHandler<RunStopped<Mail>, StopListener>()).StartAsync();
+        (Guid id, Func<Call, Task> report) = (Guid.NewGuid(), site.Act);
+        site.Act = async call =>
+        {
+            IJobScheduler jobs = call.Services.GetRequiredService<IJobScheduler>();
+            if (call.Text == "start")
+            {
+                (await jobs.EnqueueBatchAsync(Enumerable.Repeat(new Mail("wrong"), 300), new Export($"{id}"), id)).GetValueOrThrow();
+                (await jobs.StopBatchAsync(id)).GetValueOrThrow();
+            }
+
+            await report(call);
+        };
+
+        (await EnqueueManyContractTests.SendAsync(site, new Book("start"))).GetValueOrThrow();
+
+        await site.WakeUntilAsync("all events", () => Task.FromResult(!Reports.IsEmpty && stops.Count >= 300));
+        Assert.Equal(300, Assert.Single(Reports).Batch.Stopped);
+        Assert.DoesNotContain(site.Calls, call => call.Text == "wrong");
+    }
+
+    [Fact]
+    public async Task An_item_that_reads_its_batch_does_not_conflict_with_new_counts()
+    {
+        (Guid id, TaskCompletionSource hasRead) = (Guid.NewGuid(), new(TaskCreationOptions.RunContinuationsAsynchronously));
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        site.Act = async call =>
+        {
+            if (call.Text == "reads")
+            {
+                (await call.Services.GetRequiredService<IJobScheduler>().GetBatchAsync(id)).GetValueOrThrow();
+                hasRead.TrySetResult();
+            }
+
+            await (call.Text == "reads" ? site.Gate : hasRead).Task.WaitAsync(call.Cancelled);
+        };
+        (await site.Jobs.EnqueueBatchAsync([new Book("reads"), new Mail("a")], new Export("end"), id, TestContext.Current.CancellationToken))
+            .GetValueOrThrow();
+
+        await site.WakeUntilAsync("new counts", async () => (await ReadAsync(site, id)).Succeeded == 1);
+        site.Gate.SetResult();
+
+        await site.RunUntilIdleAsync();
+        Assert.Single(site.Calls, call => call.Text == "reads");
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_batch_that_fills_the_store_continues_when_its_items_expire()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(
+            configure: static jobs => (jobs.IdWindow, jobs.KeptDelayedCommands) = (TimeSpan.Zero, 2),
+            more: static services => services.Configure<StoreOptions>(store => store.MaxStoreBytes = 1024 * 1024)).StartAsync(replicas: 1);
+
+        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("a"), 1_100));
+
+        // A run that ends later would start a trim. So would the maintenance after ten minutes, which the clock does not reach.
+        await site.WakeUntilAsync("a full store without open items", async () =>
+            site.Log.Contains("Failed to check the progress of a batch", StringComparison.Ordinal)
+            && (await site.Jobs.ReadQueuesAsync(TestContext.Current.CancellationToken)).Value
+                .Any(queue => queue is { Name: BackgroundAttribute.DefaultQueue, Waiting: 0, Running: 0 }));
+        DateTimeOffset end = site.Clock.GetUtcNow().AddMinutes(4);
+        await site.AdvanceUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty || site.Clock.GetUtcNow() > end), steps: 20);
+        await site.WakeUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
+        Assert.Equal((id, 1_100), Reports.Select(each => (each.Batch.Id, each.Batch.Succeeded)).First());
+    }
+
+    [Fact]
+    public async Task A_batch_is_kept_until_its_failed_final_command_has_succeeded()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("No."));
+        Guid id = await StartAsync(site, []);
+        JobRun final = Assert.Single(await site.RunUntilIdleAsync());
+        DateTimeOffset swept = BatchRuns.SweptAt(await site.FindAsync(id));
+        await site.AdvanceUntilAsync("a sweep", async () => BatchRuns.SweptAt(await site.FindAsync(id)) > swept, steps: 20);
+        Assert.Equal(JobRunState.Waiting, (await site.FindAsync(id)).State);
+
+        site.Act = static _ => Task.CompletedTask;
+        (await site.Jobs.RetryRunAsync(final.Id, TestContext.Current.CancellationToken)).GetValueOrThrow();
+
+        await site.WakeUntilAsync("the end of the batch", async () => (await site.FindAsync(id)).State == JobRunState.Succeeded);
+        Assert.Equal(final.Id, (await ReadAsync(site, id)).FinalRunId);
+    }
+
+    private sealed class StopCounter : ConcurrentBag<Mail>;
+
+    private sealed class StopListener(StopCounter stops) : INotificationHandler<RunStopped<Mail>>
+    {
+        public ValueTask HandleAsync(RunStopped<Mail> notification, CancellationToken cancellationToken)
+        {
+            stops.Add(notification.Command);
+            return default;
+        }
+    }
+}

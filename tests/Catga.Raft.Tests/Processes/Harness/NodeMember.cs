@@ -1,4 +1,0 @@
-namespace Catga.Raft.Tests.Processes.Harness;
-
-/// <summary>A member as a node lists it.</summary>
-internal sealed record NodeMember(string? Node, Uri Endpoint, bool Voter, bool Connected);

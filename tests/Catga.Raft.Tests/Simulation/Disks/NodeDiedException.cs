@@ -1,4 +1,0 @@
-namespace Catga.Raft.Tests.Simulation.Disks;
-
-/// <summary>The process crashed during a disk operation. The simulated node always catches this exception.</summary>
-internal sealed class NodeDiedException() : Exception("The node is dead.");

@@ -1,4 +1,0 @@
-namespace Catga.Raft.Tests.Simulation;
-
-/// <summary>The simulation found a violation of an invariant.</summary>
-public sealed class SimulationException(string message) : Exception(message);

@@ -1,8 +1,0 @@
-namespace Catga.Service.Tests.Events.Shop;
-
-/// <summary>Sets a service up with one call.</summary>
-internal static class OneCall
-{
-    internal static IServiceCollection UseShop(this IServiceCollection services, Action<DbContextOptionsBuilder> database) =>
-        services.AddDbContext<ShopContext>(database).UseDatabase<ShopContext>();
-}

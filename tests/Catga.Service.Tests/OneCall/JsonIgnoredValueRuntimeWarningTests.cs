@@ -1,0 +1,275 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Catga.AspNetCore;
+using Catga.Cluster;
+using Catga.Jobs;
+using Catga.Service.Tests.Shop;
+using Catga.TestKit.Network;
+using Microsoft.AspNetCore.Http;
+using ExportContext = Catga.Service.Tests.OneCall.BackgroundEndpointTests.ExportContext;
+
+namespace Catga.Service.Tests.OneCall;
+
+/// <summary>Checks the values that an endpoint sets where the mapping cannot see them.</summary>
+public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture databases)
+{
+    private const string Refuses = "Catga:WarningsAsErrors=CATGA7514";
+
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Each_lost_member_is_reported_once_and_a_service_from_an_older_template_still_accepts_the_command()
+    {
+        await using TestService web = await Create("Catga:WarningsAsErrors=CATGA7107").StartAsync();
+
+        foreach (string path in (string[])["/nested/north", "/nested/south", "/items/north", "/filtered"])
+            Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, path));
+
+        Assert.Equal(["Scope.Tenant", "Line.Shop", "Filtered.Tenant"], ReportedBy(web));
+        Assert.DoesNotContain("north", web.Warnings, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task As_an_error_the_warning_refuses_only_the_commands_that_lose_a_value()
+    {
+        await using TestService web = await Create(Refuses).StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/intact"));
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, "/nested/north"));
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, "/nested/south"));
+
+        Assert.Single(await web.InScopeAsync(async services =>
+            (await services.Get<IJobScheduler>().FindRunsAsync(new(), TestToken)).GetValueOrThrow()));
+    }
+
+    [Fact]
+    public async Task The_check_calls_no_converter_and_visits_shared_objects_once()
+    {
+        await using TestService web = await Create("Catga:Jobs:QueueLimits:default=0").StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/attached"));
+
+        Assert.False(FileConverter.Reading.Task.IsCompleted);
+    }
+
+    [Fact]
+    public async Task The_check_does_not_enumerate_a_wrapper_whose_list_could_be_lazy()
+    {
+        await using TestService web = await Create().StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/wrapped"));
+
+        Assert.Empty(ReportedBy(web));
+    }
+
+    [Fact]
+    public async Task The_check_runs_no_initializer()
+    {
+        await using TestService web = await Create("Catga:Jobs:QueueLimits:default=0").StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/numbered"));
+
+        Assert.Equal(2, new Ticket().Number);
+        Assert.Equal(["Ticket.Floor", "Ticket.Owner", "Ticket.Shop", "Ticket.Tenant"], ReportedBy(web).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_suppressed_warning_neither_reports_nor_refuses_a_command()
+    {
+        await using TestService web = await Create(Refuses, "Catga:NoWarn=CATGA7514").StartAsync();
+
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/nested/north"));
+
+        Assert.Empty(ReportedBy(web));
+    }
+
+    [Fact]
+    [Trait("Kind", "Elections")]
+    public async Task A_follower_reports_the_value_that_it_does_not_forward_or_enqueue()
+    {
+        IReadOnlyList<int> ports = FreePorts.Choose(2);
+        TestService[] nodes = [.. ports.Select(port => CreateNode(port, ports))];
+        await using TestService first = nodes[0], second = nodes[1];
+        await Task.WhenAll(nodes.Select(node => node.StartAsync()));
+        await Task.WhenAll(nodes.Select(async node => await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken)));
+
+        foreach (TestService node in nodes)
+        {
+            Assert.Equal(HttpStatusCode.OK, await PostAsync(node, "/sent/north"));
+            Assert.Equal(HttpStatusCode.Accepted, await PostAsync(node, "/items/north"));
+        }
+
+        Assert.Contains(nodes, node => ReportedBy(node) is ["Scope.Tenant", "Line.Shop"]);
+    }
+
+    [Fact]
+    [Trait("Kind", "Elections")]
+    public async Task A_command_that_a_follower_refuses_has_certainly_failed()
+    {
+        IReadOnlyList<int> ports = FreePorts.Choose(2);
+        await using TestService leader = CreateNode(ports[0], ports, Refuses);
+        await using TestService follower = CreateNode(ports[1], ports, Refuses, "Cluster:Standby=true");
+        await Task.WhenAll(leader.StartAsync(), follower.StartAsync());
+        await follower.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
+
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(follower, "/sent/north"));
+    }
+
+    private static string[] ReportedBy(TestService web) =>
+        [.. web.Warnings.Split($"CATGA7514: {nameof(JsonIgnoredValueRuntimeWarningTests)}.").Skip(1).Select(warning => warning.Split(' ')[0])];
+
+    private static async Task<HttpStatusCode> PostAsync(TestService web, string path)
+    {
+        using HttpResponseMessage response = await web.Http.PostAsJsonAsync(path, new { format = "csv" }, TestToken);
+        return response.StatusCode;
+    }
+
+    private TestService Create(params string[] settings) => new(["Catga:Defaults=2", .. settings])
+    {
+        Register = services => Add(services).AddDbContext<ExportContext>(databases.Create(isPostgres: false)).UseDatabase<ExportContext>(),
+        Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
+        Map = Map,
+    };
+
+    private TestService CreateNode(int port, IReadOnlyList<int> ports, params string[] settings)
+    {
+        string address = $"http://localhost:{port}";
+        TestService node = new(
+        [
+            $"urls={address}", $"Cluster:LocalNodeEndpoint={address}", "Cluster:Forwarding:Timeout=00:01:30",
+            $"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}",
+            .. ports.Select((member, place) => $"Cluster:Members:{place}=http://localhost:{member}"),
+            .. settings,
+        ])
+        {
+            Register = static services => Add(services).WithReplicatedStore(),
+            Map = Map,
+        };
+        node.Http.BaseAddress = new(address);
+        return node;
+    }
+
+    private static IServiceCollection Add(IServiceCollection services) => services
+        .AddRequestHandler<Nested, string, JsonIgnoredMemberStartupWarningTests.QueuedHandler<Nested>>()
+        .AddRequestHandler<Numbered, string, JsonIgnoredMemberStartupWarningTests.QueuedHandler<Numbered>>()
+        .AddRequestHandler<Wrapped, string, JsonIgnoredMemberStartupWarningTests.QueuedHandler<Wrapped>>()
+        .AddRequestHandler<Attached, string, JsonIgnoredMemberStartupWarningTests.QueuedHandler<Attached>>()
+        .AddRequestHandler<Filtered, string, JsonIgnoredMemberStartupWarningTests.QueuedHandler<Filtered>>();
+
+    private static void Map(WebApplication app)
+    {
+        app.MapPost<Nested>("/sent/{name}", WithTenant);
+        app.MapBackground<Nested>("/nested/{name}", WithTenant);
+        app.MapBackground<Nested>("/items/{name}", static (command, _) =>
+            command with { Lines = new(StringComparer.Ordinal) { ["tea"] = [new(1, 0), new(1, 7)] } });
+        app.MapBackground<Nested>("/intact", static (command, _) =>
+        {
+            Nested linked = command with { Scope = new("east") };
+            linked.Scope.Parent = linked;
+            return linked;
+        });
+        app.MapBackground<Attached>("/attached", static (command, _) => command with
+        {
+            Scope = new("east"),
+            File = "a.pdf",
+            Graph = Enumerable.Range(0, 50).Aggregate(new Fork(null, null), (shared, _) => new(shared, shared)),
+        });
+        app.MapBackground<Numbered>("/numbered", static (command, _) =>
+            command with { Ticket = new() { Tenant = "north", Shop = "tea", Floor = 7, Owner = 7 } });
+        app.MapBackground<Wrapped>("/wrapped", static (command, _) => command with { Lines = Array.AsReadOnly<Line>([new(1, 7)]) });
+        app.MapBackground<Filtered>("/filtered").AddEndpointFilter(static (invocation, next) =>
+        {
+            if (invocation.Arguments[0] is Filtered command)
+                invocation.Arguments[0] = command with { Tenant = "north" };
+            return next(invocation);
+        });
+
+        static Nested WithTenant(Nested command, HttpContext context) =>
+            command with { Scope = new("east") { Tenant = (string?)context.Request.RouteValues["name"] } };
+    }
+
+    internal sealed record Nested(string Format, Scope? Scope = null, Dictionary<string, Line[]>? Lines = null) : ICommand<string>;
+
+    internal sealed record Filtered(string Format, [property: JsonIgnore] Guid MessageId) : ICommand<string>, IIdentified
+    {
+        [JsonIgnore]
+        public string? Tenant { get; init; }
+    }
+
+    internal sealed record Attached(
+        string Format,
+        Scope? Scope = null,
+        [property: JsonConverter(typeof(FileConverter))] string? File = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] Fork? Graph = null) : ICommand<string>;
+
+    internal sealed record Numbered(string Format, Ticket? Ticket = null) : ICommand<string>;
+
+    internal sealed record Wrapped(string Format, IReadOnlyList<Line>? Lines = null) : ICommand<string>;
+
+    internal sealed class Ticket
+    {
+        private static readonly StrongBox<int> Issued = new();
+
+        // These statements compile to what a Debug build has for the initializer "= 0".
+        public Ticket()
+        {
+            Floor = 0;
+            Owner = 0;
+        }
+
+        [JsonIgnore]
+        public int Floor { get; init; }
+
+        [JsonIgnore]
+        public long Owner { get; init; }
+
+        [JsonIgnore]
+        public int Number { get; init; } = Interlocked.Increment(ref Issued.Value);
+
+        [JsonIgnore]
+        public string Tenant { get; init; } = "";
+
+        [JsonIgnore]
+        public string Shop { get; init; } = string.Empty;
+    }
+
+    internal sealed record Fork(Fork? Left, Fork? Right);
+
+    internal sealed class FileConverter : JsonConverter<string>
+    {
+        internal static TaskCompletionSource Reading { get; } = new();
+
+        public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            Reading.TrySetResult();
+            return reader.GetString();
+        }
+
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
+    }
+
+    internal sealed record Line(int Count, [property: JsonIgnore] int Shop);
+
+    internal sealed class Scope(string region)
+    {
+        public string Region { get; } = region;
+
+        [JsonIgnore]
+        public string? Tenant { get; init; }
+
+        [JsonIgnore]
+        public string Code { get; set; } = region.ToUpperInvariant();
+
+        [JsonIgnore]
+        public Guid Instance { get; set; } = Guid.NewGuid();
+
+        [JsonIgnore]
+        public Nested? Parent { get; set; }
+
+        [JsonIgnore]
+        public string RequiredTenant => Tenant ?? throw new InvalidOperationException("The scope has no tenant.");
+    }
+}
