@@ -146,7 +146,7 @@ internal sealed class RelayLoop(
 
     private RelayConditions ReadConditions() => new(
         queue.Count, options.BatchSize, queue.HasOutcome, queue.IsNearlyIdle, _storeMayHaveMore,
-        IsBuiltInStore: _relayedOutbox is not null, IsReportDue: MillisecondsUntilReport == 0,
+        SignalsChanges: _relayedOutbox is not null, IsReportDue: MillisecondsUntilReport == 0,
         IsLookAheadDue: _lookAhead is { IsDue: true });
 
     /// <summary>Reports before it claims, so that the claim does not return published messages.</summary>
@@ -234,11 +234,11 @@ internal sealed class RelayLoop(
 /// <param name="HasOutcome">A message was published or has failed, and the store does not know that yet.</param>
 /// <param name="IsNearlyIdle">Only a few messages in the queue are unfinished.</param>
 /// <param name="StoreMayHaveMore">The last claim was full or long ago, or the store has changed since.</param>
-/// <param name="IsBuiltInStore">The store is one of Catga's that signal their changes to the relay.</param>
+/// <param name="SignalsChanges">The store tells the relay of its changes, so the relay rarely polls it.</param>
 /// <param name="IsReportDue">The interval for collecting outcomes has passed since the last report.</param>
 /// <param name="IsLookAheadDue">The store can skip a backlog, and it is time to read behind one.</param>
 internal readonly record struct RelayConditions(
-    int QueuedCount, int BatchSize, bool HasOutcome, bool IsNearlyIdle, bool StoreMayHaveMore, bool IsBuiltInStore,
+    int QueuedCount, int BatchSize, bool HasOutcome, bool IsNearlyIdle, bool StoreMayHaveMore, bool SignalsChanges,
     bool IsReportDue, bool IsLookAheadDue)
 {
     internal bool NeedsClaim => StoreMayHaveMore && IsHalfEmpty;
@@ -261,8 +261,8 @@ internal readonly record struct RelayConditions(
         // Let more outcomes share the report, unless the queue runs out of work while the store may have more.
         { CanDelayReport: true } when !(StoreMayHaveMore && IsNearlyIdle) => RelayState.CollectingOutcomes,
 
-        // Reading a few finished messages again costs less than a report. A custom store gets its report first.
-        { CanDelayReport: true, IsBuiltInStore: true, QueuedCount: < RelayQueue.Few } => RelayState.Claiming,
+        // Reading a few finished messages again costs less than a report. A polled store gets its report first.
+        { CanDelayReport: true, SignalsChanges: true, QueuedCount: < RelayQueue.Few } => RelayState.Claiming,
         { HasOutcome: true } or { NeedsClaim: true } => RelayState.ReportingAndClaiming,
         _ => RelayState.WaitingForOutcome,
     };

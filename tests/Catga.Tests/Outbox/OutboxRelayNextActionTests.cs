@@ -4,7 +4,7 @@ namespace Catga.Tests.Outbox;
 
 public sealed class OutboxRelayNextActionTests
 {
-    private static readonly RelayConditions Empty = new() { BatchSize = 100, IsNearlyIdle = true, IsBuiltInStore = true };
+    private static readonly RelayConditions Empty = new() { BatchSize = 100, IsNearlyIdle = true, SignalsChanges = true };
     private static readonly RelayConditions OneFinished = Empty with { QueuedCount = 1, HasOutcome = true };
     private static readonly RelayConditions Backlog =
         Empty with { QueuedCount = 51, IsNearlyIdle = false, StoreMayHaveMore = true };
@@ -55,6 +55,6 @@ public sealed class OutboxRelayNextActionTests
 
         Assert.Equal(RelayState.Claiming, changed.Decide());
         Assert.Equal(RelayState.ReportingAndClaiming, (changed with { QueuedCount = RelayQueue.Few }).Decide());
-        Assert.Equal(RelayState.ReportingAndClaiming, (changed with { IsBuiltInStore = false }).Decide());
+        Assert.Equal(RelayState.ReportingAndClaiming, (changed with { SignalsChanges = false }).Decide());
     }
 }
