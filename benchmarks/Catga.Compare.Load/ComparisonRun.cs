@@ -27,9 +27,12 @@ internal sealed class ComparisonRun(LoadSettings settings, ReplicaLauncher launc
                 await Task.WhenAll(current.WaitForStartAsync(), release.WaitForStartAsync());
                 foreach (Workload workload in setup)
                 {
-                    results.Add(new(workload, workload.IsIdle
-                        ? [await IdleAsync(current, release)]
-                        : await AlternateAsync(workload, current, release)));
+                    results.Add(new(workload, workload switch
+                    {
+                        { IsIdle: true } => [await IdleAsync(current, release)],
+                        { MeasuresRestart: true } => await RestartAsync(workload, current, release),
+                        _ => await AlternateAsync(workload, current, release),
+                    }));
                 }
             }
         }
@@ -44,6 +47,17 @@ internal sealed class ComparisonRun(LoadSettings settings, ReplicaLauncher launc
         TimeSpan duration = TimeSpan.FromSeconds(settings.IdleSeconds);
         Cost[] costs = await Task.WhenAll(current.IdleAsync(duration), release.IdleAsync(duration));
         return new(costs[0], costs[1]);
+    }
+
+    private static async Task<List<Turn>> RestartAsync(Workload workload, ReplicaSet current, ReplicaSet release)
+    {
+        await current.RunAsync(workload);
+        await release.RunAsync(workload);
+        return
+        [
+            new(Current: await current.RestartAsync(), Release: await release.RestartAsync()),
+            new(Release: await release.RestartAsync(), Current: await current.RestartAsync()),
+        ];
     }
 
     private async Task<List<Turn>> AlternateAsync(Workload workload, ReplicaSet current, ReplicaSet release)

@@ -34,12 +34,16 @@ internal sealed record Workload(string Name, Setup Setup, int Operations)
         new("idle-raft", Setup.Cluster, 0),
         new("forward", Setup.Cluster, 600),
         new("store-write", Setup.Cluster, 200),
+        new("restart", Setup.Cluster, 500) { MeasuresRestart = true },
         new("large-put", Setup.Store, 20),
         new("replies", Setup.Store, 100_000) { MeasuresHeap = true },
     ];
 
     /// <summary>Whether it runs one long turn in each round, to measure the memory that its operations keep.</summary>
     public bool MeasuresHeap { get; init; }
+
+    /// <summary>Whether its operations only fill the store, to measure the startup of all replicas.</summary>
+    public bool MeasuresRestart { get; init; }
 
     public bool IsIdle => Operations == 0;
 

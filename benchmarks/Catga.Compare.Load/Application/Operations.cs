@@ -1,5 +1,6 @@
 using Catga.Jobs;
 using Catga.Outbox;
+using Catga.Store;
 
 namespace Catga.Compare.Load.Application;
 
@@ -37,8 +38,16 @@ internal sealed class Operations(IServiceProvider services, Tally tally)
         "store-write" => RepeatAsync(workload, number => SendAsync(new WriteNumber(number))),
         "large-put" => RepeatAsync(workload, _ => SendAsync(new WriteList()), callers: 1),
         "replies" => RepeatAsync(workload, number => SendAsync(new ConfirmOrder(Guid.NewGuid(), number)), callers: 50),
+        "restart" => RepeatAsync(workload, number => SendAsync(new WritePage(number)), callers: 1),
         _ => throw new InvalidOperationException($"{workload.Name} has no operations."),
     };
+
+    /// <summary>Waits until this node has applied the whole log, which a consistent read needs.</summary>
+    public async Task CatchUpAsync()
+    {
+        while (!(await services.GetRequiredService<IReplicatedStore>().ReadAsync()).IsSuccess)
+            await Task.Delay(20);
+    }
 
     private async Task SendAsync(ICommand command)
     {

@@ -4,7 +4,7 @@ using Catga.Compare.Load.Reporting;
 
 namespace Catga.Compare.Load.Replicas;
 
-/// <summary>Measures what this process uses between two reads.</summary>
+/// <summary>Measures what this process uses between two reads. The first read covers its startup.</summary>
 /// <param name="plantedSlowdown">The share of CPU time to waste, which tests the comparison itself.</param>
 internal sealed class ProcessMeter(double plantedSlowdown)
 {
@@ -14,7 +14,7 @@ internal sealed class ProcessMeter(double plantedSlowdown)
     private const int SentSegments = 39;
 
     private Dictionary<string, uint> _segments = [];
-    private TimeSpan _processor = Environment.CpuUsage.TotalTime;
+    private TimeSpan _processor;
     private long _bytes;
 
     public Cost Read()

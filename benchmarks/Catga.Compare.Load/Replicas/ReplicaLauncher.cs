@@ -19,7 +19,7 @@ internal sealed class ReplicaLauncher(PostgresServer postgres, Uri broker, strin
         string connection = setup is Setup.Database or Setup.Broker ? await postgres.CreateDatabaseAsync() : "";
         string[] addresses =
             [.. FreePorts.Find(setup == Setup.Cluster ? 3 : 1).Select(port => $"http://127.0.0.1:{port}")];
-        return new([.. addresses.Select(address => new PeerProcess($"{setup}", build, connection,
+        return new(() => [.. addresses.Select(address => new PeerProcess($"{setup}", build, connection,
         [
             .. arguments.Where(each =>
                 !Comparison.IsRelease(build) || !each.StartsWith(PlantedSlowdown, StringComparison.Ordinal)),

@@ -24,6 +24,7 @@ internal static class ReplicaProgram
             {
                 ["prepare", string name] => operations.PrepareAsync(Workload.Find(name)),
                 ["run", string name] => operations.RunAsync(Workload.Find(name)),
+                ["catch-up"] => operations.CatchUpAsync(),
                 _ => Task.CompletedTask,
             });
             return new ReplicaReply(

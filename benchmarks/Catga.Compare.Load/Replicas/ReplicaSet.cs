@@ -5,23 +5,26 @@ using Shared;
 namespace Catga.Compare.Load.Replicas;
 
 /// <summary>The processes of one build. Each runs <see cref="ReplicaProgram"/>.</summary>
-internal sealed class ReplicaSet(PeerProcess[] replicas) : IAsyncDisposable
+internal sealed class ReplicaSet(Func<PeerProcess[]> launch) : IAsyncDisposable
 {
     private static readonly TimeSpan TimeToSnapshot = TimeSpan.FromSeconds(5);
+
+    private PeerProcess[] _replicas = launch();
 
     /// <summary>Waits until each replica has started, and knows its leader.</summary>
     public Task WaitForStartAsync() => ReadAsync();
 
     /// <summary>Returns what one replica uses per second without a load.</summary>
     public Task<Cost> IdleAsync(TimeSpan duration) =>
-        MeasureAsync(() => Task.Delay(duration), duration.TotalSeconds * replicas.Length);
+        MeasureAsync(() => Task.Delay(duration), duration.TotalSeconds * _replicas.Length);
 
     /// <summary>Returns what all replicas use per operation in one turn. In a cluster, a follower sends.</summary>
     public async Task<Cost> RunAsync(Workload workload)
     {
-        foreach (PeerProcess replica in replicas)
+        foreach (PeerProcess replica in _replicas)
         {
-            if ((await replica.MeasureAsync<ReplicaReply>($"prepare {workload.Name}")).IsLeader && replicas.Length > 1)
+            ReplicaReply prepared = await replica.MeasureAsync<ReplicaReply>($"prepare {workload.Name}");
+            if (prepared.IsLeader && _replicas.Length > 1)
                 continue;
             double heap = await ReadHeapAsync(replica);
             Cost cost = await MeasureAsync(
@@ -42,9 +45,21 @@ internal sealed class ReplicaSet(PeerProcess[] replicas) : IAsyncDisposable
         }
     }
 
+    /// <summary>Kills all replicas, and returns what they use together until each can read its store again.</summary>
+    public async Task<Cost> RestartAsync()
+    {
+        await DisposeAsync();
+        long start = Stopwatch.GetTimestamp();
+        _replicas = launch();
+        await Task.WhenAll(_replicas.Select(replica => replica.MeasureAsync<ReplicaReply>("catch-up")));
+        TimeSpan elapsed = Stopwatch.GetElapsedTime(start);
+        Cost[] costs = await ReadAsync();
+        return new(costs.Sum(cost => cost.Processor), costs.Sum(cost => cost.Bytes), 0, elapsed.TotalMicroseconds);
+    }
+
     public async ValueTask DisposeAsync()
     {
-        foreach (PeerProcess replica in replicas)
+        foreach (PeerProcess replica in _replicas)
             await replica.DisposeAsync();
     }
 
@@ -60,10 +75,10 @@ internal sealed class ReplicaSet(PeerProcess[] replicas) : IAsyncDisposable
         return new(
             costs.Sum(cost => cost.Processor) / operations,
             costs.Sum(cost => cost.Bytes) / operations,
-            costs.Sum(cost => cost.RoundTrips) / operations / (replicas.Length > 1 ? 2 : 1),
+            costs.Sum(cost => cost.RoundTrips) / operations / (_replicas.Length > 1 ? 2 : 1),
             elapsed.TotalMicroseconds / operations);
     }
 
     private Task<Cost[]> ReadAsync() =>
-        Task.WhenAll(replicas.Select(async replica => (await replica.MeasureAsync<ReplicaReply>("read")).Cost!));
+        Task.WhenAll(_replicas.Select(async replica => (await replica.MeasureAsync<ReplicaReply>("read")).Cost!));
 }

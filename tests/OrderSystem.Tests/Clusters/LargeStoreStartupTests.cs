@@ -5,6 +5,7 @@ using OrderSystem.Tests.Probing;
 namespace OrderSystem.Tests.Clusters;
 
 /// <summary>Measures the startup time and memory of a node with a large store.</summary>
+/// <remarks>The workload <c>restart</c> of <c>eng/bench compare</c> checks the time against a release.</remarks>
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Soak")]
 public sealed class LargeStoreStartupTests
@@ -13,8 +14,7 @@ public sealed class LargeStoreStartupTests
 
     private static readonly int Keys = IterationCount.Of(20_000, 1_000_000);
 
-    // In the short run, most of these limits cover the program itself and a busy machine.
-    private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(10);
+    // In the short run, most of this limit covers the program itself.
     private static readonly long MostMemory = IterationCount.Of(256, 1024) * Mebibyte;
 
     private static readonly TimeSpan SnapshotDeadline = TimeSpan.FromMinutes(3);
@@ -33,7 +33,7 @@ public sealed class LargeStoreStartupTests
     };
 
     [Fact(Explicit = true)]
-    public async Task A_node_that_reads_many_keys_from_its_log_is_ready_within_seconds_and_takes_little_memory()
+    public async Task A_node_that_reads_many_keys_from_its_log_needs_little_memory()
     {
         await using OrderCluster cluster = await StartFilledAsync(size: 1);
 
@@ -41,11 +41,11 @@ public sealed class LargeStoreStartupTests
         Start started = await StartAgainAsync(cluster.Nodes);
 
         Report("one node, killed", started);
-        AssertIsAsPromised(started);
+        AssertMemoryLimit(started);
     }
 
     [Fact(Explicit = true)]
-    public async Task A_node_that_reads_many_keys_from_a_snapshot_is_ready_within_seconds_and_takes_little_memory()
+    public async Task A_node_that_reads_many_keys_from_a_snapshot_needs_little_memory()
     {
         await using OrderCluster cluster = await StartFilledAsync(size: 1);
         OrderNode node = cluster.Nodes[0];
@@ -59,11 +59,11 @@ public sealed class LargeStoreStartupTests
         Start started = await StartAgainAsync(cluster.Nodes);
 
         Report("one node, stopped, with a snapshot", started);
-        AssertIsAsPromised(started);
+        AssertMemoryLimit(started);
     }
 
     [Fact(Explicit = true)]
-    public async Task Nodes_of_a_cluster_with_many_keys_are_ready_within_seconds_and_take_little_memory()
+    public async Task Nodes_of_a_cluster_with_many_keys_need_little_memory()
     {
         await using OrderCluster cluster = await StartFilledAsync(size: 3);
         OrderNode[] follower = [cluster.Beside(await cluster.LeaderAsync())[0]];
@@ -75,8 +75,8 @@ public sealed class LargeStoreStartupTests
 
         Report("a follower, killed", one);
         Report("three nodes on one machine, killed at once", all);
-        AssertIsAsPromised(one);
-        AssertIsAsPromised(all);
+        AssertMemoryLimit(one);
+        AssertMemoryLimit(all);
     }
 
     private static async Task<OrderCluster> StartFilledAsync(int size)
@@ -117,7 +117,7 @@ public sealed class LargeStoreStartupTests
 
     private static async Task<Start> UntilItServesAsync(OrderNode node, long began)
     {
-        await Poll.UntilAsync($"{node.Name} serves", () => node.ServesAsync(Keys - 1), within: 6 * LongestStart);
+        await Poll.UntilAsync($"{node.Name} serves", () => node.ServesAsync(Keys - 1), within: TimeSpan.FromMinutes(1));
         TimeSpan took = Stopwatch.GetElapsedTime(began);
         (TimeSpan ofCores, long resident, long peak) = node.Usage();
         return new Start(took, ofCores, resident, peak);
@@ -128,12 +128,7 @@ public sealed class LargeStoreStartupTests
         + $"{start.OfCores.TotalSeconds:F1} s of cores, with {start.Resident / Mebibyte} MiB resident, "
         + $"{start.Peak / Mebibyte} MiB at most until then");
 
-    // Other processes use the processor at the same time, so only the node's own processor time counts.
-    private static void AssertIsAsPromised(Start start)
-    {
-        Assert.InRange(start.OfCores, TimeSpan.Zero, LongestStart);
-        Assert.InRange(start.Peak, 1, MostMemory);
-    }
+    private static void AssertMemoryLimit(Start start) => Assert.InRange(start.Peak, 1, MostMemory);
 
     private sealed record Start(TimeSpan Took, TimeSpan OfCores, long Resident, long Peak);
 }
