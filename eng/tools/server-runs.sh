@@ -6,7 +6,7 @@ run_contracts() {
     local phase=$1 kind=$2
     shift 2
     run_project "$phase" Catga.EntityFrameworkCore.Tests -class "*.${kind}InboxTests" -class "*.${kind}OutboxTests" \
-        -class "*.${kind}JobStoreTests" -class "*.${kind}TransactionTests" -class '*.DialectTests' \
+        -class "*.${kind}JobStoreTests" -class "*.${kind}TransactionTests" -class '*.DialectErrorAndLockingTests' \
         -class '*.FencingTokenBatchUpdateTests' "$@"
     run_project "$phase" Catga.Jobs.Tests -class "*.${kind}QueueTests"
     run_project "$phase" Catga.Cluster.Database.Tests -parallel none -class "*.${kind}LeaseTests" \
@@ -39,27 +39,27 @@ run_on_server() {
             ;;
         mysql)
             echo "Contracts on MySQL $("$programs/mysqld" --version | sed -E 's/.* Ver ([^ ]+).*/\1/'):"
-            CATGA_MYSQL=$programs run_contracts mysql MariaDb -class '*.UncommittedRowBlockingTests'
+            CATGA_MYSQL=$programs run_contracts mysql MariaDb -class '*.BackgroundWorkDuringOpenTransactionTests'
             echo "The same with Oracle's provider:"
             CATGA_MYSQL=$programs CATGA_MYSQL_PROVIDER=oracle run_contracts oracle MariaDb \
-                -class '*.ModelConventionTests' -class '*.UncommittedRowBlockingTests'
+                -class '*.ApplicationModelCustomizationTests' -class '*.BackgroundWorkDuringOpenTransactionTests'
             ;;
         rabbitmq)
             echo "Contracts on RabbitMQ 4:"
             CATGA_RABBITMQ_SERVER=$programs/rabbitmq-server run_project rabbitmq Catga.RabbitMQ.Tests -explicit on \
                 -class '*.SendingTests' -class '*.ReceivingTests' -class '*.MessageOrderTests' \
-                -class '*.FailedMessageAdministrationTests' -class '*.DeliveryLimitTests' -class '*.EarlierReleaseQueueUpgradeTests' \
+                -class '*.FailedMessageAdministrationTests' -class '*.FailedAndRetryQueueLimitTests' -class '*.EarlierReleaseQueueUpgradeTests' \
                 -class '*.PoisonMessageCrashTests'
             ;;
         sqlserver)
             echo "Contracts on SQL Server:"
             # Each test creates a database, which can fail while another one is being created.
             run_project sqlserver Catga.EntityFrameworkCore.Tests -parallel none -class '*SqlServer*' \
-                -class '*.DialectTests' -class '*.SpecialCharacterTests' -class '*.DomainEventTests' \
-                -class '*.ForwardedCommandStoredReplyTests' -class '*.IsolationLevelTests' -class '*.OutboxMessageOrderingTests' \
+                -class '*.DialectErrorAndLockingTests' -class '*.UnstorableTextAndCollationTests' -class '*.DomainEventTests' \
+                -class '*.ForwardedCommandStoredReplyTests' -class '*.FencingAcrossIsolationLevelsTests' -class '*.OutboxMessageOrderingTests' \
                 -class '*.ReceivedCommandDeduplicationTests' -class '*.DatabaseOutboxRelayTests' -class '*.SaveChangesTests' -class '*.FencingTokenBatchUpdateTests'
             run_project sqlserver Catga.Jobs.Tests -parallel none -class '*SqlServer*' \
-                -class '*.ConcurrentEnqueueTests' -class '*.OutboxRelayFairnessTests' -class '*.ApplicationTransactionTests' \
+                -class '*.ConcurrentDuplicateEnqueueTests' -class '*.OutboxRelayFairnessTests' -class '*.EnqueueInApplicationTransactionTests' \
                 -class '*.PausedQueueTests' -class '*.WorkerRecoveryTests'
             run_project sqlserver Catga.Cluster.Database.Tests -parallel none -class '*SqlServer*' \
                 -class '*.ModifiedFencingTokenRowTests' -class '*.KeyedTaskFencingTests' -class '*.LeaderFencingTests' \

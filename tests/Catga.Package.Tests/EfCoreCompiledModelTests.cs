@@ -2,7 +2,7 @@ namespace Catga.Package.Tests;
 
 /// <summary>
 /// The tool of Entity Framework builds the program twice, so this test runs only in eng/faults.
-/// RegistrationTests checks quickly that the types of the model are public.
+/// TableAndStoreRegistrationTests checks quickly that the types of the model are public.
 /// </summary>
 public sealed class EfCoreCompiledModelTests(NuGetPackagesFixture package)
 {

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Catga.SourceGen.Tests;
 
-/// <summary>The types that trimming must keep. <c>BuildModeConsistencyTests</c> runs the resulting programs.</summary>
+/// <summary>The types that trimming must keep. <c>DebugReleaseTrimmedAotParityTests</c> runs the resulting programs.</summary>
 public sealed partial class TrimmingPreservedTypeTests
 {
     private const string File = "Catga.PreservedTypes.g.cs";

@@ -11,7 +11,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>
 /// Three replicas under load, with the default settings, whose leaders are killed with kill -9. The tests print the
-/// times of docs/performance.md. <see cref="QuickTakeoverTests"/> checks the rules faster, in one process.
+/// times of docs/performance.md. <see cref="QuickTakeoverCrashDetectionTests"/> checks the rules faster, in one process.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class LeaderCrashFailoverTests(DatabaseServersFixture servers, EtcdServer etcd)

@@ -9,7 +9,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>
 /// Services under load whose leader must stay, although it could be replaced in a second. Terms only increase, so an
-/// unchanged term shows that there was no other leader. <see cref="QuickTakeoverTests"/> checks the rules faster.
+/// unchanged term shows that there was no other leader. <see cref="QuickTakeoverCrashDetectionTests"/> checks the rules faster.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class LeaderStabilityTests(DatabaseServersFixture servers)

@@ -11,7 +11,7 @@ namespace Catga.Cluster.Database.Tests.Faults;
 
 /// <summary>
 /// Two replicas under load, with leases of 3 s. The one that leads or publishes is paused at a random moment, until the
-/// other one does its work. <see cref="FrozenProcessRowLockTests"/> and <see cref="FrozenHandlerTransactionTests"/> check the same faster.
+/// other one does its work. <see cref="FrozenProcessRowLockTests"/> and <see cref="FrozenOrExitedProcessDetectionTests"/> check the same faster.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class ReplicaPauseTests(DatabaseServersFixture servers)

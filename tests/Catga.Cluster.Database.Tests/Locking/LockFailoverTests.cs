@@ -7,7 +7,7 @@ using Catga.TestKit.Waiting;
 namespace Catga.Cluster.Database.Tests.Locking;
 
 /// <summary>
-/// Processes that hold locks while their leaders end. <c>LockReclaimTests</c> and <c>LockSimulationTests</c> check the rules
+/// Processes that hold locks while their leaders end. <c>LockRenewalAfterLeaderChangeTests</c> and <c>LockSimulationTests</c> check the rules
 /// faster, in virtual time.
 /// </summary>
 [Trait("Kind", "RealTime")]

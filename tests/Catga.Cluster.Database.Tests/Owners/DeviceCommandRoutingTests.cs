@@ -10,7 +10,7 @@ namespace Catga.Cluster.Database.Tests.Owners;
 
 /// <summary>
 /// Commands for devices whose WebSockets end on three real processes. The first test is the faster counterpart of the
-/// others, and <see cref="KeyOwnerFencingTests"/> checks the fences without processes.
+/// others, and <see cref="KeyOwnerFencingAndDeduplicationTests"/> checks the fences without processes.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class DeviceCommandRoutingTests(DatabaseServersFixture servers)

@@ -24,7 +24,7 @@ public sealed class DifferentialTests(SharedServersFixture servers) : IClassFixt
         await using ScenarioRunner previous = new(await CatgaAssemblies.BuildAsync(Release.Previous), servers, provider, settings);
         await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider, settings);
 
-        int[] failed = await SeedRunner.FindViolationsAsync(provider, scenario => CompareAsync(scenario, previous, today));
+        int[] failed = await SeededScenarioChecker.FindViolationsAsync(provider, scenario => CompareAsync(scenario, previous, today));
 
         Assert.True(failed.Length == 0, $"These seeds have unintended differences: {string.Join(", ", failed)}.");
     }

@@ -13,7 +13,7 @@ public sealed class InvariantTests(SharedServersFixture servers) : IClassFixture
     {
         await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider, $"SafetyLevel={safetyLevel}");
 
-        int[] failed = await SeedRunner.FindViolationsAsync(provider, scenario => CompleteCommitInvariant.CheckAsync(scenario, today));
+        int[] failed = await SeededScenarioChecker.FindViolationsAsync(provider, scenario => CompleteCommitInvariant.CheckAsync(scenario, today));
 
         Assert.True(failed.Length == 0, $"These seeds lose changes: {string.Join(", ", failed)}.");
     }
@@ -27,7 +27,7 @@ public sealed class InvariantTests(SharedServersFixture servers) : IClassFixture
         await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider, $"SafetyLevel={safetyLevel}");
         await using ScenarioRunner strict = new(CatgaAssemblies.Today, servers, provider, ReplicaConsistencyInvariant.StrictSetting);
 
-        int[] failed = await SeedRunner.FindViolationsAsync(provider, new ReplicaConsistencyInvariant(today, strict).CheckAsync);
+        int[] failed = await SeededScenarioChecker.FindViolationsAsync(provider, new ReplicaConsistencyInvariant(today, strict).CheckAsync);
 
         Assert.True(failed.Length == 0, $"The replicas disagree in these seeds: {string.Join(", ", failed)}.");
     }

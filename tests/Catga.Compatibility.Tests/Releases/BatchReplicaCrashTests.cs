@@ -39,7 +39,7 @@ public sealed class BatchReplicaCrashTests
     public async Task A_database_loses_no_batch(bool hasOldReplica)
     {
         string other = await FindProgramAsync(hasOldReplica);
-        await using DepotReplicas replicas = new();
+        await using SharedDatabaseReplicaCluster replicas = new();
         replicas.Settings["HasTrouble"] = "true";
         await replicas.StartAsync(Today);
 

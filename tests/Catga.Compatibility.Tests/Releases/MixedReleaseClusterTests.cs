@@ -30,7 +30,7 @@ public sealed class MixedReleaseClusterTests
     {
         bool hasFailureEvents = release.Commit != EveryReleaseAttribute.Owners;
         string before = Path.Combine(await release.BuildAsync(), "Courier.dll");
-        await using DepotReplicas replicas = new(count: 2);
+        await using SharedDatabaseReplicaCluster replicas = new(count: 2);
         replicas.Settings["Cluster__Lease"] = "00:00:04";
         replicas.Settings["Catga__Database__RelayLease"] = "00:00:04";
         await replicas.StartAsync(before, others: UpgradableNode.TodaysProgram("Courier"));

@@ -29,7 +29,7 @@ public sealed class ReplicaRollingUpgradeTests
     private static async Task ReplaceAllAsync(Release release, string? defaults)
     {
         string before = Path.Combine(await release.BuildAsync(), "Depot.dll");
-        await using DepotReplicas replicas = new();
+        await using SharedDatabaseReplicaCluster replicas = new();
         if (defaults is not null)
             replicas.Settings["Catga__Defaults"] = defaults;
         await replicas.StartAsync(before);

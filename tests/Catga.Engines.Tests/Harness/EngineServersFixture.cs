@@ -55,9 +55,9 @@ public sealed class EngineServersFixture : IAsyncDisposable
                 KubernetesServer server = await _kubernetes.Value;
                 return WithoutStore(services => services.AddSingleton(server.Configuration).AddKubernetesEngine(name));
             case ElectionEngineKind.ExistingDotNext:
-                return WithoutStore(ExistingHttpCluster.Register);
+                return WithoutStore(ApplicationOwnedDotNextHttpCluster.Register);
             case ElectionEngineKind.DotNextOverTcp:
-                ExistingTcpCluster cluster = new(Path.Combine(_folder, name));
+                ApplicationOwnedDotNextTcpCluster cluster = new(Path.Combine(_folder, name));
                 return WithoutStore(cluster.Register);
             default:
                 return WithoutStore(services => services.AddDotNextEngine());

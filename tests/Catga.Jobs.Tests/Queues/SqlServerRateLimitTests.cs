@@ -4,4 +4,4 @@ using Catga.TestKit.Databases;
 namespace Catga.Jobs.Tests.Queues;
 
 [Trait("Suite", "Combinations")]
-public sealed class SqlServerRateLimitTests(DatabaseServersFixture servers) : RateLimitContractTests(servers, StoreKind.SqlServer);
+public sealed class SqlServerRateLimitTests(DatabaseServersFixture servers) : RateLimitAndQueueHoldContractTests(servers, StoreKind.SqlServer);

@@ -36,7 +36,7 @@ internal static class Program
         (int first, int count) = only is null ? (options.GetValue("from", 1), options.GetValue("seeds", 300)) : (only.Value, 1);
         (long start, int done, int failures) = (Stopwatch.GetTimestamp(), 0, 0);
         (string subject, int refused) = (options["subject"] ?? "work", 0);
-        (SimulationCoverageStatistics<KeyOwnerCoverageCounter> ofOwners, SimulationCoverageStatistics<WorkCoverageCounter> ofWork) = (new(), new());
+        (SimulationCoverageStatistics<KeyOwnerCoverageCounter> ofOwners, SimulationCoverageStatistics<JobSimulationCoverageCounter> ofWork) = (new(), new());
         for (; done < count && failures < options.GetValue("failures", 20); done++)
         {
             SimulationContext world = new(first + (done * options.GetValue("step", 1)));
@@ -54,8 +54,8 @@ internal static class Program
             {
                 await using InMemoryDeployment deployment = new(world);
                 await new JobSimulationScenario(world, deployment, ofWork).RunAsync();
-                ofWork.AddIf(deployment.ImmediateClaims > 0, WorkCoverageCounter.ImmediateClaims);
-                ofWork.AddIf(deployment.DirectEvents > 0, WorkCoverageCounter.DirectEvents);
+                ofWork.AddIf(deployment.ImmediateClaims > 0, JobSimulationCoverageCounter.ImmediateClaims);
+                ofWork.AddIf(deployment.DirectEvents > 0, JobSimulationCoverageCounter.DirectEvents);
             }
 
             if (only is not null || (world.Violation is not null && failures == 0))

@@ -19,8 +19,8 @@ public sealed class SimulationTests(DatabaseServersFixture servers)
 
         // Without these situations, the histories would prove nothing.
         Assert.StartsWith($"{count} seeds, 0 with", output, StringComparison.Ordinal);
-        Assert.All(Enum.GetValues<WorkCoverageCounter>(),
-            covered => Assert.True(SimulationCoverageStatistics<WorkCoverageCounter>.Read(output, covered) > 0, output));
+        Assert.All(Enum.GetValues<JobSimulationCoverageCounter>(),
+            covered => Assert.True(SimulationCoverageStatistics<JobSimulationCoverageCounter>.Read(output, covered) > 0, output));
     }
 
     [Fact]

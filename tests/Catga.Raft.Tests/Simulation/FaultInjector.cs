@@ -12,7 +12,7 @@ internal sealed class FaultInjector(SimulatedCluster world)
         Repeat(world.Profile.StallEvery, Stall);
         Repeat(world.Profile.PauseEvery, Pause);
         Repeat(world.Profile.WipeEvery, Wipe);
-        Repeat(world.Profile.RestoreEvery, new StaleDiskInjector(world).CopyOrRestore);
+        Repeat(world.Profile.RestoreEvery, new DiskRollbackInjector(world).CopyOrRestore);
     }
 
     private void Repeat(TimeSpan mean, Action fault)

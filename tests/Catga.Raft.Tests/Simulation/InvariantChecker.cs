@@ -7,7 +7,7 @@ internal sealed class InvariantChecker(SimulatedCluster world)
 {
     private readonly Dictionary<Term, MemberId> _leaders = [];
     private readonly Dictionary<(LogIndex Index, Term Term), (LogEntry Entry, Term Previous)> _entries = [];
-    private readonly CommittedLog _ledger = new(world.NewState());
+    private readonly StateMachineSafetyChecker _ledger = new(world.NewState());
 
     public int Leaders => _leaders.Count;
 
@@ -108,7 +108,7 @@ internal sealed class InvariantChecker(SimulatedCluster world)
             if (!_entries.TryAdd((entry.Index, entry.Term), (entry, previous)))
             {
                 (LogEntry known, Term knownPrevious) = _entries[(entry.Index, entry.Term)];
-                if (!CommittedLog.AreSame(known, entry) || knownPrevious != previous)
+                if (!StateMachineSafetyChecker.AreSame(known, entry) || knownPrevious != previous)
                     throw Broken("Log matching", $"{node.Self} holds another {entry}");
             }
 

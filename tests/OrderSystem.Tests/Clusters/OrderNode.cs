@@ -14,13 +14,13 @@ internal sealed class OrderNode : IAsyncDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Dictionary<string, string> _environment;
-    private readonly NamedNetworkHost? _host;
+    private readonly NetworkNamespaceHost? _host;
     private readonly string _log;
     private readonly HttpClient _http;
     private Process? _process;
 
     public OrderNode(
-        string name, int port, string log, Dictionary<string, string> environment, NamedNetworkHost? host = null)
+        string name, int port, string log, Dictionary<string, string> environment, NetworkNamespaceHost? host = null)
     {
         Name = name;
         Port = port;
@@ -148,7 +148,7 @@ internal sealed class OrderNode : IAsyncDisposable
             using HttpResponseMessage found =
                 await _http.GetAsync(new Uri($"{FillStoreEndpoint.Path}/{number}", UriKind.Relative), cancellationToken);
             return found.IsSuccessStatusCode
-                && await found.Content.ReadFromJsonAsync<Tally>(cancellationToken) is { Value: 1 };
+                && await found.Content.ReadFromJsonAsync<StoredCounter>(cancellationToken) is { Value: 1 };
         }
         catch (Exception exception) when (exception is HttpRequestException or SocketException)
         {

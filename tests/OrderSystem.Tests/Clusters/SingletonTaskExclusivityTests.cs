@@ -52,7 +52,7 @@ public sealed class SingletonTaskExclusivityTests
             intervals.Zip(intervals.Skip(1)), pair => Assert.True(pair.First.End < pair.Second.Start, $"{pair}"));
     }
 
-    // LeadershipTests and SingletonTaskTests check the same with clocks of their own, so this runs only in eng/faults.
+    // LeadershipLeaseAndSubscriberTests and SingletonTaskTests check the same with clocks of their own, so this runs only in eng/faults.
     [Fact(Explicit = true)]
     public async Task The_task_is_cancelled_when_the_lease_expires_even_if_no_other_node_can_lead()
     {

@@ -26,16 +26,16 @@ internal sealed class CounterEndpoint : IStartupFilter
     {
         IMediator mediator = context.RequestServices.GetRequiredService<IMediator>();
         string[] words = context.Request.Path.Value!.Trim('/').Split('/');
-        CatgaResult<Tally> result;
+        CatgaResult<StoredCounter> result;
         if (HttpMethods.IsPost(context.Request.Method))
         {
             long operation = long.Parse(words[1], CultureInfo.InvariantCulture);
-            CountUp command = new(IdOf(operation), words[0], operation);
-            result = await mediator.SendAsync<CountUp, Tally>(command, context.RequestAborted);
+            IncrementCounterCommand command = new(IdOf(operation), words[0], operation);
+            result = await mediator.SendAsync<IncrementCounterCommand, StoredCounter>(command, context.RequestAborted);
         }
         else
         {
-            result = await mediator.SendAsync<ReadTally, Tally>(new ReadTally(words[0]), context.RequestAborted);
+            result = await mediator.SendAsync<GetCounterQuery, StoredCounter>(new GetCounterQuery(words[0]), context.RequestAborted);
         }
 
         await result.ToHttpResult().ExecuteAsync(context);

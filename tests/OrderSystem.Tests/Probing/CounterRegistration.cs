@@ -12,11 +12,11 @@ internal static class CounterRegistration
     public static IServiceCollection AddCounters(this IServiceCollection services) => services
         .AddSingleton<IStartupFilter, CounterEndpoint>()
         .AddSingleton<IStartupFilter, FillStoreEndpoint>()
-        .AddRequestHandler<CountUp, Tally, CountUpHandler>()
-        .AddForwardToLeaderBehavior<CountUp, Tally>()
-        .AddPipelineBehavior<CountUp, Tally, TransactionalBehavior<CountUp, Tally>>(BehaviorOrder.Transaction)
-        .AddPipelineBehavior<CountUp, Tally, InboxBehavior<CountUp, Tally>>(BehaviorOrder.Inbox)
-        .AddRequestHandler<ReadTally, Tally, ReadTallyHandler>()
-        .AddPipelineBehavior<ReadTally, Tally, LinearizableReadBehavior<ReadTally, Tally>>(
+        .AddRequestHandler<IncrementCounterCommand, StoredCounter, CountUpHandler>()
+        .AddForwardToLeaderBehavior<IncrementCounterCommand, StoredCounter>()
+        .AddPipelineBehavior<IncrementCounterCommand, StoredCounter, TransactionalBehavior<IncrementCounterCommand, StoredCounter>>(BehaviorOrder.Transaction)
+        .AddPipelineBehavior<IncrementCounterCommand, StoredCounter, InboxBehavior<IncrementCounterCommand, StoredCounter>>(BehaviorOrder.Inbox)
+        .AddRequestHandler<GetCounterQuery, StoredCounter, ReadTallyHandler>()
+        .AddPipelineBehavior<GetCounterQuery, StoredCounter, LinearizableReadBehavior<GetCounterQuery, StoredCounter>>(
             BehaviorOrder.Transaction);
 }

@@ -37,14 +37,14 @@ internal sealed class FillStoreEndpoint : IStartupFilter
             .. context.Request.Path.Value!.Trim('/').Split('/')
                 .Select(word => int.Parse(word, CultureInfo.InvariantCulture)),
         ];
-        CatgaResult<Tally> result = HttpMethods.IsPost(context.Request.Method)
+        CatgaResult<StoredCounter> result = HttpMethods.IsPost(context.Request.Method)
             ? await FillAsync(store, numbers[0], numbers[1], context.RequestAborted)
             : await FindAsync(store, numbers[0], context.RequestAborted);
         await result.ToHttpResult().ExecuteAsync(context);
     }
 
     // Writes a thousand keys per log entry, because only the resulting content of the store matters.
-    private static async Task<CatgaResult<Tally>> FillAsync(
+    private static async Task<CatgaResult<StoredCounter>> FillAsync(
         IReplicatedStore store, int from, int count, CancellationToken cancellationToken)
     {
         foreach (int[] numbers in Enumerable.Range(from, count).Chunk(KeysOfAnEntry))
@@ -61,15 +61,15 @@ internal sealed class FillStoreEndpoint : IStartupFilter
                 return put.Error;
         }
 
-        return new Tally(count, 0);
+        return new StoredCounter(count, 0);
     }
 
-    private static async Task<CatgaResult<Tally>> FindAsync(
+    private static async Task<CatgaResult<StoredCounter>> FindAsync(
         IReplicatedStore store, int number, CancellationToken cancellationToken)
     {
         CatgaResult<IStoreReader> read = await store.ReadAsync(cancellationToken: cancellationToken);
         return read.TryGetValue(out IStoreReader? reader, out CatgaError? error)
-            ? new Tally(reader.Get<string>(KeyOf(number)) == Value ? 1 : 0, 0)
+            ? new StoredCounter(reader.Get<string>(KeyOf(number)) == Value ? 1 : 0, 0)
             : error;
     }
 

@@ -10,7 +10,7 @@ namespace Catga.Engines.Tests.DotNext.Contract;
 [Trait("Suite", "Combinations")]
 public sealed class ExistingTcpClusterContractTests : EngineContract
 {
-    private ExistingTcpCluster? _cluster;
+    private ApplicationOwnedDotNextTcpCluster? _cluster;
 
     protected override bool HasFencing => true;
 

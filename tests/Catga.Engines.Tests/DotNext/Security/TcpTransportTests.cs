@@ -92,7 +92,7 @@ public sealed class TcpTransportTests
             },
             ClientOptions = { TargetHost = "node", ClientCertificates = [certificate], RemoteCertificateValidationCallback = isNode },
         };
-        ExistingTcpCluster cluster = new(nodes.Folder, tls);
+        ApplicationOwnedDotNextTcpCluster cluster = new(nodes.Folder, tls);
 
         WebApplication[] all = await nodes.StartAllAsync(2, builder => cluster.Register(builder.Services.AddCatgaCluster()));
 

@@ -5,7 +5,7 @@ namespace Catga.Jobs.Tests.Simulation.Scenarios;
 /// <summary>Checks the invariants of a batch.</summary>
 internal sealed class BatchInvariantChecker(SimulationContext world, TrackedBatch batch, ILookup<int, Effect> effects, IReadOnlyList<JobRun> runs)
 {
-    internal async Task CheckAsync(IJobScheduler jobs, SimulationCoverageStatistics<WorkCoverageCounter> tally)
+    internal async Task CheckAsync(IJobScheduler jobs, SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
     {
         Call[] starts = [.. batch.Calls.Where(call => call is { Verb: Verb.Add, IsAccepted: not false })];
         Effect[] ofItems = [.. batch.Items.SelectMany(item => effects[item])];
@@ -28,8 +28,8 @@ internal sealed class BatchInvariantChecker(SimulationContext world, TrackedBatc
             batch.Reports.Append(status).All(each => (each.Pending, each.Succeeded, each.Stopped, each.Failed)
                 == (0, ofItems.Length, stopped, batch.Items.Length - ofItems.Length - stopped)),
             $"{batch} has {ofItems.Length} effects and {stopped} stopped items, but reports {status}.");
-        tally.AddIf(status.Failed > 0, WorkCoverageCounter.BatchesWithFailures);
-        tally.AddIf(stopped > 0, WorkCoverageCounter.StoppedBatches);
-        tally.AddIf(starts.Length > 1, WorkCoverageCounter.RepeatedBatches);
+        tally.AddIf(status.Failed > 0, JobSimulationCoverageCounter.BatchesWithFailures);
+        tally.AddIf(stopped > 0, JobSimulationCoverageCounter.StoppedBatches);
+        tally.AddIf(starts.Length > 1, JobSimulationCoverageCounter.RepeatedBatches);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class FailureEventInvariantChecker(SimulationContext world, Trac
 
     private bool AllowsRetry => payment.Kind == PaymentKind.Transfer;
 
-    internal async Task CheckAsync(IJobScheduler jobs, SimulationCoverageStatistics<WorkCoverageCounter> tally)
+    internal async Task CheckAsync(IJobScheduler jobs, SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
     {
         int[] events = Array.ConvertAll(FailureEventHandlers.Handlers, CountEvents);
         int own = effects.Count(effect => effect.Handler == nameof(TrackedFailureEventCommand));
@@ -41,19 +41,19 @@ internal sealed class FailureEventInvariantChecker(SimulationContext world, Trac
             CheckContent(run, tally);
         if (HasFailed && !AllowsRetry)
             await CheckRefusalAsync(jobs, run, tally);
-        tally.AddIf(payment.Events.Count > events.Sum(), WorkCoverageCounter.RepeatedDeliveries);
-        tally.AddIf(events[0] > 1, WorkCoverageCounter.FurtherFailures);
-        tally.AddIf(events[0] > 0 && own > 0, WorkCoverageCounter.SuccessfulRetries);
+        tally.AddIf(payment.Events.Count > events.Sum(), JobSimulationCoverageCounter.RepeatedDeliveries);
+        tally.AddIf(events[0] > 1, JobSimulationCoverageCounter.FurtherFailures);
+        tally.AddIf(events[0] > 0 && own > 0, JobSimulationCoverageCounter.SuccessfulRetries);
     }
 
-    private void CheckStopEvents(SimulationCoverageStatistics<WorkCoverageCounter> tally)
+    private void CheckStopEvents(SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
     {
         int[] events = Array.ConvertAll(FailureEventHandlers.StopHandlers, CountEvents);
         int expected = Run?.State == JobRunState.Cancelled || (IsDiscarded && AllowsRetry) ? 1 : 0;
         world.Require(
             events.All(count => count == expected),
             $"{payment} needs {expected} stop events, but its handlers have {string.Join(" and ", events)}.");
-        tally.AddIf(expected > 0, IsDiscarded ? WorkCoverageCounter.DiscardedRuns : WorkCoverageCounter.StoppedRuns);
+        tally.AddIf(expected > 0, IsDiscarded ? JobSimulationCoverageCounter.DiscardedRuns : JobSimulationCoverageCounter.StoppedRuns);
     }
 
     private int CountRetries(bool? isAccepted) => payment.Calls.Count(call => call.Verb == Verb.Retry && call.IsAccepted == isAccepted);
@@ -63,25 +63,25 @@ internal sealed class FailureEventInvariantChecker(SimulationContext world, Trac
         run.State == JobRunState.Failed && run.Message.EndsWith($"#{handler}", StringComparison.Ordinal)
         && run.Starts - run.Failures >= 3 && run.Content.Contains($":{payment.Number}}}", StringComparison.Ordinal));
 
-    private void CheckContent(JobRun run, SimulationCoverageStatistics<WorkCoverageCounter> tally)
+    private void CheckContent(JobRun run, SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
     {
         bool isPermanent = run.Error!.Contains(FailureEventHandlers.Refusal, StringComparison.Ordinal);
         world.Require(
             payment.Events.All(each => each.Attempts == run.Starts && run.Error.Contains(each.Error.Message, StringComparison.Ordinal)
                 && isPermanent == (each.Error.Code == CatgaErrorCodes.Permanent)),
             $"The event of {payment} does not describe its failure after {run.Starts} attempts: {run.Error}");
-        tally.Add(isPermanent ? WorkCoverageCounter.PermanentErrors
-            : run.Error == JobPlanner.EndedInTheMiddle ? WorkCoverageCounter.CrashedRuns
-            : WorkCoverageCounter.ExhaustedRuns);
+        tally.Add(isPermanent ? JobSimulationCoverageCounter.PermanentErrors
+            : run.Error == JobPlanner.EndedInTheMiddle ? JobSimulationCoverageCounter.CrashedRuns
+            : JobSimulationCoverageCounter.ExhaustedRuns);
     }
 
-    private async Task CheckRefusalAsync(IJobScheduler jobs, JobRun run, SimulationCoverageStatistics<WorkCoverageCounter> tally)
+    private async Task CheckRefusalAsync(IJobScheduler jobs, JobRun run, SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
     {
         world.Require(
             (await jobs.RetryRunAsync(run.Id)).Error?.Code == CatgaErrorCodes.Conflict
             && (await jobs.StartRunAsync(run.Id)).Error?.Code == CatgaErrorCodes.Conflict
             && await jobs.RetryRunsAsync(new() { Id = run.Id }) is { IsSuccess: true, Value: 0 },
             $"{payment} can be retried after its failure event.");
-        tally.Add(WorkCoverageCounter.RefusedRetries);
+        tally.Add(JobSimulationCoverageCounter.RefusedRetries);
     }
 }

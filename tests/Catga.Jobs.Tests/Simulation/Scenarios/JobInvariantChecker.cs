@@ -8,7 +8,7 @@ namespace Catga.Jobs.Tests.Simulation.Scenarios;
 
 /// <summary>Checks the invariants of every history, using only the call results, the committed effects and the runs.</summary>
 /// <remarks>Effects are never undone and have logical timestamps, so one check at the end covers the whole history.</remarks>
-internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultInjector fleet, SimulationCoverageStatistics<WorkCoverageCounter> tally)
+internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultInjector fleet, SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
 {
     internal required bool HasOnlyPoison { get; init; }
 

@@ -4,7 +4,7 @@ using Catga.Jobs.Tests.Simulation.Worlds;
 namespace Catga.Jobs.Tests.Simulation.Scenarios;
 
 /// <summary>One history: 30 seconds of calls and faults, no faults until all work has ended, and then one persistent problem.</summary>
-internal sealed class JobSimulationScenario(SimulationContext world, SimulationDeployment deployment, SimulationCoverageStatistics<WorkCoverageCounter> tally)
+internal sealed class JobSimulationScenario(SimulationContext world, SimulationDeployment deployment, SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
 {
     private static readonly TimeSpan Storm = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestCalm = TimeSpan.FromMinutes(30);

@@ -18,7 +18,7 @@ internal sealed class TimerChainInvariantChecker(SimulationContext world, Chaine
     private IEnumerable<TimerChange> CertainChanges =>
         Direct.Where(firing => !MayBeIgnored(firing)).Select(firing => firing.Set).Concat(Cancellations);
 
-    internal void Check(SimulationCoverageStatistics<WorkCoverageCounter> tally)
+    internal void Check(SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
     {
         foreach (TimerFiring firing in timer.Firings)
         {
@@ -127,22 +127,22 @@ internal sealed class TimerChainInvariantChecker(SimulationContext world, Chaine
             $"The chain of the {timer} has stopped.");
     }
 
-    private void Count(TimerFiring firing, SimulationCoverageStatistics<WorkCoverageCounter> tally)
+    private void Count(TimerFiring firing, SimulationCoverageStatistics<JobSimulationCoverageCounter> tally)
     {
         if (Successes(firing).Any())
         {
             tally.AddIf(firing.IsLast,
-                timer.IsTransactional ? WorkCoverageCounter.TransactionalChains : WorkCoverageCounter.NontransactionalChains);
-            tally.AddIf(IsLong(firing), timer.IsTransactional ? WorkCoverageCounter.LongTransactionalFirings : WorkCoverageCounter.LongNontransactionalFirings);
-            tally.AddIf(timer.Firings.Count(next => next.Setter?.Firing == firing) > 1, WorkCoverageCounter.RepeatedFirings);
+                timer.IsTransactional ? JobSimulationCoverageCounter.TransactionalChains : JobSimulationCoverageCounter.NontransactionalChains);
+            tally.AddIf(IsLong(firing), timer.IsTransactional ? JobSimulationCoverageCounter.LongTransactionalFirings : JobSimulationCoverageCounter.LongNontransactionalFirings);
+            tally.AddIf(timer.Firings.Count(next => next.Setter?.Firing == firing) > 1, JobSimulationCoverageCounter.RepeatedFirings);
         }
         else if (IsSet(firing) == true)
         {
             bool isCanceled = Cancellations.Any(change => change.Began > firing.Set.Began);
             bool isMoved = Direct.Any(other => other.Setter is null && other.Set.Began > firing.Set.Began);
             tally.AddIf(
-                isCanceled != isMoved, isCanceled ? WorkCoverageCounter.CanceledFirings : WorkCoverageCounter.MovedFirings);
-            tally.AddIf((isCanceled || isMoved) && !firing.Attempts.IsEmpty, WorkCoverageCounter.LateChanges);
+                isCanceled != isMoved, isCanceled ? JobSimulationCoverageCounter.CanceledFirings : JobSimulationCoverageCounter.MovedFirings);
+            tally.AddIf((isCanceled || isMoved) && !firing.Attempts.IsEmpty, JobSimulationCoverageCounter.LateChanges);
         }
     }
 }

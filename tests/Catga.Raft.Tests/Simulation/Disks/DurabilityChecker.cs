@@ -81,7 +81,7 @@ internal sealed class DurabilityChecker(MemberId self, PersistedStateModel durab
         foreach (LogEntry entry in read)
         {
             LogEntry? stored = _durable.Entries.FirstOrDefault(one => one.Index == index);
-            if (stored is not null && !CommittedLog.AreSame(stored, entry))
+            if (stored is not null && !StateMachineSafetyChecker.AreSame(stored, entry))
                 throw Broken($"reads {entry} where it has stored {stored}");
             if (entry.Index != index)
                 throw Broken($"reads {entry} where it was asked for {index}");

@@ -110,7 +110,7 @@ internal sealed class PersistedStateModel(SnapshotPoint start)
 
         for (int i = 0; i < expected; i++)
         {
-            if (!CommittedLog.AreSame(loaded.Entries[i], _entries[skipped + i]))
+            if (!StateMachineSafetyChecker.AreSame(loaded.Entries[i], _entries[skipped + i]))
                 return false;
         }
 

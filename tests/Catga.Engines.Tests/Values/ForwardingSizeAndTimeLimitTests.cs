@@ -1,0 +1,120 @@
+using Catga.Cluster;
+using Catga.Cluster.Tests.Values;
+using Catga.Engines.Tests.Harness;
+using Catga.Engines.Tests.Shops;
+using Catga.TestKit.Waiting;
+using Microsoft.AspNetCore.Builder;
+
+namespace Catga.Engines.Tests.Values;
+
+/// <summary>The limits of forwarding do not apply to a command on the leader, so a single node warns of them.</summary>
+[Trait("Kind", "Elections")]
+public sealed class ForwardingSizeAndTimeLimitTests(EngineServersFixture servers)
+{
+    [Theory]
+    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes")]
+    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes", MediatorLibrary.Mediator)]
+    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", MediatorLibrary.Mediator, Traits = ["Suite", "Full"])]
+    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", Traits = ["Suite", "Full"])]
+    public async Task A_single_node_runs_a_command_that_is_too_large_to_forward_and_warns_once(
+        int sent, int answered, string setting, MediatorLibrary library = MediatorLibrary.Catga)
+    {
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => Add(builder, library));
+        (ShopNode node, _) = await shop.ElectAsync();
+        PlaceOrder large = new("ann", "tea", new('n', sent), answered);
+
+        CatgaResult<Receipt>[] orders =
+        [
+            await node.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea")),
+            await node.Application.Services.SendAsync(library, large),
+            await node.Application.Services.SendAsync(library, large),
+        ];
+
+        Assert.All(orders, order => Assert.True(order.IsSuccess, $"{order.Error}"));
+        Assert.Contains(setting, Assert.Single(node.Warnings, line => line.Contains(nameof(PlaceOrder))));
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    [Trait("Suite", "Full")]
+    public async Task A_single_node_runs_a_command_that_is_too_slow_to_forward_and_warns(MediatorLibrary library)
+    {
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
+        (ShopNode node, _) = await shop.ElectAsync();
+
+        CatgaResult<Unit> baked = await node.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(2.5)));
+
+        Assert.True(baked.IsSuccess, $"{baked.Error}");
+        Assert.Contains("Cluster:Forwarding:Timeout", Assert.Single(node.Warnings, line => line.Contains(nameof(Bake))));
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.Raft, MediatorLibrary.Mediator)]
+    public async Task A_follower_reports_the_size_limit(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
+    {
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) => Add(builder, library));
+        (_, ShopNode follower) = await shop.ElectAsync();
+
+        CatgaResult<Receipt> sent = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", new('n', 2_000_000)));
+        CatgaResult<Receipt> answered = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", "", 20_000_000));
+
+        Assert.Contains("Cluster:Forwarding:MaxRequestBytes", sent.Error?.Message);
+        Assert.Contains("Cluster:Forwarding:MaxReplyBytes", answered.Error?.Message);
+        Assert.DoesNotContain("Timeout", answered.Error!.Message);
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Database)]
+    [InlineData(ElectionEngineKind.Raft, MediatorLibrary.Mediator)]
+    public async Task A_follower_reports_the_time_limit(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
+    {
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
+        (_, ShopNode follower) = await shop.ElectAsync();
+
+        CatgaResult<Unit> baked = await follower.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(4)));
+
+        Assert.Equal(ClusterErrorCodes.OutcomeUnknown, baked.Error?.Code);
+        Assert.Contains("Cluster:Forwarding:Timeout", baked.Error!.Message);
+    }
+
+    // AddCatga() has already registered the handlers for Catga.
+    private static WebApplicationBuilder Add(WebApplicationBuilder builder, MediatorLibrary library)
+    {
+        if (library == MediatorLibrary.Mediator)
+            builder.Services.AddForwarded<PlaceOrder, Receipt, ReceiptHandler>(library).AddForwarded<Bake, Unit, BakeHandler>(library);
+        return builder;
+    }
+
+    private static void AllowTwoSeconds(WebApplicationBuilder builder)
+    {
+        builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:02";
+        builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:01";
+    }
+}
+
+[ForwardToLeader]
+internal sealed record Bake(TimeSpan Duration) : ICommand, IMessageOfBoth<Unit>;
+
+[ForwardToLeader]
+internal sealed class BakeHandler : IRequestHandler<Bake>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Bake request, CancellationToken cancellationToken)
+    {
+        await Poll.LastAsync(request.Duration);
+        return CatgaResult.Success();
+    }
+}
+
+/// <summary>Handles an order without the store, because a handler of Mediator has no transaction.</summary>
+[NotRegistered]
+internal sealed class ReceiptHandler : IRequestHandler<PlaceOrder, Receipt>
+{
+    public ValueTask<CatgaResult<Receipt>> HandleAsync(PlaceOrder request, CancellationToken cancellationToken) =>
+        new(new Receipt(request.Item, User: null, request.Note.Length, new('x', request.ReceiptLetters)));
+}

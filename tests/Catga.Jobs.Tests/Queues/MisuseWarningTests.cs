@@ -1,0 +1,204 @@
+using Catga.Cluster.DependencyInjection;
+using Catga.Jobs.Tests.Harness;
+using Catga.TestKit.Databases;
+using Microsoft.Extensions.Hosting;
+using WorkNode;
+
+namespace Catga.Jobs.Tests.Queues;
+
+/// <summary>Tests the warnings for work that is dropped or reordered, and their remedies.</summary>
+public sealed class MisuseWarningTests(DatabaseServersFixture servers)
+{
+    private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite)]
+    [InlineData(StoreKind.Replicated)]
+    public async Task A_command_that_postpones_itself_warns_unless_it_has_a_new_id(StoreKind store)
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.AddRequestHandler<Settle, Unit, SettleHandler>());
+
+        (await EnqueueManyContractTests.SendAsync(site, new Settle(Guid.NewGuid(), "new id"))).GetValueOrThrow();
+        await site.RunUntilIdleAsync();
+        Assert.Equal(["ready"], await site.ReadEffectsAsync());
+        Assert.DoesNotContain("CATGA7611", site.Log, StringComparison.Ordinal);
+
+        await site.EnqueueAsync(new Settle(Guid.NewGuid(), "delay"));
+        Assert.Empty(await site.RunUntilIdleAsync());
+        Assert.Contains("CATGA7611", site.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task As_an_error_the_warning_rejects_a_timer_with_the_id_of_its_handler()
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Sqlite, static services => services
+            .AddRequestHandler<Settle, Unit, SettleHandler>().Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7611")));
+
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => EnqueueManyContractTests.SendAsync(site, new Settle(Guid.NewGuid(), "timer")));
+
+        Assert.StartsWith("CATGA7611", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(await site.FindAsync(new RunSearch()));
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite)]
+    [InlineData(StoreKind.Replicated)]
+    public async Task The_id_of_a_failed_run_is_a_duplicate_until_the_run_is_discarded(StoreKind store)
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.AddNotificationHandler<RunFailed<Book>, Listener>());
+        site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
+        Guid id = await site.EnqueueAsync(new Book("charge"), Guid.NewGuid());
+        await site.RunUntilIdleAsync();
+        site.Act = static _ => Task.CompletedTask;
+
+        await site.EnqueueAsync(new Book("charge"), id);
+
+        Assert.DoesNotContain("was not added", site.Log, StringComparison.Ordinal);
+        Assert.Equal(JobRunState.Failed, (await site.FindAsync(id)).State);
+        (await site.Jobs.DiscardRunAsync(id, TestToken)).GetValueOrThrow();
+        await site.EnqueueAsync(new Book("charge"), id);
+        await site.RunUntilIdleAsync();
+        Assert.Equal(["charge"], await site.ReadEffectsAsync());
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite)]
+    [InlineData(StoreKind.Replicated)]
+    public async Task The_id_of_a_failed_run_can_be_refused_without_keeping_other_commands_out(StoreKind store)
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.WithSafetyLevel(1));
+        site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
+        Guid id = await site.EnqueueAsync(new Book("charge"), Guid.NewGuid());
+        await site.RunUntilIdleAsync();
+        site.Act = static _ => Task.CompletedTask;
+
+        CatgaResult<Guid> again = await site.Jobs.EnqueueAsync(new Book("charge"), id, TestToken);
+        (await site.Jobs.EnqueueManyAsync([new Book("charge"), new Book("other")], [id, Guid.NewGuid()], TestToken)).GetValueOrThrow();
+
+        Assert.Equal(RunErrorCodes.IdOfFailedRun, again.Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.EnqueueAsync(new Book("refund"), id, TestToken)).Error?.Code);
+        await site.RunUntilIdleAsync();
+        Assert.Equal(["other"], await site.ReadEffectsAsync());
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite, 0)]
+    [InlineData(StoreKind.Replicated, 0)]
+    [InlineData(StoreKind.Replicated, 1)]
+    public async Task A_result_warns_only_if_it_is_read_as_a_class_that_it_cannot_fill(StoreKind store, int replica)
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(store);
+        IJobScheduler jobs = site.Replicas[replica].GetRequiredService<IJobScheduler>();
+        Guid id = (await jobs.EnqueueAsync(new Quote("tea", 0), null, TestToken)).GetValueOrThrow();
+        await site.RunUntilIdleAsync();
+        (await site.Jobs.GetResultAsync<Offer>(id, TestToken)).GetValueOrThrow();
+        (await jobs.GetResultAsync<Dictionary<string, string>>(id, TestToken)).GetValueOrThrow();
+        Assert.Equal("tea", (await jobs.GetResultAsync<Book>(id, TestToken)).GetValueOrThrow().Text);
+        Assert.DoesNotContain("CATGA7614", site.Log, StringComparison.Ordinal);
+
+        Assert.True((await jobs.GetResultAsync<Ship>(id, TestToken)).IsSuccess);
+
+        Assert.Contains("CATGA7614: The result of WorkNode.Quote is read as Ship", site.Log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(StoreKind.Sqlite)]
+    [InlineData(StoreKind.Replicated)]
+    public async Task A_nested_message_warns_only_if_it_overtakes_one_with_its_key(StoreKind store)
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.AddNotificationHandler<Notice, Listener>());
+        site.Act = static async call =>
+        {
+            foreach (string step in call.Text.Split(' '))
+            {
+                if (step[0] == '>')
+                    (await call.Services.GetRequiredService<ISender>().SendAsync(new Book(step[1..]), call.Cancelled)).GetValueOrThrow();
+                else
+                    call.Services.GetRequiredService<IOutbox>().Enqueue(new Notice(step), key: step);
+            }
+        };
+        (await EnqueueManyContractTests.SendAsync(site, new Book(">ann >ann ann ann >bob"))).GetValueOrThrow();
+        Assert.DoesNotContain("CATGA7215", site.Log, StringComparison.Ordinal);
+
+        (await EnqueueManyContractTests.SendAsync(site, new Book(">bob ann >>ann"))).GetValueOrThrow();
+
+        Assert.Contains("CATGA7215", site.Log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("open", true)]
+    [InlineData("closed", true)]
+    [InlineData("also applied", false)]
+    public async Task A_behavior_that_is_only_registered_under_its_interface_warns_at_startup(string registration, bool warns)
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Sqlite, services => _ = registration switch
+        {
+            "open" => services.AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>)),
+            "closed" => services.AddScoped<IPipelineBehavior<Book, Unit>, AccessCheck<Book, Unit>>(),
+            _ => services.AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>)).AddPipelineBehavior<Book, Unit, AccessCheck<Book, Unit>>(),
+        });
+
+        Assert.Equal(warns, (await EnqueueManyContractTests.SendAsync(site, new Book("secret"))).IsSuccess);
+        Assert.Equal(warns, site.Log.Contains("CATGA7116", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Two_leader_services_of_one_type_warn_unless_they_have_names(bool hasNames)
+    {
+        Dictionary<string, TaskCompletionSource> started = new(StringComparer.Ordinal) { ["east"] = new(), ["west"] = new() };
+        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Replicated, services =>
+        {
+            foreach ((string name, TaskCompletionSource signal) in started)
+            {
+                _ = hasNames
+                    ? services.AddHostedServiceOnLeader(name, _ => new Poller(signal))
+                    : services.AddHostedServiceOnLeader(_ => new Poller(signal));
+            }
+        });
+
+        await site.Cluster.RunUntilAsync(() => started["east"].Task.IsCompleted && started["west"].Task.IsCompleted == hasNames);
+
+        Assert.Equal(!hasNames, site.Log.Contains("CATGA7915", StringComparison.Ordinal));
+    }
+
+    private Task<TwoReplicaTestApplication> StartAsync(StoreKind store, Action<IServiceCollection>? more = null) =>
+        new TwoReplicaTestApplication(servers, store, defaults: 2) { More = more }.StartAsync(replicas: store == StoreKind.Replicated ? 2 : 1);
+
+    internal sealed record Settle(Guid MessageId, string Way) : ICommand, IIdentified;
+
+    private sealed class SettleHandler(Work work, IJobScheduler jobs, TimeProvider clock) : IRequestHandler<Settle>
+    {
+        public async ValueTask<CatgaResult<Unit>> HandleAsync(Settle request, CancellationToken cancellationToken)
+        {
+            DateTimeOffset now = clock.GetUtcNow();
+            return request.Way switch
+            {
+                "delay" => (await jobs.SendAtAsync(request, now, null, cancellationToken)).Error ?? CatgaResult.Success(),
+                "timer" => await jobs.SetTimerAsync("order/7", "settle", request, now, cancellationToken),
+                "new id" => await jobs.SetTimerAsync("order/7", "settle", new Settle(Guid.NewGuid(), "ready"), now, cancellationToken),
+                _ => await work.DoAsync(request.Way, hasEffect: true, cancellationToken),
+            };
+        }
+    }
+
+    private sealed class Listener : INotificationHandler<Notice>, INotificationHandler<RunFailed<Book>>
+    {
+        public ValueTask HandleAsync(Notice notification, CancellationToken cancellationToken) => default;
+
+        public ValueTask HandleAsync(RunFailed<Book> notification, CancellationToken cancellationToken) => default;
+    }
+
+    private sealed class AccessCheck<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+    {
+        public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(TRequest request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<TRequest, TResponse> => new(new CatgaError(CatgaErrorCodes.Forbidden, "Access is denied."));
+    }
+
+    private sealed class Poller(TaskCompletionSource started) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.FromResult(started.TrySetResult());
+    }
+}
