@@ -116,7 +116,7 @@ internal sealed class ForwardedCommandRunner(
         ResponseCache cache = GetCache(kind.Role, status.Term);
         if (cache.TryBegin(command, received.Key, out CachedResponse? cached))
             _ = ExecuteAsync(command, kind, received, message, cached!, cache);
-        else if (cached is null)
+        else if (cached is null) // No transaction, and an earlier attempt was in another term or may be forgotten.
             return ForwardedCommandResponse.Unknown(
                 command, "An earlier attempt may have run; this node has no record of it.");
         else if (!cached.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
