@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs Podman's Docker API and a registry with the base image. ContainerLab starts it in a temporary folder, as the first
-# process of its own network, mount and process namespaces, so all containers and mounts end with it.
+# Runs Podman's Docker API and a registry with the base image. PodmanTestEnvironment starts it in a temporary folder,
+# as the first process of its own network, mount and process namespaces, so all containers and mounts end with it.
 set -euo pipefail
 
 [ $$ -eq 1 ] || { echo "This script needs its own namespaces." >&2; exit 2; }
