@@ -10,7 +10,7 @@ public sealed class LockDuringStartupTests(DatabaseServersFixture servers)
     [InlineData(Engine.Raft, "before Run")]
     [InlineData(Engine.Raft, "in a hosted service", Traits = ["Suite", "Combinations"])]
     [InlineData(Engine.PostgreSql, "before Run", Traits = ["Suite", "Combinations"])]
-    [InlineData(Engine.PostgreSql, "in a hosted service", Traits = ["Suite", "Full"])]
+    [InlineData(Engine.PostgreSql, "in a hosted service", Traits = ["Suite", "Combinations"])]
     public async Task Each_node_of_a_new_cluster_gets_the_lock_and_then_serves(Engine engine, string where)
     {
         await using LockTestProcessCluster cluster =

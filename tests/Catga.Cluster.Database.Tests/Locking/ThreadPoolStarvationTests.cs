@@ -10,7 +10,7 @@ public sealed class ThreadPoolStarvationTests(DatabaseServersFixture servers)
 {
     [Theory]
     [InlineData(Engine.Raft)]
-    [InlineData(Engine.PostgreSql, Traits = ["Suite", "Full"])]
+    [InlineData(Engine.PostgreSql, Traits = ["Suite", "Combinations"])]
     public async Task A_leader_whose_thread_pool_is_starved_keeps_its_leadership_and_all_locks(Engine engine)
     {
         string[] lease = engine == Engine.Raft ? [] : ["Cluster__Lease=00:00:04"];

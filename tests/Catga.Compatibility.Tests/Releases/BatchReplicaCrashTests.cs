@@ -23,7 +23,7 @@ public sealed class BatchReplicaCrashTests
 
     [Theory]
     [InlineData(false, Explicit = true)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Suite", "Combinations"])]
     public async Task The_replicated_store_loses_no_batch(bool hasOldReplica)
     {
         string other = await FindProgramAsync(hasOldReplica);

@@ -10,7 +10,7 @@ public sealed class ClusterScriptEngineOptionTests
     public ClusterScriptEngineOptionTests() => PlatformSkip.SkipOnWindows("The tests run bash scripts.");
 
     [Theory]
-    [InlineData("README.md", "dotnext")]
+    [InlineData("README.md", "dotnext", Traits = ["Suite", "Combinations"])]
     [InlineData(ReadmeCodeBlocks.OrderSystem, "database", Explicit = true)]
     public async Task The_documented_command_starts_three_nodes_that_all_take_orders(string readme, string engine)
     {

@@ -7,6 +7,7 @@ namespace OrderSystem.Tests.Engines;
 
 [Trait("Kind", "RealTime")]
 [Trait("Suite", "Full")]
+[Trait("Suite", "Combinations")]
 public sealed class DotNextFailoverTests
 {
     private const int Clients = 8;
