@@ -44,7 +44,7 @@ internal sealed class OrderedMap
 
     internal bool TryGet(ReadOnlySpan<byte> key, out StoredRecord record)
     {
-        (int page, int index) = Find(_pages, ProbeOf(key));
+        (int page, int index) = Find(ProbeOf(key));
         record = index >= 0 ? _pages[page][index] : default;
         return index >= 0;
     }
@@ -54,22 +54,26 @@ internal sealed class OrderedMap
     /// <summary>Adds records, or replaces those with the same keys.</summary>
     internal OrderedMap Put(params IEnumerable<StoredRecord> added)
     {
-        (ImmutableList<StoredRecord[]> pages, int count, long cost) = (_pages, Count, Cost);
+        // A builder copies each node of the list once, however many records change it.
+        (ImmutableList<StoredRecord[]>.Builder pages, int count, long cost) = (_pages.ToBuilder(), Count, Cost);
         foreach (StoredRecord record in added)
         {
-            (int page, int index) = Find(pages, record);
-            StoredRecord[] old = pages.IsEmpty ? [] : pages[page];
+            (int page, int index) = Locate(pages, pages.BinarySearch([record], _order), record);
+            StoredRecord[] old = pages.Count == 0 ? [] : pages[page];
             StoredRecord[] changed = index >= 0
                 ? [.. old.AsSpan(0, index), record, .. old.AsSpan(index + 1)]
                 : [.. old.AsSpan(0, ~index), record, .. old.AsSpan(~index)];
             count += changed.Length - old.Length;
             cost += CostOf(record) - (index >= 0 ? CostOf(old[index]) : 0);
-            pages = pages.IsEmpty ? [changed]
-                : changed.Length <= MaxPageSize ? pages.SetItem(page, changed)
-                : pages.SetItem(page, changed[..(MaxPageSize / 2)]).Insert(page + 1, changed[(MaxPageSize / 2)..]);
+            if (pages.Count == 0)
+                pages.Add(changed);
+            else
+                pages[page] = changed.Length <= MaxPageSize ? changed : changed[..(MaxPageSize / 2)];
+            if (changed.Length > MaxPageSize)
+                pages.Insert(page + 1, changed[(MaxPageSize / 2)..]);
         }
 
-        return new(pages, _order, count, cost);
+        return new(pages.ToImmutable(), _order, count, cost);
     }
 
     /// <summary>Removes a record. Returns the same map if there is no record with this key.</summary>
@@ -77,7 +81,7 @@ internal sealed class OrderedMap
 
     internal OrderedMap Remove(StoredRecord record)
     {
-        (int page, int index) = Find(_pages, record);
+        (int page, int index) = Find(record);
         if (index < 0)
             return this;
 
@@ -93,7 +97,7 @@ internal sealed class OrderedMap
     /// <param name="before">The first key after the range; null to read all remaining records.</param>
     internal IEnumerable<StoredRecord> Range(byte[] from, byte[]? before = null)
     {
-        (int page, int index) = Find(_pages, ProbeOf(from));
+        (int page, int index) = Find(ProbeOf(from));
         for (index = index >= 0 ? index : ~index; page < _pages.Count; page++, index = 0)
         {
             for (StoredRecord[] records = _pages[page]; index < records.Length; index++)
@@ -118,13 +122,15 @@ internal sealed class OrderedMap
         IsIndex ? StoredRecord.CostOf(record.Key, value: []) + sizeof(long) : record.Cost;
 
     /// <summary>Returns a record's page and its index there, or the complement of the index where it belongs.</summary>
-    private (int Page, int Index) Find(ImmutableList<StoredRecord[]> pages, StoredRecord record)
+    private (int Page, int Index) Find(StoredRecord record) =>
+        Locate(_pages, _pages.BinarySearch([record], _order), record);
+
+    private (int Page, int Index) Locate(IReadOnlyList<StoredRecord[]> pages, int searchResult, StoredRecord record)
     {
-        if (pages.IsEmpty)
+        if (pages.Count == 0)
             return (0, ~0);
 
-        int next = pages.BinarySearch([record], _order);
-        int page = next >= 0 ? next : int.Max(~next - 1, 0);
+        int page = searchResult >= 0 ? searchResult : int.Max(~searchResult - 1, 0);
         return (page, Array.BinarySearch(pages[page], record, _order));
     }
 
