@@ -146,6 +146,7 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunningProcessRegistry>()
         .AddSingleton<DuplicateRunIdPolicy>()
         .AddSingleton<DeliveryEnqueuer>()
+        .AddSingleton<EventOrderCheck>()
         .AddSingleton<IDeliveryQueue>(static provider => provider.GetRequiredService<DeliveryEnqueuer>())
         .AddSingleton<IRunEventFactory, RunEventFactory>()
         .AddSingleton<RunFactory>()

@@ -26,4 +26,12 @@ public sealed class EventOptions
     /// </summary>
     /// <value>Default: null, which means true with <c>UseDatabase</c> or the version 2 defaults.</value>
     public bool? RecordsHandlers { get; set; }
+
+    /// <summary>
+    /// Whether an event with an ordering key becomes a run per handler if its relay stopped before it was handled.
+    /// Events of other types can overtake such runs. If false, the key keeps its order, but an event that crashes its
+    /// process also crashes each later relay.
+    /// </summary>
+    /// <value>Default: true. With the version 1 defaults, no event is isolated.</value>
+    public bool IsolatesKeyedEvents { get; set; } = true;
 }

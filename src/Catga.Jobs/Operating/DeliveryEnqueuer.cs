@@ -7,6 +7,7 @@ using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Messaging;
 using Catga.Outbox;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
@@ -22,7 +23,9 @@ internal sealed class DeliveryEnqueuer(
     BackgroundHandlerRegistry handlers,
     RunFactory newRuns,
     EventTargetResolver events,
+    EventOrderCheck order,
     JobDefaults defaults,
+    IOptions<EventOptions> options,
     TimeProvider clock,
     IBusQueueIdentity? bus = null) : IDeliveryQueue
 {
@@ -92,6 +95,8 @@ internal sealed class DeliveryEnqueuer(
         JobRun run = handler.Enqueue(Create(arrived, target.Name, target.IsTransactional), arrived.Event);
         run = run with { Queue = queue, Starts = MayBePoison(arrived) && !handler.BeginsOnce ? 1 : 0 };
         await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
+        if (arrived.Envelope.Key is not null)
+            order.Check(target, handler.IsMarked);
         return true;
     }
 
@@ -113,7 +118,8 @@ internal sealed class DeliveryEnqueuer(
 
     // The outbox does not count crashes, but runs do. In a queue, only the handler that kills its process fails.
     private bool MayBePoison(ArrivedEvent arrived) =>
-        defaults.IsolatesPoisonEvents && arrived.Envelope is OutboxMessage { IsInherited: true };
+        defaults.IsolatesPoisonEvents && arrived.Envelope is OutboxMessage { IsInherited: true }
+        && (arrived.Envelope.Key is null || options.Value.IsolatesKeyedEvents);
 
     // Without a transaction, only the run ID shows that the message is a duplicate.
     private JobRun Create(ArrivedEvent arrived, string handler, bool isTransactional)

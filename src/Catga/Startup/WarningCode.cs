@@ -58,6 +58,7 @@ internal enum WarningCode
     [LogOnly] CustomRelayBesideBuiltIn = 7211,
     TwoBuiltInRelays = 7212,
     NestedMessageOvertakes = 7215,
+    [LogOnly] EventsOrderedPerType = 7216,
 
     // The database
     DatabaseUnreachable = 7301,
