@@ -37,14 +37,17 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
 
         bool hasHooks = services.IsService(typeof(IContextHook));
         CommandTarget[] affected =
-            [.. messages.All.Where(message => hasHooks || message.Type.IsAssignableTo(typeof(IIdentified)))];
-        if (affected.Length > 0 && !messages.ForwardsContext)
+        [
+            .. messages.All.Where(message => hasHooks || message.Type.IsAssignableTo(typeof(IIdentified))
+                || message.Type.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false)),
+        ];
+        if (affected.Length > 0 && !messages.ForwardsAsCommands)
         {
             report.Warn(
                 WarningCode.MediatorContextNotForwarded,
-                $"Catga ignores {(hasHooks ? "context hooks and " : "")}IIdentified.MessageId when it forwards these "
-                + $"messages of the Mediator package: {List(affected)}. To change that, call "
-                + "AddMediatorContextForwarding() after all nodes run this release.");
+                $"Catga ignores {(hasHooks ? "context hooks, " : "")}IIdentified.MessageId and [RefuseLostValues] for "
+                + $"these messages of the Mediator package: {List(affected)}. To change that, call "
+                + "AddMediatorCommandForwarding() after all nodes run this release.");
         }
 
         return default;

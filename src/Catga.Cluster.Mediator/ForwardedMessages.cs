@@ -29,7 +29,7 @@ internal sealed class ForwardedMessages : IWrappedTargets
     public ForwardedMessages(IServiceCollection services, MessageSerializerOptions options)
     {
         _options = options;
-        ForwardsContext = services.Any(service => service.ServiceType == typeof(MediatorContextCollector));
+        ForwardsAsCommands = services.Any(service => service.ServiceType == typeof(MediatorContextCollector));
         Type[] handlers =
         [
             .. services.Select(service => service.ServiceType)
@@ -40,7 +40,7 @@ internal sealed class ForwardedMessages : IWrappedTargets
         All =
         [
             .. handlers.Where(handler => IsForwarded(handler.GenericTypeArguments[0]))
-                .Select(handler => new Target(handler, ForwardsContext)
+                .Select(handler => new Target(handler)
                 {
                     NeedsLeader = true,
                     FormerNames = MessageNames.FormerOf(handler.GenericTypeArguments[0]),
@@ -53,7 +53,7 @@ internal sealed class ForwardedMessages : IWrappedTargets
 
     public IReadOnlyList<CommandTarget> All { get; }
 
-    public bool ForwardsContext { get; }
+    public bool ForwardsAsCommands { get; }
 
     /// <summary>All messages that have a handler, including those that are not forwarded.</summary>
     internal IReadOnlyList<Type> Handled { get; }
@@ -72,7 +72,8 @@ internal sealed class ForwardedMessages : IWrappedTargets
     internal static string NameOf(Type message) =>
         message.GetCustomAttribute<MessageNameAttribute>()?.Name ?? message.FullName!;
 
-    public bool IsWrapped(Type message) => message.IsAssignableTo(typeof(global::Mediator.IMessage));
+    public bool IsWrapped(Type message) =>
+        message == typeof(MediatorCommand) || message.IsAssignableTo(typeof(global::Mediator.IMessage));
 
     public CommandTarget? Find(string name) =>
         (_byName.Contains(name) ? _byName : _byFormerName)[name].ToArray() is [var only] ? only : null;
@@ -95,14 +96,12 @@ internal sealed class ForwardedMessages : IWrappedTargets
         }
     }
 
-    private sealed record Target(Type Handler, bool ForwardsContext) : CommandTarget(
+    private sealed record Target(Type Handler) : CommandTarget(
         NameOf(Handler.GenericTypeArguments[0]),
         Handler.GenericTypeArguments[0],
         Handler.GenericTypeArguments[1],
         Handler)
     {
-        internal override bool RestoresContext => ForwardsContext;
-
         internal override async ValueTask<CatgaResult<object?>> SendAsync(
             IServiceProvider scope, object command, CancellationToken cancellationToken)
         {

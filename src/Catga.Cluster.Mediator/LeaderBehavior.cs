@@ -21,7 +21,7 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
 {
     private readonly JsonSerializerOptions _json = options.Value.Json;
     private readonly string _name = ForwardedMessages.NameOf(typeof(TMessage));
-    private readonly bool _usesMessageId = gate.WrappedTargets?.ForwardsContext == true;
+    private readonly bool _isLikeCommand = gate.WrappedTargets?.ForwardsAsCommands == true;
 
     // Reuses the behavior that Catga's own handlers get for the same attribute.
     private readonly IPipelineBehavior<MediatorCommand, JsonElement>? _behavior =
@@ -54,7 +54,7 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
             Name = _name,
             ResponseType = typeof(TResponse),
             IsQuery = message is global::Mediator.IBaseQuery,
-            UsesMessageId = _usesMessageId,
+            IsLikeCommand = _isLikeCommand,
         };
         CatgaResult<JsonElement> answer = await behavior
             .HandleAsync(new(wrapped, _json) { Name = _name }, new HandleHere(wrapped, next), cancellationToken)

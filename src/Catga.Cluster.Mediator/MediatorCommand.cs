@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Catga.Cluster.Leadership;
 using Catga.Execution;
 using Catga.Messaging;
 
@@ -34,9 +35,9 @@ internal sealed class MediatorCommand : ICommand<JsonElement>, IMessageWrapper
     WrappedMessage? IMessageWrapper.Wrapped => _wrapped;
 }
 
-/// <summary>Handles the commands of a custom forwarder. Catga's own protocol unwraps them earlier.</summary>
+/// <summary>Sends the message through Mediator on the leader, unless the receiver has unwrapped it.</summary>
 internal sealed class MediatorCommandHandler(
-    ForwardedMessages messages, IServiceProvider services, IOptions<MessageSerializerOptions> options)
+    ForwardedMessages messages, ClusterGate gate, IServiceProvider services, IOptions<MessageSerializerOptions> options)
     : IRequestHandler<MediatorCommand, JsonElement>
 {
     private readonly JsonSerializerOptions _json = options.Value.Json;
@@ -52,6 +53,8 @@ internal sealed class MediatorCommandHandler(
             await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
         if (!result.IsSuccess)
             return result.Error;
+
+        gate.Check?.CheckResponse(target.Type, result.Value, target.ResponseType);
         return JsonSerializer.SerializeToElement(result.Value, _json.GetTypeInfo(target.ResponseType));
     }
 }

@@ -42,8 +42,9 @@ public static class MediatorRegistrationExtensions
     }
 
     /// <summary>
-    /// Forwards messages of the Mediator package with their IDs and with the values of the context hooks, like Catga's
-    /// own commands. Call this method on every node, after <see cref="AddMediatorCluster"/>.
+    /// Forwards messages of the Mediator package like Catga's own commands: with their IDs, the values of the context
+    /// hooks, <see cref="RefuseLostValuesAttribute"/> and the same error codes. Call this method on every node, after
+    /// <see cref="AddMediatorCluster"/>.
     /// </summary>
     /// <remarks>
     /// If a follower repeats a message with the same <see cref="IIdentified.MessageId"/>, the leader returns its
@@ -51,7 +52,7 @@ public static class MediatorRegistrationExtensions
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>
-    public static IServiceCollection AddMediatorContextForwarding(this IServiceCollection services)
+    public static IServiceCollection AddMediatorCommandForwarding(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
         if (!services.Any(service => service.ServiceType == typeof(ForwardedMessages)))

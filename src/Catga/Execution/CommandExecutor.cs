@@ -53,7 +53,7 @@ internal sealed class CommandExecutor(
                 if (context.Envelope is { } envelope)
                     services.GetRequiredService<ReceivedMessage>().Set(envelope, context.Attempt);
 
-                if (received.Target.RestoresContext)
+                if (!received.Target.IsInternal)
                     commands.Headers = ContextHeaders.Restore(services, commands.Headers, context.Envelope);
 
                 return await RunAsync(command, send, services, limit.Token).ConfigureAwait(false);

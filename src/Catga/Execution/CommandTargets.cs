@@ -115,9 +115,6 @@ internal abstract record CommandTarget(string Name, Type Type, Type ResponseType
     /// <summary>Whether the request is internal to Catga.</summary>
     internal bool IsInternal => Name.StartsWith("catga.", StringComparison.Ordinal);
 
-    /// <summary>Whether the context hooks restore their values before the handler runs.</summary>
-    internal virtual bool RestoresContext => !IsInternal;
-
     /// <summary>Sends the command through its behaviors to its handler.</summary>
     internal abstract ValueTask<CatgaResult<object?>> SendAsync(
         IServiceProvider scope, object command, CancellationToken cancellationToken);

@@ -5,10 +5,13 @@ internal interface IWrappedTargets
 {
     IReadOnlyList<CommandTarget> All { get; }
 
-    /// <summary>Whether the message IDs and the context hooks apply to these messages.</summary>
-    bool ForwardsContext { get; }
+    /// <summary>
+    /// Whether these messages are treated like Catga's commands, with their IDs, context hooks, refusals and error
+    /// codes. Otherwise, the wrapper's own handler reads the message, and the checks only warn.
+    /// </summary>
+    bool ForwardsAsCommands { get; }
 
-    /// <summary>Whether a type is a message of that library.</summary>
+    /// <summary>Whether a type is a message of that library, or its wrapper.</summary>
     bool IsWrapped(Type message);
 
     /// <summary>Finds a message by its name, or by a former one.</summary>

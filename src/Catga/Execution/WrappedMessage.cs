@@ -18,10 +18,10 @@ internal sealed class WrappedMessage
 
     internal bool IsQuery { get; init; }
 
-    /// <summary>Whether the <see cref="IIdentified.MessageId"/> of the message is the ID of the command.</summary>
-    internal bool UsesMessageId { get; init; }
+    /// <inheritdoc cref="IWrappedTargets.ForwardsAsCommands"/>
+    internal bool IsLikeCommand { get; init; }
 
-    /// <summary>Whether <see cref="Response"/> is set. A custom forwarder returns only the JSON.</summary>
+    /// <summary>Whether <see cref="Response"/> is set. Otherwise, the sender reads the returned JSON.</summary>
     internal bool HasResponse { get; private set; }
 
     internal object? Response
@@ -36,7 +36,7 @@ internal sealed class WrappedMessage
 
     /// <summary>Returns the message that provides the command ID of a request; null if there is none.</summary>
     internal static IIdentified? FindIdentified(object? request) =>
-        (In(request) is { UsesMessageId: true } wrapped ? wrapped.Message : request) as IIdentified;
+        (In(request) is { IsLikeCommand: true } wrapped ? wrapped.Message : request) as IIdentified;
 }
 
 /// <summary>A request that takes a message of another library to the leader.</summary>

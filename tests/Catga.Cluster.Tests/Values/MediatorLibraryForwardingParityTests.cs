@@ -30,7 +30,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task With_the_attribute_a_follower_does_not_send_an_internal_member(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Exact>(services, library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Exact>(services, library), library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Exact { Tenant = "north" });
 
@@ -57,7 +57,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_response_that_cannot_be_sent_leaves_the_outcome_unknown(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Answered>(services, library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Answered>(services, library), library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Answered(HasCycle: true));
 
@@ -83,7 +83,8 @@ public sealed class MediatorLibraryForwardingParityTests
     public async Task The_leader_rejects_a_message_that_it_cannot_read(MediatorLibrary library)
     {
         int number = 0;
-        await using LeaderFollowerFixture nodes = await StartAsync(services => _ = number++ == 0 ? Add<Retyped>(services, library) : Add<Named>(services, library));
+        await using LeaderFollowerFixture nodes = await StartAsync(
+            services => AsCommands(number++ == 0 ? Add<Retyped>(services, library) : Add<Named>(services, library), library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Named(1));
 
@@ -122,7 +123,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_repeated_id_runs_once_for_each_type_and_reaches_the_handler(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => WithContext(Add<Ship>(Add<Pay>(services, library), library), library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Ship>(Add<Pay>(services, library), library), library));
 
         await nodes.Follower.Services.SendAsync(library, new Pay(Id));
         CatgaResult<Reply> repeated = await nodes.Follower.Services.SendAsync(library, new Pay(Id));
@@ -137,7 +138,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_context_hook_takes_a_scoped_value_to_the_leader(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => WithContext(Add<Named>(services.AddContextHook<TenantHook>(), library), library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Named>(services.AddContextHook<TenantHook>(), library), library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(
             library, new Named(1), scope => scope.GetRequiredService<Tenant>().Name = "north");
@@ -157,6 +158,47 @@ public sealed class MediatorLibraryForwardingParityTests
         Assert.Equal(2, RunsOn(nodes.Leader));
         Assert.True(repeated.Value is { Tenant: null, Id: var id } && id == Guid.Empty);
         Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("CATGA7962") && line.Contains(nameof(Pay)));
+    }
+
+    [Fact]
+    public async Task Without_the_opt_in_RefuseLostValues_only_causes_warnings()
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Exact>(services, MediatorLibrary.Mediator));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Exact { Tenant = "north" });
+
+        Assert.Null(result.Error);
+        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("CATGA7962") && line.Contains(nameof(Exact)));
+        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("Exact.Tenant is not part of the JSON"));
+    }
+
+    [Fact]
+    public async Task Without_the_opt_in_an_unreadable_message_or_unwritable_response_is_a_failure_of_the_handler()
+    {
+        const MediatorLibrary Library = MediatorLibrary.Mediator;
+        int number = 0;
+        await using LeaderFollowerFixture nodes = await StartAsync(
+            services => Add<Answered>(number++ == 0 ? Add<Retyped>(services, Library) : Add<Named>(services, Library), Library));
+
+        CatgaResult<Reply> unreadable = await nodes.Follower.Services.SendAsync(Library, new Named(1));
+        CatgaResult<Reply> unwritable = await nodes.Follower.Services.SendAsync(Library, new Answered(HasCycle: true));
+
+        Assert.All([unreadable, unwritable], result => Assert.Equal(CatgaErrorCodes.HandlerFailed, result.Error?.Code));
+    }
+
+    [Fact]
+    public async Task Without_the_opt_in_both_nodes_warn_about_a_member_that_the_leader_lacks()
+    {
+        const MediatorLibrary Library = MediatorLibrary.Mediator;
+        int number = 0;
+        await using LeaderFollowerFixture nodes = await StartAsync(
+            services => _ = number++ == 0 ? Add<Named>(services, Library) : Add<Extended>(services, Library));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(Library, new Extended(1, Discount: 2));
+
+        Assert.Null(result.Error);
+        Assert.All([nodes.Leader, nodes.Follower], node =>
+            Assert.Single(node.Log.Lines, line => line.Contains("shop.named is handled even though") && line.Contains("discount")));
     }
 
     [Fact]
@@ -200,8 +242,8 @@ public sealed class MediatorLibraryForwardingParityTests
         where T : IMessageOfBoth<Reply> =>
         services.AddScoped<Tenant>().AddSingleton(new List<object>()).AddForwarded<T, Reply, Replying<T>>(library);
 
-    private static IServiceCollection WithContext(IServiceCollection services, MediatorLibrary library) =>
-        library == MediatorLibrary.Mediator ? services.AddMediatorContextForwarding() : services;
+    private static IServiceCollection AsCommands(IServiceCollection services, MediatorLibrary library) =>
+        library == MediatorLibrary.Mediator ? services.AddMediatorCommandForwarding() : services;
 
     // The nodes have different releases of one message, and each registers the handlers that it needs.
 #pragma warning disable CATGA011
@@ -228,6 +270,10 @@ public sealed class MediatorLibraryForwardingParityTests
     [ForwardToLeader]
     [MessageName("shop.named")]
     internal sealed record Retyped(bool Number) : IMessageOfBoth<Reply>;
+
+    [ForwardToLeader]
+    [MessageName("shop.named")]
+    internal sealed record Extended(int Number, int Discount) : IMessageOfBoth<Reply>;
 
     [ForwardToLeader]
     [MessageName("shop.renamed", FormerNames = ["shop.named"])]

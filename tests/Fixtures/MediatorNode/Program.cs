@@ -13,7 +13,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Critical);
 builder.Services.AddMediator();
 builder.Services.AddMediatorCluster();
-builder.Services.AddMediatorContextForwarding();
+builder.Services.AddMediatorCommandForwarding();
 
 WebApplication app = builder.Build();
 app.UseExceptionHandler(new ExceptionHandlerOptions { ExceptionHandler = AnswerAsync });

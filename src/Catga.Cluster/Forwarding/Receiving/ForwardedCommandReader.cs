@@ -18,7 +18,7 @@ internal sealed class ForwardedCommandReader(
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
 
-    /// <summary>Finds the handler of a command. A wrapper is replaced by the message that it contains.</summary>
+    /// <summary>Finds the handler of a command. A wrapper can be replaced by its message.</summary>
     public CatgaResult<CommandTarget> FindTarget(ref ForwardedCommand command)
     {
         CommandTarget? target = Unwrap(ref command);
@@ -54,21 +54,32 @@ internal sealed class ForwardedCommandReader(
             return CatgaError.Invalid($"{target.Type.Name} cannot be read from JSON: {failure.Message}");
         }
 
-        differences = versions.CompareReceived(command.Message, target.Type, command.Body.Span);
+        differences = FindWrapped(command) is var (inner, body)
+            ? versions.CompareReceived(inner.Name, inner.Type, body)
+            : versions.CompareReceived(command.Message, target.Type, command.Body.Span);
         if (differences is not null && (command.RefusesLostValues || lossCheck.RefusesLostValues(target.Type)))
             return VersionMismatchReporter.Refuse(command.Message, differences);
         return CatgaResult<object>.Success(message);
     }
 
+    /// <summary>Returns the name of a command, or of the message that it wraps.</summary>
+    public string NameOf(ForwardedCommand command) => FindWrapped(command)?.Target.Name ?? command.Message;
+
     private CommandTarget? Unwrap(ref ForwardedCommand command)
     {
-        if (wrapped?.Unwrap(command.Message, command.Body.Span) is not { } message)
+        if (wrapped?.ForwardsAsCommands != true || wrapped.Unwrap(command.Message, command.Body.Span) is not { } inner)
             return targets.FindForwarded(command.Message);
 
-        bool hasNoMessageId = command.HasNoMessageId || !wrapped.ForwardsContext;
-        command = command with { Message = message.Name, Body = message.Body, HasNoMessageId = hasNoMessageId };
-        return wrapped.Find(message.Name);
+        command = command with { Message = inner.Name, Body = inner.Body };
+        return wrapped.Find(inner.Name);
     }
+
+    // Without a contract, the wrapper's handler reports the failure.
+    private (CommandTarget Target, byte[] Body)? FindWrapped(ForwardedCommand command) =>
+        wrapped?.Unwrap(command.Message, command.Body.Span) is { } inner && wrapped.Find(inner.Name) is { } target
+        && messageOptions.Value.Json.TryGetTypeInfo(target.Type, out _)
+            ? (target, inner.Body)
+            : null;
 
     private static object Deserialize(ForwardedCommand command, JsonTypeInfo contract)
     {

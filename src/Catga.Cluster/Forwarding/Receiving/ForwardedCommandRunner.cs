@@ -63,7 +63,7 @@ internal sealed class ForwardedCommandRunner(
     private async ValueTask<ForwardedCommandResponse> AcceptAsync(
         ForwardedCommand command, CancellationToken cancellationToken)
     {
-        // 3. Find the handler, which unwraps a message of the Mediator library, and decide the command's kind.
+        // 3. Find the handler, which can unwrap a message of the Mediator library, and decide the command's kind.
         if (!reader.FindTarget(ref command).TryGetValue(out CommandTarget? target, out CatgaError? error))
             return ForwardedCommandResponse.NotExecuted(error);
         var kind = ForwardedCommandKind.Of(command);
@@ -93,7 +93,7 @@ internal sealed class ForwardedCommandRunner(
             command, kind, target, message.Value, status, owner, cancellationToken).ConfigureAwait(false);
         if (differences is null)
             return response;
-        versions.Report(command.Message, differences);
+        versions.Report(reader.NameOf(command), differences);
         return response with { Differences = differences };
     }
 

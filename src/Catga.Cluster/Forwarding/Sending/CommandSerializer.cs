@@ -125,7 +125,8 @@ internal sealed class CommandSerializer(
             var contract = (JsonTypeInfo<TResponse>)JsonFor(command.Message).GetTypeInfo(typeof(TResponse));
             TResponse response = JsonSerializer.Deserialize(value, contract)!;
             JsonTypeInfo checkedContract = wrapped is null ? contract : _json.GetTypeInfo(wrapped.ResponseType);
-            wrapped?.Response = JsonSerializer.Deserialize(value, checkedContract);
+            if (wrapped is { IsLikeCommand: true })
+                wrapped.Response = JsonSerializer.Deserialize(value, checkedContract);
             releases.CheckResponse(message, checkedContract, value);
             return CatgaResult<TResponse>.Success(response);
         }

@@ -56,7 +56,6 @@ internal sealed class SerializationLossCheck(
             CheckResponse(request, result.Value, typeof(TResponse));
     }
 
-    /// <summary>Checks whether a handler's response would survive forwarding.</summary>
     public void CheckResponse(Type request, object? response, Type declared)
     {
         if (!RulesOf(request).IsChecked)
@@ -94,11 +93,12 @@ internal sealed class SerializationLossCheck(
         {
             // Catga's own messages are designed to be forwarded, so they are not checked.
             // An assembly's attribute covers only Catga's commands, because it would reject other working messages.
+            bool isWrapped = wrapped?.All.Any(target => target.Type == request) == true;
             return new(
                 IsChecked: !MessageNames.Of(request).StartsWith("catga.", StringComparison.Ordinal),
                 Refuses: request.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false)
-                    || (request.Assembly.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false)
-                        && wrapped?.All.Any(target => target.Type == request) != true));
+                    ? !isWrapped || wrapped!.ForwardsAsCommands
+                    : !isWrapped && request.Assembly.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false));
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {

@@ -23,7 +23,6 @@ public sealed class ClusterGate
 
     private readonly IClusterCoordinator _coordinator;
     private readonly IClusterForwarder _forwarder;
-    private readonly IForwardabilityValidator? _check;
     private readonly CommandExecutor _executor;
     private readonly CommandScope _commands;
     private readonly CommandCallerResolver _caller;
@@ -47,13 +46,15 @@ public sealed class ClusterGate
     {
         (_coordinator, _forwarder, _executor, _commands) = (coordinator, forwarder, executor, commands);
         (_caller, _queue, _nodes, _timeout, _clock, _logger) = (caller, queue, nodes, timeout, clock, logger);
-        _check = (forwarder as IHasForwardabilityValidator)?.Check;
+        Check = (forwarder as IHasForwardabilityValidator)?.Check;
     }
 
     /// <summary>The requests that run on the owner of a key, even if their assembly asks for the leader.</summary>
     internal IReadOnlySet<Type>? RequestsForOwners { get; init; }
 
     internal FormerLeaderCommandCheck? FormerLeaderCommandCheck { get; init; }
+
+    internal IForwardabilityValidator? Check { get; }
 
     internal IWrappedTargets? WrappedTargets { get; init; }
 
@@ -114,7 +115,7 @@ public sealed class ClusterGate
         where TNext : struct, INext<TRequest, TResponse>
     {
         // Requests that leader-only work sends are never forwarded, regardless of the cluster size.
-        IForwardabilityValidator? check = canForward && _commands.Leadership is null ? _check : null;
+        IForwardabilityValidator? check = canForward && _commands.Leadership is null ? Check : null;
         WrappedMessage? wrapped = WrappedMessage.In(request);
         Type type = wrapped?.MessageType ?? typeof(TRequest);
         if (check?.CheckRequest(request) is { } refusal)

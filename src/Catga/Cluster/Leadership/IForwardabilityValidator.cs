@@ -15,6 +15,9 @@ internal interface IForwardabilityValidator
     /// <summary>Checks the result of a request that ran on its sender's node.</summary>
     void CheckLocalRun<TResponse>(
         Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result, TimeSpan duration);
+
+    /// <summary>Checks whether a handler's response would survive forwarding.</summary>
+    void CheckResponse(Type request, object? response, Type declared);
 }
 
 /// <summary>A forwarder that provides a forwarding check. The limits of a custom forwarder are unknown.</summary>
