@@ -18,6 +18,7 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
 
     private readonly ConcurrentDictionary<(string Job, string Queue), int> _grown = new();
     private readonly ConcurrentDictionary<string, bool> _endedJobs = new(StringComparer.Ordinal);
+    private bool _isStoreFull;
 
     /// <summary>Records that a history has grown. The first call for it in a process triggers a trim.</summary>
     internal void RecordGrowth(JobRun run)
@@ -29,11 +30,10 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
     }
 
     /// <summary>Requests a trim of the queues. In a full store, no history grows, so nothing else would.</summary>
-    internal void RecordFullStore()
-    {
-        foreach ((string Job, string Queue) history in _grown.Keys.Where(history => history.Queue.Length > 0))
-            _grown[history] = int.MaxValue / 2;
-    }
+    internal void RecordFullStore() => Volatile.Write(ref _isStoreFull, value: true);
+
+    /// <summary>Returns whether the store was full since the last call.</summary>
+    internal bool TakeFullStore() => Interlocked.Exchange(ref _isStoreFull, value: false);
 
     /// <summary>Removes the runs that have ended after their job was removed.</summary>
     internal async Task RemoveOrphansAsync(CancellationToken cancellationToken)

@@ -37,7 +37,7 @@ internal sealed class QueueMaintainer(
         await history.RemoveOrphansAsync(cancellationToken).ConfigureAwait(false);
 
         // IDs expire, and a history can have grown in many small steps.
-        bool trims = ++_reads % ReadsBetweenTrims == 0;
+        bool trims = ++_reads % ReadsBetweenTrims == 0 || history.TakeFullStore();
         foreach (QueueStatus queue in queues)
         {
             if (queue.Blocked > 0)

@@ -349,13 +349,22 @@ public sealed class ReplicatedStoreBatchTests(DatabaseServersFixture servers) : 
         Assert.Single(site.Calls, call => call.Text == "reads");
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Suite", "Full")]
-    public async Task A_batch_that_fills_the_store_continues_when_its_items_expire()
+    public async Task A_batch_that_fills_the_store_continues_when_its_items_expire(bool hasNewLeader)
     {
+        int replica = 0;
         await using TwoReplicaTestApplication site = await CreateSite(
             configure: static jobs => (jobs.IdWindow, jobs.KeptDelayedCommands) = (TimeSpan.Zero, 2),
-            more: static services => services.Configure<StoreOptions>(store => store.MaxStoreBytes = 1024 * 1024)).StartAsync(replicas: 1);
+            more: services =>
+            {
+                // Like a restarted process, the next leader has seen no run end.
+                if (replica++ > 0)
+                    services.Configure<JobOptions>(static jobs => jobs.QueueLimits[BackgroundAttribute.DefaultQueue] = 0);
+                services.Configure<StoreOptions>(static store => store.MaxStoreBytes = 1024 * 1024);
+            }).StartAsync(replicas: hasNewLeader ? 2 : 1);
 
         Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("a"), 1_100));
 
@@ -364,6 +373,8 @@ public sealed class ReplicatedStoreBatchTests(DatabaseServersFixture servers) : 
             site.Log.Contains("Failed to check the progress of a batch", StringComparison.Ordinal)
             && (await site.Jobs.ReadQueuesAsync(TestContext.Current.CancellationToken)).Value
                 .Any(queue => queue is { Name: BackgroundAttribute.DefaultQueue, Waiting: 0, Running: 0 }));
+        if (hasNewLeader)
+            site.Cluster.Elect(site.Cluster.Followers[0]);
         DateTimeOffset end = site.Clock.GetUtcNow().AddMinutes(4);
         await site.AdvanceUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty || site.Clock.GetUtcNow() > end), steps: 20);
         await site.WakeUntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
