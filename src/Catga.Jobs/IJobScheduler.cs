@@ -73,7 +73,7 @@ public interface IJobScheduler
     /// <param name="id">The batch ID.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The progress, or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
-    ValueTask<CatgaResult<BatchStatus>> GetBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
+    ValueTask<CatgaResult<RunBatchStatus>> GetBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
     /// <summary>Stops the waiting and running items of a batch. Its final command still runs.</summary>

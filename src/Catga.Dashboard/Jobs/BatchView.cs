@@ -11,7 +11,7 @@ internal static class BatchView
 {
     public static ListItem Describe(JobRun run, ListItem item)
     {
-        (StoredBatch batch, BatchStatus status) = (StoredBatch.Read(run), BatchRuns.ReadStatus(run));
+        (StoredBatch batch, RunBatchStatus status) = (StoredBatch.Read(run), BatchRuns.ReadStatus(run));
         bool isOpen = run.State == JobRunState.Waiting;
         int ended = status.Total - status.Pending;
         string phase = status switch
@@ -41,7 +41,7 @@ internal static class BatchView
 
     public static ListItemDetails Open(JobRun run, ListItem item)
     {
-        BatchStatus status = BatchRuns.ReadStatus(run);
+        RunBatchStatus status = BatchRuns.ReadStatus(run);
         return new(
             item,
             [

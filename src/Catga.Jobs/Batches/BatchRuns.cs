@@ -54,7 +54,7 @@ internal static class BatchRuns
         return WithSweep(batch, final.DueAt);
     }
 
-    internal static BatchStatus ReadStatus(JobRun run)
+    internal static RunBatchStatus ReadStatus(JobRun run)
     {
         StoredBatch batch = StoredBatch.Read(run);
         ItemOutcome[] outcomes = batch.ReadOutcomes();

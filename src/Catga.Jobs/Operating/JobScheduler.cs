@@ -82,7 +82,7 @@ internal sealed class JobScheduler(
         return error is null ? request.Batch.Id : Report(then, error);
     }
 
-    public async ValueTask<CatgaResult<BatchStatus>> GetBatchAsync(
+    public async ValueTask<CatgaResult<RunBatchStatus>> GetBatchAsync(
         Guid id, CancellationToken cancellationToken = default)
     {
         CatgaResult<IReadOnlyList<JobRun>> found =

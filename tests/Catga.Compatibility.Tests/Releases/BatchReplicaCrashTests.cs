@@ -72,7 +72,7 @@ public sealed class BatchReplicaCrashTests
             "the end of the batch", async () => await TryReadAsync<JsonElement[]>(client, "/runs?state=Waiting") is [], Limit);
 
         int[] ending = [.. Enumerable.Range(0, Items - Hanging)];
-        BatchStatus batch = (await ReadBatchAsync())!;
+        RunBatchStatus batch = (await ReadBatchAsync())!;
         ILookup<string, string> effects =
             (await TryReadAsync<Effect[]>(client, "/effects"))!.ToLookup(effect => effect.Step, effect => effect.Text);
         Assert.Equal(
@@ -81,7 +81,7 @@ public sealed class BatchReplicaCrashTests
         Assert.Equal(ending.Where(number => number % 100 > 1), effects["item"].Select(int.Parse).Order());
         Assert.Equal(ending.Where(number => number % 100 == 1), effects["exported"].Select(int.Parse).Distinct().Order());
 
-        Task<BatchStatus?> ReadBatchAsync() => TryReadAsync<BatchStatus>(client, $"/batches/{id}");
+        Task<RunBatchStatus?> ReadBatchAsync() => TryReadAsync<RunBatchStatus>(client, $"/batches/{id}");
     }
 
     private static async Task<T?> TryReadAsync<T>(UpgradableNode node, string path)

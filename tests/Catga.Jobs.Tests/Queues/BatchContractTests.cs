@@ -12,7 +12,7 @@ namespace Catga.Jobs.Tests.Queues;
 /// <summary>Tests batches on every store. The final command of a batch is an export whose text is the batch ID.</summary>
 public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKind store)
 {
-    private protected ConcurrentQueue<(BatchStatus Batch, string? Tenant)> Reports { get; } = [];
+    private protected ConcurrentQueue<(RunBatchStatus Batch, string? Tenant)> Reports { get; } = [];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -24,7 +24,7 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
         Guid id = await StartAsync(site, [new Book("a"), new Mail("bad"), new Quote("b", 1), new Ship("c", 1), new Mail("d")]);
 
         JobRun failed = Assert.Single(await site.RunUntilIdleAsync());
-        BatchStatus batch = Assert.Single(Reports).Batch;
+        RunBatchStatus batch = Assert.Single(Reports).Batch;
         Assert.Equal((5, 0, 4, 1, 0), (batch.Total, batch.Pending, batch.Succeeded, batch.Failed, batch.Stopped));
         Assert.Equal([failed.Id], batch.FailedRunIds);
         Assert.Equal($"export {id}", (await site.ReadEffectsAsync())[^1]);
@@ -213,7 +213,7 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
         (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
         await WaitForReportAsync(site);
 
-        BatchStatus batch = Assert.Single(Reports).Batch;
+        RunBatchStatus batch = Assert.Single(Reports).Batch;
         TestContext.Current.TestOutputHelper!.WriteLine($"{site.Calls.Count - before} started after the call");
         Assert.InRange(site.Calls.Count - before, 0, 200);
         Assert.Equal(3_000, batch.Succeeded + batch.Stopped);
@@ -227,7 +227,7 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
         return (await site.Jobs.EnqueueBatchAsync(items, then: new Export($"{id}"), id, Token)).GetValueOrThrow();
     }
 
-    private protected static async Task<BatchStatus> ReadAsync(TwoReplicaTestApplication site, Guid id) =>
+    private protected static async Task<RunBatchStatus> ReadAsync(TwoReplicaTestApplication site, Guid id) =>
         (await site.Jobs.GetBatchAsync(id, Token)).GetValueOrThrow();
 
     private protected TwoReplicaTestApplication CreateSite(
@@ -243,7 +243,7 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
                 return;
             }
 
-            CatgaResult<BatchStatus> batch = await call.Services.GetRequiredService<IJobScheduler>().GetBatchAsync(Guid.Parse(id));
+            CatgaResult<RunBatchStatus> batch = await call.Services.GetRequiredService<IJobScheduler>().GetBatchAsync(Guid.Parse(id));
             Reports.Enqueue((batch.GetValueOrThrow(), call.Services.GetRequiredService<Tenant>().Name));
         },
     };

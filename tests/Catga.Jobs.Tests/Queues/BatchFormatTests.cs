@@ -14,7 +14,7 @@ public sealed class BatchFormatTests
             {"finalMessage":"report","firstId":"{{FirstId}}","digest":"00ff","outcomes":"Y2BkZGJmAQA"}
             """);
 
-        BatchStatus batch = BatchRuns.ReadStatus(run);
+        RunBatchStatus batch = BatchRuns.ReadStatus(run);
 
         Assert.True(BatchRuns.IsBatch(run));
         Assert.Equal(new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero), BatchRuns.SweptAt(run));

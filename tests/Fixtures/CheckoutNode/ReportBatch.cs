@@ -11,7 +11,7 @@ internal sealed class ReportBatchHandler(IJobScheduler jobs, InvoiceReports repo
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(ReportBatch request, CancellationToken cancellationToken)
     {
-        BatchStatus batch = (await jobs.GetBatchAsync(request.BatchId, cancellationToken)).GetValueOrThrow();
+        RunBatchStatus batch = (await jobs.GetBatchAsync(request.BatchId, cancellationToken)).GetValueOrThrow();
         reports.Add(batch.Id, batch.Total, batch.Succeeded, batch.Failed, batch.Stopped);
         return Unit.Value;
     }

@@ -11,7 +11,7 @@ internal sealed record TrackedBatch(Guid Id, int Number, int[] Items)
     internal ConcurrentQueue<Call> Calls { get; } = new();
 
     /// <summary>What each attempt of the final command has read.</summary>
-    internal ConcurrentQueue<BatchStatus> Reports { get; } = new();
+    internal ConcurrentQueue<RunBatchStatus> Reports { get; } = new();
 
     public override string ToString() => $"batch {Number}";
 }

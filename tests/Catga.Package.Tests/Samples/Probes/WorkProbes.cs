@@ -56,7 +56,7 @@ internal static class WorkProbes
         Weigh[] items = [new() { Grams = 1 }, new() { Grams = 2 }, new() { Limit = -1 }];
         Guid id = (await jobs.EnqueueBatchAsync(items, then: new Weigh { Grams = 70 })).GetValueOrThrow();
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
-        BatchStatus batch;
+        RunBatchStatus batch;
         while ((batch = (await jobs.GetBatchAsync(id)).GetValueOrThrow()).FinalRunId is null)
             await timer.WaitForNextTickAsync();
 

@@ -50,8 +50,8 @@ public sealed class BatchCrashTests(TestDatabaseFixture databases)
 
         Task<Dictionary<Guid, string>> ReadOutcomesAsync() => survivor.ReadAsync<Dictionary<Guid, string>>("/outcomes");
 
-        Task WaitForAsync(Func<BatchStatus, bool> condition) => Poll.UntilAsync(
-            "progress", async () => condition(await survivor.ReadAsync<BatchStatus>($"/batches/{id}")), Limit);
+        Task WaitForAsync(Func<RunBatchStatus, bool> condition) => Poll.UntilAsync(
+            "progress", async () => condition(await survivor.ReadAsync<RunBatchStatus>($"/batches/{id}")), Limit);
 
         async Task StartAsync(RestartableServiceProcess replica)
         {

@@ -1,7 +1,7 @@
 namespace Catga.Jobs;
 
 /// <summary>The progress of a batch. The counts are final once <see cref="FinalRunId"/> has a value.</summary>
-public sealed record BatchStatus
+public sealed record RunBatchStatus
 {
     /// <summary>The batch ID.</summary>
     public required Guid Id { get; init; }
