@@ -7,8 +7,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Catga.Messaging;
 
 /// <summary>
-/// Serializes a null or default value that the options would omit, if the member is required or has another initial
-/// value. Otherwise, deserialization would fail, or the object would keep that initial value.
+/// Serializes a null or default value that the options would omit, if the member's initial value is different.
+/// Otherwise, the deserialized object would keep that initial value.
 /// </summary>
 internal static class DefaultValuePreserver
 {
@@ -23,10 +23,10 @@ internal static class DefaultValuePreserver
                 continue;
             }
 
-            Lazy<bool> startsSo = new(() => !member.IsRequired && (
+            Lazy<bool> startsSo = new(() =>
                 member.AssociatedParameter is { IsMemberInitializer: false } parameter && contract.CreateObject is null
                     ? parameter.DefaultValue is null || Equals(parameter.DefaultValue, omitted)
-                    : StartsWith(empty.Value, read, omitted)));
+                    : StartsWith(empty.Value, read, omitted));
             Func<object, object?, bool> isWritten = member.ShouldSerialize ?? ((_, value) => !Equals(value, omitted));
             member.ShouldSerialize =
                 (owner, value) => isWritten(owner, value) || (Equals(value, omitted) && !startsSo.Value);

@@ -42,13 +42,11 @@ public sealed class DeserializationValueChangeTests
     }
 
     [Fact]
-    public void A_required_member_round_trips_although_the_options_omit_default_values()
+    public void A_required_member_with_the_default_value_is_written_only_if_it_opts_in()
     {
         _options.Json.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault;
-        _options.Json.RespectRequiredConstructorParameters = true;
-        Counters counters = new(Sent: 0) { Received = 0 };
 
-        Assert.Equal(counters, Copy(counters));
+        Assert.Equal("""{"received":0}""", JsonOf(new Counters { Sent = 0, Received = 0 }));
     }
 
     [Fact]
@@ -90,8 +88,11 @@ public sealed class DeserializationValueChangeTests
         return (T)serializer.Deserialize(serializer.Serialize(value), value.GetType());
     }
 
-    private sealed record Counters(int Sent)
+    private sealed record Counters
     {
+        public required int Sent { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
         public required int Received { get; init; }
     }
 
