@@ -34,6 +34,7 @@ internal sealed class MemberAssignmentFinder(MemberInfo member)
         return Enumerable.Range(0, int.Max(0, code.Length - InstructionLength)).Any(at =>
             (code[at] == OpCodes.Stfld.Value || code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value)
             && IsTarget(ReadOperand(method, code.AsSpan(at)) as MemberInfo)
+            && !(method.IsConstructor && code[at] == OpCodes.Stfld.Value && LoadsZero(code.AsSpan(0, at)))
             && !LoadsEmptyValue(method, code.AsSpan(0, at)) && !LoadsOwnParameter(method, code.AsSpan(0, at)));
     }
 
@@ -54,11 +55,15 @@ internal sealed class MemberAssignmentFinder(MemberInfo member)
             : code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldarg_S.Value, (byte)argument]);
     }
 
-    // An initializer that assigns the default value exists only in a Debug build.
+    // An initializer that assigns the default value exists only in a Debug build. The first byte can also be the
+    // distance of a jump, in a conditional expression whose last alternative is zero.
+    private static bool LoadsZero(ReadOnlySpan<byte> code) =>
+        code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldc_I4_0.Value])
+        || (code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldc_I4_0.Value, (byte)OpCodes.Conv_I8.Value])
+            && !code[..^3].EndsWith((byte)OpCodes.Br_S.Value));
+
     private static bool LoadsEmptyValue(MethodBase method, ReadOnlySpan<byte> code) =>
         code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldnull.Value])
-        || code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldc_I4_0.Value])
-        || code.EndsWith([(byte)OpCodes.Ldarg_0.Value, (byte)OpCodes.Ldc_I4_0.Value, (byte)OpCodes.Conv_I8.Value])
         || (code.Length > InstructionLength && code[^(InstructionLength + 1)] == OpCodes.Ldarg_0.Value
             && ReadOperand(method, code[^InstructionLength..]) is "" or FieldInfo { Name: nameof(string.Empty) });
 

@@ -73,7 +73,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/numbered"));
 
         Assert.Equal(2, new Ticket().Number);
-        Assert.Equal(["Ticket.Floor", "Ticket.Owner", "Ticket.Shop", "Ticket.Tenant"], ReportedBy(web).Order(StringComparer.Ordinal));
+        Assert.Equal(["Ticket.Shop", "Ticket.Tenant"], ReportedBy(web).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -213,18 +213,13 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
     {
         private static readonly StrongBox<int> Issued = new();
 
-        // These statements compile to what a Debug build has for the initializer "= 0".
-        public Ticket()
-        {
-            Floor = 0;
-            Owner = 0;
-        }
+        public Ticket() => Floor = 0;
 
         [JsonIgnore]
         public int Floor { get; init; }
 
         [JsonIgnore]
-        public long Owner { get; init; }
+        public long Owner { get; init; } = Issued.Value > 0 ? Issued.Value * 2L : 0;
 
         [JsonIgnore]
         public int Number { get; init; } = Interlocked.Increment(ref Issued.Value);
