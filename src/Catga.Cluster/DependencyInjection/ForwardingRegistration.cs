@@ -104,6 +104,7 @@ internal static class ForwardingRegistration
             ?.ImplementationType == typeof(HttpClusterForwarder)));
         services.AddHostedService<LeaderProbe>();
         services.AddHostedService<UnrunTaskCheck>();
+        services.TryAddSingleton(_ => new HostedServiceOrder(services));
 
         // Services stop in reverse order, so the node accepts commands for as long as any other service delays that.
         if (!services.Any(static each => !each.IsKeyedService && each.ImplementationType == typeof(StopAnnouncer)))

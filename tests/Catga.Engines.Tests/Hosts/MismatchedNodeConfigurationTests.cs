@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Engines.Tests.Harness;
+using Catga.Engines.Tests.Shops;
 using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -130,6 +131,31 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
         Assert.Contains(setting, Assert.Single(shop.Nodes[0].Warnings, line => line.Contains("CATGA7946")));
     }
 
+    [Fact]
+    public async Task A_leader_accepts_commands_while_a_service_stops_before_its_server_and_gets_a_warning()
+    {
+        SlowlyStoppingService service = new();
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 2, configure: (number, builder) =>
+        {
+            // The container is configured after the host has added its server.
+            if (number == 0)
+                builder.Host.ConfigureContainer<IServiceCollection>(services => services.AddSingleton<IHostedService>(service));
+            else
+                builder.Configuration["Cluster:Standby"] = "true";
+        });
+        (ShopNode leader, ShopNode follower) = await shop.ElectAsync();
+
+        Task stop = leader.Application.StopAsync(TestContext.Current.CancellationToken);
+        await service.IsStopping.Task.InTimeAsync();
+        CatgaResult<Receipt> order = await follower.SendAsync(new PlaceOrder("ann", "tea"));
+        service.MayStop.SetResult();
+        await stop;
+
+        Assert.Null(order.Error);
+        Assert.Single(leader.Warnings, line => line.Contains("CATGA7946"));
+        Assert.DoesNotContain(follower.Warnings, line => line.Contains("CATGA7946"));
+    }
+
     private static Task<WebApplication> StartAsync(
         ManuallyStartedTestCluster nodes, int number, string? secret, Action<IServiceCollection> register, bool yields = true) =>
         nodes.StartAsync(number, members: 0, builder =>
@@ -145,6 +171,21 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
     {
         public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(TRequest request, TNext next, CancellationToken cancellationToken)
             where TNext : struct, INext<TRequest, TResponse> => new(CatgaError.Invalid("There is no user."));
+    }
+
+    private sealed class SlowlyStoppingService : IHostedService
+    {
+        public TaskCompletionSource IsStopping { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource MayStop { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken)
+        {
+            IsStopping.TrySetResult();
+            return MayStop.Task.WaitAsync(cancellationToken);
+        }
     }
 
     private sealed class NightlyExport : BackgroundService

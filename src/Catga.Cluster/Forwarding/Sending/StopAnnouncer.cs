@@ -2,12 +2,14 @@ using System.Diagnostics;
 using Catga.Background;
 using Catga.Cluster.Leadership;
 using Catga.Raft.Hosting.Runtime;
+using Catga.Startup;
 
 namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Tells the other nodes to send no further commands, just before this node closes its server.</summary>
 internal sealed class StopAnnouncer(
     LeaderProbeState probe,
+    HostedServiceOrder order,
     IServiceProvider services,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<HostOptions> host)
@@ -17,19 +19,28 @@ internal sealed class StopAnnouncer(
 
     private bool _hasStarted;
 
+    private bool IsNeeded => probe.IsNeeded && cluster.Value is { IsAlone: false, HasNoServer: false };
+
     public override Task StartedAsync(CancellationToken cancellationToken)
     {
         _hasStarted = true;
+        if (IsNeeded && order.StopsOthersBeforeServer)
+        {
+            services.GetService<RuntimeWarnings>()?.Log(
+                WarningCode.HostIgnoresOrder,
+                "Hosted services are registered after the web server, so this node cannot tell the others when it "
+                + "closes that server. A restart can then give catga.outcome_unknown. Register all services before "
+                + "ConfigureWebHostDefaults, or use WebApplication.");
+        }
+
         return Task.CompletedTask;
     }
 
     public override async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        if (!Interlocked.Exchange(ref _hasStarted, false) || !probe.IsNeeded
-            || cluster.Value is { IsAlone: true } or { HasNoServer: true })
-        {
+        // The server accepts commands for as long as the services that stop before it take.
+        if (!Interlocked.Exchange(ref _hasStarted, false) || !IsNeeded || order.StopsOthersBeforeServer)
             return;
-        }
 
         // The application's clock may be a test clock that never advances.
         using TimeLimit limit = new(ShutdownBudget.ForOtherProcesses(host.Value), BootClock.Best, cancellationToken);
@@ -51,4 +62,14 @@ internal sealed class StopAnnouncer(
             select member.IsHealthy ? sent : sent.WaitAsync(MaxWaitForDisconnected, BootClock.Best, cancellationToken))
             .ConfigureAwait(false);
     }
+}
+
+/// <summary>Reads the order of the hosted services, which stop in reverse order.</summary>
+internal sealed class HostedServiceOrder(IServiceCollection services)
+{
+    private const string Server = "Microsoft.AspNetCore.Hosting.GenericWebHostService";
+
+    public bool StopsOthersBeforeServer { get; } = services
+        .Where(each => each.ServiceType == typeof(IHostedService) && !each.IsKeyedService)
+        .SkipWhile(each => each.ImplementationType?.FullName != Server).Skip(1).Any();
 }
