@@ -18,13 +18,18 @@ internal sealed class DotNextClusterSetup(
     // The log holds one entry for each election. Without a snapshot, no node depends on receiving one.
     private const long EntriesPerSnapshot = 1_000_000_000;
 
-    public static void Apply(RaftClusterConfiguration from, HttpClusterMemberConfiguration to)
+    public required bool AppliesNodeSettings { get; init; }
+
+    public static void Apply(RaftClusterConfiguration from, HttpClusterMemberConfiguration to, bool withNodeSettings)
     {
         to.PublicEndPoint = new Uri(from.LocalAddress, Path);
         to.LowerElectionTimeout = (int)from.ElectionTimeout.TotalMilliseconds;
         to.UpperElectionTimeout = to.LowerElectionTimeout * 2;
         to.HeartbeatThreshold = from.EffectiveHeartbeatInterval / from.ElectionTimeout;
         to.ColdStart = false;
+        if (!withNodeSettings)
+            return;
+
         foreach ((string name, string value) in from.Metadata)
             to.Metadata[name] = value;
         if (from.Standby || from.Observer)

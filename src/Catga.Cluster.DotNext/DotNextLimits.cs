@@ -8,6 +8,10 @@ internal static class DotNextLimits
     private const string NoDemotion = "A failed member keeps its vote. To remove such members, register a failure "
         + "detector of DotNext, as docs/reference/engines.md describes.";
 
+    private const string NeedsOptIn = "To apply it, call AddDotNextEngine(applyNodeSettings: true).";
+
+    private static readonly string[] NodeSettings = ["Standby", "Observer", "Metadata", "JoinsExisting"];
+
     public static IEnumerable<EngineLimit> OfEveryCluster(ClusterSettingsInUse settings) =>
     [
         .. settings.Ignore("NodeId", "Lease", "QuickTakeover", "Etcd", "Raft", "Membership:MinVoters"),
@@ -29,8 +33,9 @@ internal static class DotNextLimits
         .. WarnOfDiscovery(settings, DotNextMembership.NeedsPersistentLog),
     ];
 
-    public static IEnumerable<EngineLimit> OfOwnCluster(ClusterSettingsInUse settings) =>
+    public static IEnumerable<EngineLimit> OfOwnCluster(ClusterSettingsInUse settings, bool appliesNodeSettings) =>
     [
+        .. appliesNodeSettings ? [] : NodeSettings.SelectMany(name => settings.Warn(name, NeedsOptIn)),
         .. settings.Warn(
             "Observer",
             "Every member of a DotNext cluster votes, so this node learns of a leader only if the others list it. "

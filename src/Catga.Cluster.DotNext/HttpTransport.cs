@@ -23,6 +23,9 @@ internal sealed class HttpTransport(
 
     public bool IsColdStart => options.Value.ColdStart;
 
+    // Without it, a redirect would send a client to the leader's internal address.
+    public bool NeedsMetadataOfLeader => options.Value.Metadata.ContainsKey(ClusterMember.PublicAddressKey);
+
     public string NameOf(EndPoint address) => UriOf(address).Authority;
 
     public string FindEndpoint(EndPoint address, IReadOnlyDictionary<string, string> metadata) =>
@@ -45,7 +48,7 @@ internal sealed class HttpTransport(
 
     public IEnumerable<EngineLimit> FindLimits(ClusterSettingsInUse settings) => ownSetup is null
         ? DotNextLimits.OfExistingCluster(settings, options.Value.Standby, options.Value.Metadata)
-        : DotNextLimits.OfOwnCluster(settings);
+        : DotNextLimits.OfOwnCluster(settings, ownSetup.AppliesNodeSettings);
 
     public Task StartingAsync(CancellationToken cancellationToken) =>
         ownSetup?.AddFirstMembersAsync(cancellationToken) ?? Task.CompletedTask;

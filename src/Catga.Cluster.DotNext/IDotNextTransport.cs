@@ -18,6 +18,9 @@ internal interface IDotNextTransport
     /// <summary>Whether a node without stored members forms a cluster of one.</summary>
     bool IsColdStart { get; }
 
+    /// <summary>Whether a leader counts as unknown until this node has asked for its metadata.</summary>
+    bool NeedsMetadataOfLeader { get; }
+
     /// <summary>Returns the node ID of a member.</summary>
     string NameOf(EndPoint address);
 

@@ -34,12 +34,11 @@ internal sealed class MemberDirectory(IDotNextTransport transport, Action change
     public IReadOnlyList<ClusterMember> Members =>
         [.. transport.Cluster.Members.Select(Translate).OrderBy(member => member.NodeId, StringComparer.Ordinal)];
 
-    /// <summary>Returns the address of the leader's server; null until this node has asked for its metadata.</summary>
-    /// <remarks>Without the metadata, a redirect would send a client to the leader's internal address.</remarks>
+    /// <summary>Returns the address of the leader's server; null while its metadata is needed and missing.</summary>
     public string? FindEndpoint(EndPoint leader) =>
         _descriptions.TryGetValue(transport.NameOf(leader), out Description? description)
             ? transport.FindEndpoint(leader, description.Published)
-            : null;
+            : transport.NeedsMetadataOfLeader ? null : transport.FindEndpoint(leader, Unknown.Published);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {

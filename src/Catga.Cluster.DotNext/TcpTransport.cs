@@ -41,6 +41,8 @@ internal sealed class TcpTransport : IDotNextTransport
 
     public bool IsColdStart => _node.ColdStart;
 
+    public bool NeedsMetadataOfLeader => true;
+
     /// <summary>Returns the configuration that the application has registered.</summary>
     public static RaftCluster.TcpConfiguration FindConfiguration(IServiceProvider services) =>
         services.GetService<RaftCluster.TcpConfiguration>()

@@ -60,6 +60,23 @@ public sealed class DotNextStartupTests
             Assert.Same(term, await coordinator.ConfirmLeadershipAsync(TestContext.Current.CancellationToken));
     }
 
+    [Theory]
+    [InlineData("Cluster:Standby")]
+    [InlineData("Cluster:Observer")]
+    public async Task Without_the_opt_in_a_node_setting_only_causes_a_warning(string setting)
+    {
+        await using ManuallyStartedTestCluster nodes = new();
+
+        await nodes.StartAsync(0, members: 1, builder =>
+        {
+            builder.Configuration[setting] = "true";
+            builder.Services.AddDotNextEngine().AddCatgaCluster();
+        });
+
+        await nodes.WaitForLeaderAsync();
+        Assert.Contains("applyNodeSettings: true", Assert.Single(nodes.Log.Lines, line => line.Contains("CATGA7944") && line.Contains(setting)));
+    }
+
     [Fact]
     public async Task A_DotNext_cluster_that_Catga_does_not_use_causes_a_warning()
     {
