@@ -77,6 +77,13 @@ public sealed class JobOptions
     /// <value>Default: false; true from safety level 1. With the replicated store, the leader's value applies.</value>
     public bool RefusesIdsOfFailedRuns { get; set; }
 
+    /// <summary>
+    /// Whether <c>StopRunsAsync</c> holds the queues of the runs that it stops, so that workers cannot outrun it. Other
+    /// runs of those queues then wait until the call returns.
+    /// </summary>
+    /// <value>Default: false; true from safety level 1. With the replicated store, the leader's value applies.</value>
+    public bool HoldsQueuesDuringStop { get; set; }
+
     internal TimeSpan? ChosenStop { get; private set; }
 
     /// <summary>The host's shutdown timeout. Only the one-call setup can read the actual value.</summary>

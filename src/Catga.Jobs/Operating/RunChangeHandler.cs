@@ -4,6 +4,7 @@ using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Startup;
 using Catga.Telemetry;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
@@ -20,6 +21,7 @@ internal sealed class RunChangeHandler(
     QueueHolds holds,
     BatchUnpacker batches,
     RuntimeWarnings warnings,
+    IOptions<JobOptions> options,
     TimeProvider clock,
     WorkLogger<RunChangeHandler> logger)
     : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
@@ -160,7 +162,8 @@ internal sealed class RunChangeHandler(
     {
         await batches.UnpackAllAsync(cancellationToken).ConfigureAwait(false);
         (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
-        BulkStopHolds held = new(store, holds, warnings, clock, logger);
+        BulkStopHolds held =
+            new(store, holds, warnings, clock, logger) { IsEnabled = options.Value.HoldsQueuesDuringStop };
         await using (held.ConfigureAwait(false))
         {
             foreach (RunSearch part in PartsOf(request))

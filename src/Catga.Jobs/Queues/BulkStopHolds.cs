@@ -15,6 +15,9 @@ internal sealed class BulkStopHolds(
 
     private readonly Dictionary<string, QueuePause?> _held = new(StringComparer.Ordinal);
 
+    /// <summary>If false, the call holds no queue, and only warns about a large number of runs.</summary>
+    public bool IsEnabled { get; init; } = true;
+
     /// <summary>Holds the queues of the runs that could start now, and renews the holds that are due.</summary>
     /// <returns>Whether a queue is newly held, so that the runs may be outdated.</returns>
     public async Task<bool> CoverAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
@@ -22,7 +25,7 @@ internal sealed class BulkStopHolds(
         DateTimeOffset now = clock.GetUtcNow();
         IEnumerable<string> due = runs.Where(run => run.State == JobRunState.Waiting && run.StartAt <= now)
             .Select(run => run.Queue).OfType<string>();
-        if (store.IsInTransaction)
+        if (store.IsInTransaction || !IsEnabled)
         {
             await WarnAsync(due, cancellationToken).ConfigureAwait(false);
             return false;
@@ -55,14 +58,14 @@ internal sealed class BulkStopHolds(
     {
         foreach ((string queue, int count) in due.CountBy(queue => queue, StringComparer.Ordinal))
         {
-            if (count > MaxRunsWithoutHold && warnings.IsEnabled(WarningCode.BulkStopInTransaction)
+            if (count > MaxRunsWithoutHold && warnings.IsEnabled(WarningCode.BulkStopWithoutHold)
                 && !await IsPausedAsync(queue, cancellationToken).ConfigureAwait(false))
             {
                 warnings.Warn(
-                    WarningCode.BulkStopInTransaction,
-                    $"StopRunsAsync stops more than {MaxRunsWithoutHold} due runs of the queue {queue} in a "
-                    + "transaction, so workers can start some of them before the commit. Call it outside a "
-                    + "transaction, or pause the queue first.");
+                    WarningCode.BulkStopWithoutHold,
+                    $"One call stops more than {MaxRunsWithoutHold} due runs of the queue {queue}, so workers can "
+                    + "start some of them first. Pause the queue before the call, or set "
+                    + "Catga:Jobs:HoldsQueuesDuringStop and call it outside a transaction.");
             }
         }
     }
@@ -90,10 +93,17 @@ internal sealed class BulkStopHolds(
         QueuePause hold = new(stored?.Since ?? now, now + Duration) { StopId = stored?.StopId ?? Guid.NewGuid() };
         _held[queue] = hold;
         holds.RecordHold(queue, hold.Until);
-        if (!await store.SaveAsync(new() { Coordination = hold.WriteTo(record) }, cancellationToken)
-            .ConfigureAwait(false))
+        try
         {
-            _held[queue] = null;
+            if (!await store.SaveAsync(new() { Coordination = hold.WriteTo(record) }, cancellationToken)
+                .ConfigureAwait(false))
+            {
+                _held[queue] = null;
+            }
+        }
+        catch (Exception failure) when (store.FindRefusal(failure)?.Code == CatgaErrorCodes.Unavailable)
+        {
+            _held[queue] = stored; // A full store has no room for the hold, but stopping runs is how to make room.
         }
     }
 

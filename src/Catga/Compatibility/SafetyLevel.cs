@@ -20,6 +20,7 @@ internal sealed class SafetyLevel(int level)
         (1, "Catga.AspNetCore.CatgaHttpOptions", "ValidatesBeforeEnqueue", true),
         (1, "Catga.Cluster.KeyedTaskOptions", "EndsFencedClaims", true),
         (1, "Catga.EntityFrameworkCore.EntityFrameworkOptions", "InspectsAllContexts", false),
+        (1, "Catga.Jobs.JobOptions", "HoldsQueuesDuringStop", true),
         (1, "Catga.Jobs.JobOptions", "RefusesIdsOfFailedRuns", true),
         (1, "Catga.Messaging.MessageSerializerOptions", "RefusesIncompleteMessages", true),
         (1, "Catga.Store.StoreOptions", "MaxTurnDuration", TimeSpan.FromMilliseconds(100)),

@@ -142,7 +142,7 @@ internal enum WarningCode
     [ErrorFromLevel(1)] PostponedWithOwnId = 7611,
     [LogOnly] DetachedTimerRuns = 7612,
     UnrelatedResultType = 7614,
-    BulkStopInTransaction = 7616,
+    BulkStopWithoutHold = 7616,
     SchedulerNotEnlisted = 7617,
 
     // The cluster and the replicated store

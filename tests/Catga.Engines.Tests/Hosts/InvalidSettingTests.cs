@@ -19,7 +19,7 @@ public sealed class InvalidSettingTests(EngineServersFixture servers)
         string[] flags =
         [
             "Catga:CreatesLogScopes", "Catga:Database:InspectsAllContexts", "Catga:Events:IsolatesKeyedEvents",
-            "Catga:Jobs:RefusesIdsOfFailedRuns", "Cluster:AcceptsShortSecondarySecret",
+            "Catga:Jobs:HoldsQueuesDuringStop", "Catga:Jobs:RefusesIdsOfFailedRuns", "Cluster:AcceptsShortSecondarySecret",
         ];
         foreach (string flag in flags)
         {

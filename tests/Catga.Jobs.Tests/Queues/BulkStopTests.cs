@@ -1,4 +1,5 @@
 using Catga.Jobs.Tests.Harness;
+using Catga.Store;
 using Catga.TestKit.Databases;
 using WorkNode;
 
@@ -22,7 +23,7 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
     {
         await using TwoReplicaTestApplication site = new(servers, store)
         {
-            Configure = static (_, jobs) => jobs.AddQueue("mails", WorkersPerReplica),
+            Configure = static (_, jobs) => jobs.AddQueue("mails", WorkersPerReplica).HoldsQueuesDuringStop = true,
             Act = WorkAsync,
         };
         await site.StartAsync();
@@ -53,13 +54,53 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
     [InlineData(StoreKind.Replicated)]
     public async Task A_bulk_stop_does_not_resume_a_paused_queue(StoreKind store)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store)
+        {
+            Configure = static (_, jobs) => jobs.HoldsQueuesDuringStop = true,
+        }.StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         await site.EnqueueAsync(new Mail("wrong"));
 
         Assert.Equal(1, (await site.Jobs.StopRunsAsync(Mails, Token)).GetValueOrThrow());
 
         Assert.True((await site.ReadQueueAsync("mails")).IsPaused);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_large_stop_warns_unless_it_may_hold_the_queue(bool holds)
+    {
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Replicated)
+        {
+            Configure = (_, jobs) => jobs.AddQueue("mails", 0).HoldsQueuesDuringStop = holds,
+        }.StartAsync();
+        (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
+
+        Assert.Equal(201, (await site.Jobs.StopRunsAsync(Mails, Token)).GetValueOrThrow());
+
+        Assert.Equal(!holds, site.Log.Contains("CATGA7616", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Runs_can_be_stopped_in_a_store_that_has_no_room_for_a_hold()
+    {
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Replicated)
+        {
+            Configure = static (_, jobs) => jobs.AddQueue("mails", 0).HoldsQueuesDuringStop = true,
+            More = static services => services.Configure<StoreOptions>(static store => store.MaxStoreBytes = 1024 * 1024),
+        }.StartAsync();
+        int enqueued = 0;
+        foreach (int length in (int[])[100_000, 10_000, 1_000, 0])
+        {
+            while ((await site.Jobs.EnqueueAsync(new Mail(new('a', length)), cancellationToken: Token)).IsSuccess)
+                enqueued++;
+        }
+
+        for (int queue = 0; (await site.Jobs.PauseQueueAsync($"{queue}", Token)).IsSuccess; queue++)
+            Assert.InRange(queue, 0, 100);
+
+        Assert.Equal(enqueued, (await site.Jobs.StopRunsAsync(Mails, Token)).GetValueOrThrow());
     }
 
     [Theory]

@@ -28,7 +28,7 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
     [
         "CatgaHttpOptions.CopiesAttributesToStatus=False", "CatgaHttpOptions.UnwrapsBackgroundResults=True",
         "CatgaHttpOptions.ValidatesBeforeEnqueue=True", "CatgaOptions.Defaults=2", "EntityFrameworkOptions.InspectsAllContexts=False",
-        "JobOptions.RefusesIdsOfFailedRuns=True", "KeyedTaskOptions.EndsFencedClaims=True",
+        "JobOptions.HoldsQueuesDuringStop=True", "JobOptions.RefusesIdsOfFailedRuns=True", "KeyedTaskOptions.EndsFencedClaims=True",
         "MessageSerializerOptions.RefusesIncompleteMessages=True", "StoreOptions.MaxTurnDuration=00:00:00.1000000",
     ];
 

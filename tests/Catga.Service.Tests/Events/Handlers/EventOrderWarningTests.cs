@@ -35,7 +35,11 @@ public sealed class EventOrderWarningTests(TestDatabaseFixture databases)
     public async Task An_event_overtakes_an_interrupted_one_only_if_that_is_isolated_and_reported(bool isolates, string calls)
     {
         Action<DbContextOptionsBuilder> database = await CreateDatabaseAsync();
-        await using (EventTestApplication stopped = new() { Script = static call => Task.Delay(Timeout.Infinite, call.Cancelled) })
+        await using (EventTestApplication stopped = new()
+        {
+            Settings = ["shutdownTimeoutSeconds=3"],
+            Script = static call => Task.Delay(Timeout.Infinite, call.Cancelled),
+        })
         {
             await stopped.StartAsync(Register);
             await EnqueueAsync(stopped, "order 7", new Placed(7));
