@@ -9,7 +9,7 @@ namespace Catga.Behaviors;
 /// the attribute applies to all stream handlers.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
-[PipelineBehavior(typeof(StreamValidationBehavior<,>), Order = BehaviorOrder.Validation)]
+[PipelineBehavior(typeof(ValidatedStreamBehavior<,>), Order = BehaviorOrder.Validation)]
 public sealed class ValidatedStreamAttribute : Attribute;
 
 /// <summary>
@@ -18,7 +18,7 @@ public sealed class ValidatedStreamAttribute : Attribute;
 /// </summary>
 /// <typeparam name="TRequest">The type of the stream request.</typeparam>
 /// <typeparam name="TItem">The type of the items.</typeparam>
-public sealed class StreamValidationBehavior<TRequest, TItem> : IStreamPipelineBehavior<TRequest, TItem>
+public sealed class ValidatedStreamBehavior<TRequest, TItem> : IStreamPipelineBehavior<TRequest, TItem>
 {
     private readonly ConcurrentDictionary<Type, AnnotatedType> _types = new();
 

@@ -9,7 +9,7 @@ namespace Catga.FluentValidation;
 /// the attribute applies to all stream handlers.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Assembly, Inherited = false)]
-[PipelineBehavior(typeof(FluentStreamValidationBehavior<,>), Order = BehaviorOrder.Validation)]
+[PipelineBehavior(typeof(FluentValidatedStreamBehavior<,>), Order = BehaviorOrder.Validation)]
 public sealed class FluentValidatedStreamAttribute : Attribute;
 
 /// <summary>
@@ -19,7 +19,7 @@ public sealed class FluentValidatedStreamAttribute : Attribute;
 /// <typeparam name="TRequest">The type of the stream request.</typeparam>
 /// <typeparam name="TItem">The type of the items.</typeparam>
 /// <param name="validators">The validators that are registered as <c>IValidator&lt;TRequest&gt;</c>.</param>
-public sealed class FluentStreamValidationBehavior<TRequest, TItem>(IEnumerable<IValidator<TRequest>> validators)
+public sealed class FluentValidatedStreamBehavior<TRequest, TItem>(IEnumerable<IValidator<TRequest>> validators)
     : IStreamPipelineBehavior<TRequest, TItem>
 {
     private readonly IValidator<TRequest>[] _validators = [.. validators];

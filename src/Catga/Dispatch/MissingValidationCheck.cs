@@ -49,7 +49,7 @@ internal sealed class MissingValidationCheck(RouteCatalog catalog)
     private static bool MayValidate(ChainPart part) => part.Type.Name.Contains("Valid", StringComparison.Ordinal);
 
     private static bool MayCheckAnnotations(BehaviorPart part) =>
-        MayValidate(part) && part.Type.Name != "FluentStreamValidationBehavior`2";
+        MayValidate(part) && part.Type.Name != "FluentValidatedStreamBehavior`2";
 
     private static bool MayRunValidators(ChainPart part) =>
         part.Needs.SelectMany(need => need.GenericTypeArguments.Append(need)).Any(IsValidator)

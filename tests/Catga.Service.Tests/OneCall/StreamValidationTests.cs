@@ -52,10 +52,10 @@ public sealed class StreamValidationTests(TestDatabaseFixture databases)
     }
 
     private static IServiceCollection AddAnnotations(IServiceCollection services) =>
-        services.AddStreamPipelineBehavior<Export, int, StreamValidationBehavior<Export, int>>(BehaviorOrder.Validation);
+        services.AddStreamPipelineBehavior<Export, int, ValidatedStreamBehavior<Export, int>>(BehaviorOrder.Validation);
 
     private static IServiceCollection AddFluent(IServiceCollection services) =>
-        services.AddStreamPipelineBehavior<Export, int, FluentStreamValidationBehavior<Export, int>>(BehaviorOrder.Validation);
+        services.AddStreamPipelineBehavior<Export, int, FluentValidatedStreamBehavior<Export, int>>(BehaviorOrder.Validation);
 
     private TestService Create(Action<IServiceCollection> register) => new()
     {
