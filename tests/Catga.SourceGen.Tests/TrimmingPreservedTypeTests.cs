@@ -55,6 +55,18 @@ public sealed partial class TrimmingPreservedTypeTests
             """));
 
     [Fact]
+    public void A_type_that_nests_itself_in_many_ways_is_visited_once_and_leads_to_the_rules_of_its_arguments() => Assert.Equal(
+        ["Line", "Plant", "global::Schema<int>"],
+        FindPreserved("""
+            record Line([System.ComponentModel.DataAnnotations.Required] string Text);
+            record Schema<T>(
+                Schema<T[]> A, Schema<List<T>> B, Schema<HashSet<T>> C, Schema<Queue<T>> D, Schema<Stack<T>> E,
+                Schema<Dictionary<string, T>> F, Schema<(T, Line)> G);
+            record Plant(Schema<int> Schema) : ICommand<int>;
+            """).Where(type => !type.Contains("System", StringComparison.Ordinal) && !type.Contains('(', StringComparison.Ordinal)),
+        StringComparer.Ordinal);
+
+    [Fact]
     public void An_obsolete_type_argument_is_not_named_in_code() => Assert.Equal(
         ["Old", "Page`1"],
         FindPreserved("""

@@ -5,9 +5,6 @@ namespace Catga.SourceGen.Reading;
 /// <summary>Finds the types that a value can contain at run time.</summary>
 internal sealed class TypeGraph
 {
-    // A type such as Tree<T> can have a member of type Tree<List<T>>, and so on without end.
-    private const int MaxNesting = 8;
-
     private readonly ILookup<ISymbol?, INamedTypeSymbol> _derivedTypes;
 
     /// <summary>Creates a graph.</summary>
@@ -35,23 +32,46 @@ internal sealed class TypeGraph
         IEnumerable<ITypeSymbol> roots, IReadOnlyList<INamedTypeSymbol> objects, CancellationToken cancellationToken)
     {
         Dictionary<ITypeSymbol, List<ITypeSymbol>> owners = new(SymbolEqualityComparer.Default);
-        Stack<(ITypeSymbol Type, ITypeSymbol? Owner)> ahead = new(roots.Select(root => (root, (ITypeSymbol?)null)));
+        Stack<Step> ahead = new(roots.Select(root => new Step(root, Owner: null)));
         while (ahead.Count > 0)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            (ITypeSymbol type, ITypeSymbol? owner) = ahead.Pop();
-            if (!owners.TryGetValue(type, out List<ITypeSymbol>? known))
+            Step step = ahead.Pop();
+            if (step.Type is INamedTypeSymbol named && Expands(named, step.Owner))
             {
-                owners[type] = known = [];
-                foreach (ITypeSymbol part in PartsOf(type, objects).Where(part => NestingOf(part) <= MaxNesting))
-                    ahead.Push((part, type));
+                foreach (ITypeSymbol argument in named.TypeArguments)
+                    ahead.Push(step with { Type = argument });
+                continue;
             }
 
-            if (owner is not null)
-                known.Add(owner);
+            if (!owners.TryGetValue(step.Type, out List<ITypeSymbol>? known))
+            {
+                owners[step.Type] = known = [];
+                foreach (ITypeSymbol part in PartsOf(step.Type, objects))
+                    ahead.Push(new(part, step));
+            }
+
+            if (step.Owner is not null)
+                known.Add(step.Owner.Type);
         }
 
         return owners;
+    }
+
+    // A type such as Tree<T> can have a member of type Tree<List<T>>, and so on without end. Type arguments are passed
+    // on only through generic types and arrays.
+    private static bool Expands(INamedTypeSymbol type, Step? owner)
+    {
+        for (; owner is not null && NestingOf(owner.Type) > 0; owner = owner.Owner)
+        {
+            if (SymbolEqualityComparer.Default.Equals(owner.Type.OriginalDefinition, type.OriginalDefinition)
+                && NestingOf(owner.Type) < NestingOf(type))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static int NestingOf(ITypeSymbol type) => type switch
@@ -98,4 +118,6 @@ internal sealed class TypeGraph
             .Concat(named.SelfAndBases().Skip(1).Take(1).Where(parent => parent.BaseType is not null))
             .Concat(_derivedTypes[named.OriginalDefinition]);
     }
+
+    private sealed record Step(ITypeSymbol Type, Step? Owner);
 }
