@@ -28,6 +28,17 @@ public sealed class NodeRollingUpgradeTests
             (group, customers) => group.ReplaceAllAsync(Today, () => customers.ProgressAsync(OrdersPerTurn)));
     }
 
+    [Fact(Explicit = true)]
+    public async Task No_order_is_lost_or_doubled_in_an_upgrade_and_a_downgrade_to_the_previous_release()
+    {
+        string before = await ProgramOfAsync(Release.Previous);
+        await OrderDuringAsync([before, before, before], async (group, customers) =>
+        {
+            await group.ReplaceAllAsync(Today, () => customers.ProgressAsync(OrdersPerTurn));
+            await group.ReplaceAllAsync(before, () => customers.ProgressAsync(OrdersPerTurn));
+        });
+    }
+
     [Theory(Explicit = true)]
     [EveryRelease]
     public async Task Nodes_of_a_release_and_todays_nodes_form_a_new_cluster_together(Release release)

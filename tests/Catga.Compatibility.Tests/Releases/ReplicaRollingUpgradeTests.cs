@@ -26,6 +26,30 @@ public sealed class ReplicaRollingUpgradeTests
     public Task Replicas_of_a_release_work_beside_todays_with_the_defaults_of_version_2(Release release) =>
         ReplaceAllAsync(release, defaults: "2");
 
+    [Fact(Explicit = true)]
+    public async Task Nothing_is_lost_or_doubled_in_an_upgrade_and_a_downgrade_to_the_previous_release()
+    {
+        string before = Path.Combine(await Release.Previous.BuildAsync(), "Depot.dll");
+        await using SharedDatabaseReplicaCluster replicas = new();
+        replicas.Settings["Catga__Defaults"] = "2";
+        await replicas.StartAsync(before);
+        await using DepotLoadGenerator clients = new(replicas.Nodes);
+        await clients.UntilWorkPassesAsync(from: before, to: before);
+
+        foreach (string program in (string[])[Today, before])
+        {
+            foreach (UpgradableNode replica in replicas.Nodes)
+            {
+                Assert.Equal(0, await replica.StopAsync());
+                await replica.StartAsync(program);
+            }
+
+            await clients.UntilWorkPassesAsync(from: program, to: program);
+        }
+
+        await clients.CheckAsync();
+    }
+
     private static async Task ReplaceAllAsync(Release release, string? defaults)
     {
         string before = Path.Combine(await release.BuildAsync(), "Depot.dll");
