@@ -55,16 +55,21 @@ public sealed partial class TrimmingPreservedTypeTests
             """));
 
     [Fact]
-    public void A_type_that_nests_itself_in_many_ways_is_visited_once_and_leads_to_the_rules_of_its_arguments() => Assert.Equal(
-        ["Line", "Plant", "global::Schema<int>"],
-        FindPreserved("""
+    public void Types_that_nest_each_other_in_many_ways_do_not_stop_the_generator()
+    {
+        int[] numbers = [.. Enumerable.Range(0, 9)];
+        string members = string.Join(", ", numbers.Select(to => FormattableString.Invariant($"Schema{to}<Box{to}<T>> To{to}")));
+        IEnumerable<string> types = numbers.Select(
+            number => FormattableString.Invariant($"record Box{number}<T>(T Value); record Schema{number}<T>({members});"));
+
+        string[] preserved = FindPreserved($"""
+            {string.Join('\n', types)}
             record Line([System.ComponentModel.DataAnnotations.Required] string Text);
-            record Schema<T>(
-                Schema<T[]> A, Schema<List<T>> B, Schema<HashSet<T>> C, Schema<Queue<T>> D, Schema<Stack<T>> E,
-                Schema<Dictionary<string, T>> F, Schema<(T, Line)> G);
-            record Plant(Schema<int> Schema) : ICommand<int>;
-            """).Where(type => !type.Contains("System", StringComparison.Ordinal) && !type.Contains('(', StringComparison.Ordinal)),
-        StringComparer.Ordinal);
+            record Order(Box0<Line> Line) : ICommand<int>;
+            """);
+
+        Assert.Equal(["Line", "Order", "global::Box0<global::Line>"], preserved);
+    }
 
     [Fact]
     public void An_obsolete_type_argument_is_not_named_in_code() => Assert.Equal(

@@ -5,6 +5,10 @@ namespace Catga.SourceGen.Reading;
 /// <summary>Finds the types that a value can contain at run time.</summary>
 internal sealed class TypeGraph
 {
+    // A type such as Tree<T> can have a member of type Tree<List<T>>, and so on without end. So the search follows only
+    // the type arguments of a type that is nested this much deeper than the generic type that started the chain.
+    private const int MaxAddedNesting = 3;
+
     private readonly ILookup<ISymbol?, INamedTypeSymbol> _derivedTypes;
 
     /// <summary>Creates a graph.</summary>
@@ -32,12 +36,13 @@ internal sealed class TypeGraph
         IEnumerable<ITypeSymbol> roots, IReadOnlyList<INamedTypeSymbol> objects, CancellationToken cancellationToken)
     {
         Dictionary<ITypeSymbol, List<ITypeSymbol>> owners = new(SymbolEqualityComparer.Default);
-        Stack<Step> ahead = new(roots.Select(root => new Step(root, Owner: null)));
+        Stack<Step> ahead = new(roots.Select(root => new Step(root, Owner: null, MaxNesting: null)));
         while (ahead.Count > 0)
         {
             cancellationToken.ThrowIfCancellationRequested();
             Step step = ahead.Pop();
-            if (step.Type is INamedTypeSymbol named && Expands(named, step.Owner))
+            int nesting = NestingOf(step.Type);
+            if (step.Type is INamedTypeSymbol named && nesting > step.MaxNesting)
             {
                 foreach (ITypeSymbol argument in named.TypeArguments)
                     ahead.Push(step with { Type = argument });
@@ -47,31 +52,16 @@ internal sealed class TypeGraph
             if (!owners.TryGetValue(step.Type, out List<ITypeSymbol>? known))
             {
                 owners[step.Type] = known = [];
+                int? limit = nesting == 0 ? null : step.MaxNesting ?? (nesting + MaxAddedNesting);
                 foreach (ITypeSymbol part in PartsOf(step.Type, objects))
-                    ahead.Push(new(part, step));
+                    ahead.Push(new(part, step.Type, limit));
             }
 
             if (step.Owner is not null)
-                known.Add(step.Owner.Type);
+                known.Add(step.Owner);
         }
 
         return owners;
-    }
-
-    // A type such as Tree<T> can have a member of type Tree<List<T>>, and so on without end. Type arguments are passed
-    // on only through generic types and arrays.
-    private static bool Expands(INamedTypeSymbol type, Step? owner)
-    {
-        for (; owner is not null && NestingOf(owner.Type) > 0; owner = owner.Owner)
-        {
-            if (SymbolEqualityComparer.Default.Equals(owner.Type.OriginalDefinition, type.OriginalDefinition)
-                && NestingOf(owner.Type) < NestingOf(type))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private static int NestingOf(ITypeSymbol type) => type switch
@@ -119,5 +109,5 @@ internal sealed class TypeGraph
             .Concat(_derivedTypes[named.OriginalDefinition]);
     }
 
-    private sealed record Step(ITypeSymbol Type, Step? Owner);
+    private sealed record Step(ITypeSymbol Type, ITypeSymbol? Owner, int? MaxNesting);
 }
