@@ -48,14 +48,21 @@ internal sealed class MediatorCommandHandler(
         if (messages.Find(request.Name) is not { } target)
             return ClusterErrors.UnknownMessage(request.Name);
 
-        object message = request.Body.Deserialize(_json.GetTypeInfo(target.Type))!;
-        CatgaResult<object?> result =
-            await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
-        if (!result.IsSuccess)
-            return result.Error;
+        try
+        {
+            object message = request.Body.Deserialize(_json.GetTypeInfo(target.Type))!;
+            CatgaResult<object?> result =
+                await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
+            if (!result.IsSuccess)
+                return result.Error;
 
-        gate.Check?.CheckResponse(target.Type, result.Value, target.ResponseType);
-        return JsonSerializer.SerializeToElement(result.Value, _json.GetTypeInfo(target.ResponseType));
+            gate.Check?.CheckResponse(target.Type, result.Value, target.ResponseType);
+            return JsonSerializer.SerializeToElement(result.Value, _json.GetTypeInfo(target.ResponseType));
+        }
+        catch (CatgaException refusal)
+        {
+            return refusal.Error; // A constructor of the message, or a getter of the response, can also throw it.
+        }
     }
 }
 

@@ -187,6 +187,19 @@ public sealed class MediatorLibraryForwardingParityTests
     }
 
     [Fact]
+    public async Task Without_the_opt_in_an_error_that_is_thrown_while_the_leader_reads_a_message_keeps_its_code()
+    {
+        const MediatorLibrary Library = MediatorLibrary.Mediator;
+        int number = 0;
+        await using LeaderFollowerFixture nodes = await StartAsync(
+            services => _ = number++ == 0 ? Add<Guarded>(services, Library) : Add<Named>(services, Library));
+
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(Library, new Named(0));
+
+        Assert.Equal(CatgaErrorCodes.NotFound, result.Error?.Code);
+    }
+
+    [Fact]
     public async Task Without_the_opt_in_both_nodes_warn_about_a_member_that_the_leader_lacks()
     {
         const MediatorLibrary Library = MediatorLibrary.Mediator;
@@ -274,6 +287,13 @@ public sealed class MediatorLibraryForwardingParityTests
     [ForwardToLeader]
     [MessageName("shop.named")]
     internal sealed record Extended(int Number, int Discount) : IMessageOfBoth<Reply>;
+
+    [ForwardToLeader]
+    [MessageName("shop.named")]
+    internal sealed record Guarded(int Number) : IMessageOfBoth<Reply>
+    {
+        public int Number { get; } = Number > 0 ? Number : throw new CatgaException(CatgaError.NotFound("order 0"));
+    }
 
     [ForwardToLeader]
     [MessageName("shop.renamed", FormerNames = ["shop.named"])]
