@@ -34,12 +34,16 @@ internal sealed class MemberAssignmentFinder(MemberInfo member)
         return Enumerable.Range(0, int.Max(0, code.Length - InstructionLength)).Any(at =>
             (code[at] == OpCodes.Stfld.Value || code[at] == OpCodes.Call.Value || code[at] == OpCodes.Callvirt.Value)
             && IsTarget(ReadOperand(method, code.AsSpan(at)) as MemberInfo)
-            && !(method.IsConstructor && code[at] == OpCodes.Stfld.Value && LoadsZero(code.AsSpan(0, at)))
+            && !(IsInitializer(method, code[at]) && LoadsZero(code.AsSpan(0, at)))
             && !LoadsEmptyValue(method, code.AsSpan(0, at)) && !LoadsOwnParameter(method, code.AsSpan(0, at)));
     }
 
     private bool IsTarget(MemberInfo? used) =>
         used is not null && Array.Exists(_targets, target => target?.HasSameMetadataDefinitionAs(used) == true);
+
+    // Any other code of a constructor sets an auto-property through its setter.
+    private bool IsInitializer(MethodBase method, byte operation) => method.IsConstructor
+        && operation == OpCodes.Stfld.Value && _targets[0]?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
 
     // The serializer passes the default value for the parameter of an ignored member.
     private bool LoadsOwnParameter(MethodBase method, ReadOnlySpan<byte> code)
