@@ -12,7 +12,8 @@ internal sealed class StopAnnouncer(
     HostedServiceOrder order,
     IServiceProvider services,
     IOptions<RaftClusterConfiguration> cluster,
-    IOptions<HostOptions> host)
+    IOptions<HostOptions> host,
+    IHostApplicationLifetime? lifetime = null)
     : LifecycleService
 {
     private static readonly TimeSpan MaxWaitForDisconnected = TimeSpan.FromMilliseconds(500);
@@ -39,8 +40,16 @@ internal sealed class StopAnnouncer(
     public override async Task StoppingAsync(CancellationToken cancellationToken)
     {
         // The server accepts commands for as long as the services that stop before it take.
-        if (!Interlocked.Exchange(ref _hasStarted, false) || !IsNeeded || order.StopsOthersBeforeServer)
+        if (!Interlocked.Exchange(ref _hasStarted, false) || !IsNeeded || order.StopsOthersBeforeServer
+            || host.Value.ServicesStopConcurrently)
+        {
             return;
+        }
+
+        // After a signal, the callbacks of ApplicationStopping run on another thread, and can keep the server open for
+        // a grace period. A second call waits for them, as the host does next.
+        if (lifetime is { ApplicationStopping.IsCancellationRequested: true })
+            lifetime.StopApplication();
 
         // The application's clock may be a test clock that never advances.
         using TimeLimit limit = new(ShutdownBudget.ForOtherProcesses(host.Value), BootClock.Best, cancellationToken);
