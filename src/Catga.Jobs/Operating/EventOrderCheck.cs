@@ -17,7 +17,7 @@ internal sealed class EventOrderCheck(RuntimeWarnings warnings)
         {
             warnings.Log(
                 WarningCode.EventsOrderedPerType,
-                $"A relay stopped while it delivered {TypeNames.Of(target.Type)}, so that event became a run. Later "
+                $"Because a relay stopped during a delivery, the event {TypeNames.Of(target.Type)} became a run. Later "
                 + "events of other types with the same ordering key can overtake it. If the order matters, set "
                 + "Catga:Events:IsolatesKeyedEvents to false.");
         }

@@ -103,7 +103,7 @@ internal sealed class BulkStopHolds(
         }
         catch (Exception failure) when (store.FindRefusal(failure)?.Code == CatgaErrorCodes.Unavailable)
         {
-            _held[queue] = stored; // A full store has no room for the hold, but stopping runs is how to make room.
+            // A full store has no room for the hold, but stopping runs is how to make room.
         }
     }
 
