@@ -65,7 +65,7 @@ public sealed class LocalCommandValueLossWarningTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task With_the_attribute_the_leader_rejects_a_value_that_forwarding_would_lose(MediatorLibrary library)
     {
-        await using HttpNodeWithFakeRaft node = await StartAsync<Exactly<Part>>(library);
+        await using HttpNodeWithFakeRaft node = await StartAsync<Exactly<Part>>(library, asCommands: true);
 
         CatgaResult<Unit> whole = await node.Services.SendAsync(library, new Exactly<Part>(new()));
         CatgaResult<Unit> lossy = await node.Services.SendAsync(library, new Exactly<Part>(new() { Secret = 1 }));
@@ -93,12 +93,17 @@ public sealed class LocalCommandValueLossWarningTests
         return [.. node.Log.Lines.Where(line => line.Contains("behaves differently"))];
     }
 
-    private static async Task<HttpNodeWithFakeRaft> StartAsync<T>(MediatorLibrary library)
+    private static async Task<HttpNodeWithFakeRaft> StartAsync<T>(MediatorLibrary library, bool asCommands = false)
         where T : IMessageOfBoth<Unit>
     {
         HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
             FreePortFinder.Endpoints(1)[0],
-            builder => builder.Services.AddForwarded<T, Unit, Accepting<T>>(library));
+            builder =>
+            {
+                builder.Services.AddForwarded<T, Unit, Accepting<T>>(library);
+                if (asCommands)
+                    builder.Services.AsCommands(library);
+            });
         node.Host.Leads(term: 1);
         return node;
     }

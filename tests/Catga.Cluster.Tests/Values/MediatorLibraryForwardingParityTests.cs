@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using System.Text.Json.Serialization;
-using Catga.Cluster.Mediator;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,7 +29,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task With_the_attribute_a_follower_does_not_send_an_internal_member(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Exact>(services, library), library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Exact>(services, library).AsCommands(library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Exact { Tenant = "north" });
 
@@ -57,7 +56,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_response_that_cannot_be_sent_leaves_the_outcome_unknown(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Answered>(services, library), library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Answered>(services, library).AsCommands(library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Answered(HasCycle: true));
 
@@ -84,7 +83,7 @@ public sealed class MediatorLibraryForwardingParityTests
     {
         int number = 0;
         await using LeaderFollowerFixture nodes = await StartAsync(
-            services => AsCommands(number++ == 0 ? Add<Retyped>(services, library) : Add<Named>(services, library), library));
+            services => (number++ == 0 ? Add<Retyped>(services, library) : Add<Named>(services, library)).AsCommands(library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Named(1));
 
@@ -123,7 +122,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_repeated_id_runs_once_for_each_type_and_reaches_the_handler(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Ship>(Add<Pay>(services, library), library), library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Ship>(Add<Pay>(services, library), library).AsCommands(library));
 
         await nodes.Follower.Services.SendAsync(library, new Pay(Id));
         CatgaResult<Reply> repeated = await nodes.Follower.Services.SendAsync(library, new Pay(Id));
@@ -138,7 +137,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_context_hook_takes_a_scoped_value_to_the_leader(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => AsCommands(Add<Named>(services.AddContextHook<TenantHook>(), library), library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services.AddContextHook<TenantHook>(), library).AsCommands(library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(
             library, new Named(1), scope => scope.GetRequiredService<Tenant>().Name = "north");
@@ -254,9 +253,6 @@ public sealed class MediatorLibraryForwardingParityTests
     private static IServiceCollection Add<T>(IServiceCollection services, MediatorLibrary library)
         where T : IMessageOfBoth<Reply> =>
         services.AddScoped<Tenant>().AddSingleton(new List<object>()).AddForwarded<T, Reply, Replying<T>>(library);
-
-    private static IServiceCollection AsCommands(IServiceCollection services, MediatorLibrary library) =>
-        library == MediatorLibrary.Mediator ? services.AddMediatorCommandForwarding() : services;
 
     // The nodes have different releases of one message, and each registers the handlers that it needs.
 #pragma warning disable CATGA011

@@ -90,6 +90,8 @@ public sealed class CommandVersionMismatchTests(EngineServersFixture servers)
         {
             builder.Configuration["Cluster:Standby"] = $"{number > 0}";
             _ = number == 0 ? Add<TOfLeader>(builder.Services, library) : Add<TOfFollower>(builder.Services, library);
+            if (typeof(TOfLeader) == typeof(ExactRefund) || typeof(TOfFollower) == typeof(ExactRefund))
+                builder.Services.AsCommands(library);
         });
         await shop.ElectAsync();
         return shop;
