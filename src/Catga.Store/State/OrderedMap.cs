@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 
 namespace Catga.Store.State;
 
@@ -54,25 +55,35 @@ internal sealed class OrderedMap
     /// <summary>Adds records, or replaces those with the same keys.</summary>
     internal OrderedMap Put(params IEnumerable<StoredRecord> added)
     {
-        // A builder copies each node of the list once, however many records change it.
+        // A builder copies each node of the list once, however many records change it. In the same way, a page stays
+        // open while the next record belongs to it.
         (ImmutableList<StoredRecord[]>.Builder pages, int count, long cost) = (_pages.ToBuilder(), Count, Cost);
+        (List<StoredRecord> open, int page) = (new(MaxPageSize + 1), 0);
+        StoredRecord[] probe = new StoredRecord[1];
         foreach (StoredRecord record in added)
         {
-            (int page, int index) = Locate(pages, pages.BinarySearch([record], _order), record);
-            StoredRecord[] old = pages.Count == 0 ? [] : pages[page];
-            StoredRecord[] changed = index >= 0
-                ? [.. old.AsSpan(0, index), record, .. old.AsSpan(index + 1)]
-                : [.. old.AsSpan(0, ~index), record, .. old.AsSpan(~index)];
-            count += changed.Length - old.Length;
-            cost += CostOf(record) - (index >= 0 ? CostOf(old[index]) : 0);
-            if (pages.Count == 0)
-                pages.Add(changed);
+            probe[0] = record;
+            if (open.Count > 0 && PageOf(pages.BinarySearch(probe, _order)) != page)
+                Close(pages, page, open);
+            if (open.Count == 0 && pages.Count > 0)
+            {
+                page = PageOf(pages.BinarySearch(probe, _order));
+                open.AddRange(pages[page]);
+            }
+
+            int index = open.BinarySearch(record, _order);
+            cost += CostOf(record) - (index >= 0 ? CostOf(open[index]) : 0);
+            count += index >= 0 ? 0 : 1;
+            if (index >= 0)
+                open[index] = record;
             else
-                pages[page] = changed.Length <= MaxPageSize ? changed : changed[..(MaxPageSize / 2)];
-            if (changed.Length > MaxPageSize)
-                pages.Insert(page + 1, changed[(MaxPageSize / 2)..]);
+                open.Insert(~index, record);
+            if (open.Count > MaxPageSize)
+                Close(pages, page, open);
         }
 
+        if (open.Count > 0)
+            Close(pages, page, open);
         return new(pages.ToImmutable(), _order, count, cost);
     }
 
@@ -117,21 +128,31 @@ internal sealed class OrderedMap
 
     private static StoredRecord ProbeOf(ReadOnlySpan<byte> key) => new(key, value: [], version: 0);
 
+    private static int PageOf(int searchResult) => searchResult >= 0 ? searchResult : int.Max(~searchResult - 1, 0);
+
+    /// <summary>Replaces a page with the open one, in two halves if it is too large.</summary>
+    private static void Close(ImmutableList<StoredRecord[]>.Builder pages, int page, List<StoredRecord> open)
+    {
+        ReadOnlySpan<StoredRecord> records = CollectionsMarshal.AsSpan(open);
+        int kept = records.Length <= MaxPageSize ? records.Length : MaxPageSize / 2;
+        if (pages.Count == 0)
+            pages.Add([.. records[..kept]]);
+        else
+            pages[page] = [.. records[..kept]];
+        if (kept < records.Length)
+            pages.Insert(page + 1, [.. records[kept..]]);
+        open.Clear();
+    }
+
     // All nodes must agree on the cost, and earlier releases keep a separate record with the version and the key.
     private long CostOf(StoredRecord record) =>
         IsIndex ? StoredRecord.CostOf(record.Key, value: []) + sizeof(long) : record.Cost;
 
     /// <summary>Returns a record's page and its index there, or the complement of the index where it belongs.</summary>
-    private (int Page, int Index) Find(StoredRecord record) =>
-        Locate(_pages, _pages.BinarySearch([record], _order), record);
-
-    private (int Page, int Index) Locate(IReadOnlyList<StoredRecord[]> pages, int searchResult, StoredRecord record)
+    private (int Page, int Index) Find(StoredRecord record)
     {
-        if (pages.Count == 0)
-            return (0, ~0);
-
-        int page = searchResult >= 0 ? searchResult : int.Max(~searchResult - 1, 0);
-        return (page, Array.BinarySearch(pages[page], record, _order));
+        int page = PageOf(_pages.BinarySearch([record], _order));
+        return (page, _pages.IsEmpty ? ~0 : Array.BinarySearch(_pages[page], record, _order));
     }
 
     private sealed class RecordOrder(bool isByVersion) : IComparer<StoredRecord>, IComparer<StoredRecord[]>

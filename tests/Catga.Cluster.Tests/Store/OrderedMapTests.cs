@@ -68,6 +68,49 @@ public sealed class OrderedMapTests
         Assert.All(versions, each => AssertSame(each.Model, each.Map));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Writing_several_records_at_once_has_the_result_of_writing_them_one_by_one(bool isSorted)
+    {
+        Random random = new(11);
+        OrderedMap map = OrderedMap.Empty;
+        SortedDictionary<byte[], long> model = new(ByteKeyComparer.Instance);
+        List<(OrderedMap Map, SortedDictionary<byte[], long> Model)> versions = [];
+
+        for (long version = 0; version < 5_000;)
+        {
+            // Each batch has its own range of keys, which can lie before, among or after the existing ones.
+            (int first, int width) = (random.Next(3_000), random.Next(1, 400));
+            int[] keys = [.. Enumerable.Range(0, random.Next(150)).Select(_ => first + random.Next(width))];
+            if (isSorted)
+                Array.Sort(keys);
+            StoredRecord[] records = [.. keys.Select(key => new StoredRecord(Key(key), new byte[++version % 7], version))];
+
+            map = map.Put(records);
+            Array.ForEach(records, record => model[record.Key.ToArray()] = record.Version);
+            versions.Add((map, new(model, ByteKeyComparer.Instance)));
+        }
+
+        Assert.All(versions, each => AssertSame(each.Model, each.Map));
+        Assert.All(model.Keys, key => Assert.True(map.Contains(key)));
+        Assert.Equal(model.Sum(entry => StoredRecord.CostOf(entry.Key, new byte[entry.Value % 7])), map.Cost);
+    }
+
+    // A node that starts applies all transactions of its log again.
+    [Fact]
+    public void Writing_adjacent_records_at_once_does_not_copy_a_page_for_each()
+    {
+        StoredRecord[] records = [.. Enumerable.Range(0, 10_000).Select(key => new StoredRecord(Key(key), [], 1))];
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        OrderedMap map = OrderedMap.Empty.Put(records);
+        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.Equal(records.Length, map.Count);
+        Assert.InRange(allocated / records.Length, 0, 48);
+    }
+
     [Fact]
     public void A_range_contains_its_first_key_and_not_its_end()
     {
