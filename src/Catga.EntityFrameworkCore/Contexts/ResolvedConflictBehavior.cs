@@ -14,10 +14,18 @@ internal sealed class ResolvedConflictBehavior<TRequest, TResponse>(ScopeContext
         where TNext : struct, INext<TRequest, TResponse>
     {
         int earlier = scope.ConflictCount;
-        CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
-        if (scope.ConflictCount > earlier && result.FindError(typeof(TRequest)) is null)
-            scope.Conflicts!.RequireNoneResolved(earlier);
-        return result;
+        try
+        {
+            CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+            if (scope.ConflictCount > earlier && result.FindError(typeof(TRequest)) is null)
+                scope.Conflicts!.RequireNoneResolved(earlier);
+            return result;
+        }
+        finally
+        {
+            if (scope.ConflictCount > earlier)
+                scope.Conflicts!.EndRefused(earlier);
+        }
     }
 }
 

@@ -29,6 +29,9 @@ internal sealed class RolledBackConflict(EntryValueSnapshot rejected)
     /// <summary>Whether Catga has reported that a save omitted the resolved change.</summary>
     internal bool IsReported { get; set; }
 
+    /// <summary>Whether a save has failed because it would omit the resolved change.</summary>
+    internal bool IsRefused { get; set; }
+
     /// <summary>Whether the application has resolved the conflict so that a save would change the row.</summary>
     internal bool IsResolved => Entry.State switch
     {

@@ -49,6 +49,9 @@ internal sealed class RolledBackConflictMonitor(LostChangesPolicy policy, Detach
     /// <summary>Removes the resolved conflicts of rolled-back code, because that code reports no success.</summary>
     internal void RecordRollback(int earlier) => _open.RemoveAll(each => each.Number > earlier && each.IsResolved);
 
+    /// <summary>Removes the conflicts that have failed their command, so that they do not fail later ones.</summary>
+    internal void EndRefused(int earlier) => _open.RemoveAll(each => each.Number > earlier && each.IsRefused);
+
     /// <summary>Removes the conflicts of a request whose handler runs again.</summary>
     /// <param name="request">The type of the request.</param>
     /// <param name="message">The request if it is sent again; null for a retry inside its transaction.</param>
@@ -94,8 +97,10 @@ internal sealed class RolledBackConflictMonitor(LostChangesPolicy policy, Detach
             }
             else if (!conflict.IsReported && conflict.IsResolved)
             {
+                // The report throws if the warning is an error.
+                conflict.IsRefused = true;
                 policy.ReportDetached(conflict.Request, conflict.Entry.Metadata.ClrType, isCertain: false);
-                conflict.IsReported = true;
+                (conflict.IsRefused, conflict.IsReported) = (false, true);
             }
         }
     }

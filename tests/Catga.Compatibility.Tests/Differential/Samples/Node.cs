@@ -29,13 +29,14 @@ class Node : IAsyncDisposable
         builder.Services.AddCatga().UseDatabase<Books>(options =>
             options.PublishDomainEvents<Account>(account => account.Events, account => account.Events.Clear()));
 
-        // This file also compiles with releases that lack the method.
+        // This file also compiles with releases that lack these members.
         if (builder.Configuration["SafetyLevel"] is "1")
         {
             typeof(DefaultsRegistrationExtensions).GetMethod("WithSafetyLevel")!.Invoke(null, [builder.Services, 1]);
 
             // Some commands contain entities on purpose, which would stop the startup of all scenarios.
-            builder.Services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Remove("CATGA7910"));
+            builder.Services.Configure<CatgaOptions>(options =>
+                ((IList<string>)typeof(CatgaOptions).GetProperty("WarningsAsErrors")!.GetValue(options)!).Remove("CATGA7910"));
         }
 
         // Only registered exceptions keep their type on a follower. A derived type must precede its base type.
