@@ -364,3 +364,46 @@ make_stops() {
     } > "$target/$name.jsonl"
     stop TERM
 }
+
+# Stores a finished, a stopped and a half-done batch: NAME [SETTING=VALUE …]
+store_batches() {
+    local name=$1
+    shift
+    mkdir "$work/$name"
+    start Depot "$work/$name" 1 "$@" HasTrouble=true Now=2027-01-01T00:00:00Z
+
+    # The first item of each batch fails, and the second one needs the queue of the exports.
+    send POST "/batches/$(guid 1)?items=4&hanging=0"
+    until_true answer_has /steps "reported: $(guid 1)"
+    send POST /queues/exports/pause
+    send POST "/batches/$(guid 2)?items=5&hanging=0"
+    until_true answer_has "/batches/$(guid 2)" '"succeeded":3'
+    send POST "/batches/$(guid 2)/stop"
+    until_true answer_has /steps "reported: $(guid 2)"
+    send POST "/batches/$(guid 3)?items=6&hanging=0"
+    until_true answer_has "/batches/$(guid 3)" '"succeeded":4'
+    stop KILL
+    keep "$name"
+}
+
+# Stores the data, and records what the release finds half an hour later: NAME [SETTING=VALUE …]
+make_batches() {
+    local name=$1 number
+    shift
+    local settings=("$@" Catga__Defaults=2 HasGates=true)
+    store_batches "$name" "${settings[@]}" ${1:+CreatesTables=true}
+
+    start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z
+    until_true answer_has "/batches/$(guid 3)" succeeded
+    {
+        for number in 1 2 3; do ask GET "/batches/$(guid "$number")"; done
+
+        # The stored digest tells a repeat from another batch with the same ID.
+        ask POST "/batches/$(guid 1)?items=4&hanging=0"
+        ask POST "/batches/$(guid 1)?items=5&hanging=0"
+        ask POST /queues/exports/resume
+        ask_steps_after "reported: $(guid 3)"
+        ask GET "/batches/$(guid 3)"
+    } > "$target/$name.jsonl"
+    stop TERM
+}

@@ -291,6 +291,20 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
         Assert.Contains("OrderSystem is opening the state that Depot has written", refusal.Message);
     }
 
+    [Theory]
+    [EveryRelease(With = "batches-in-database")]
+    public Task A_database_keeps_its_finished_stopped_and_open_batches(Release release)
+    {
+        _settings["Database"] = "Data Source=depot.db";
+
+        return RepeatHalfAnHourLaterAsync(release, "batches-in-database");
+    }
+
+    [Theory]
+    [EveryRelease(With = "batches-in-store")]
+    public Task The_replicated_store_keeps_its_finished_stopped_and_open_batches(Release release) =>
+        RepeatHalfAnHourLaterAsync(release, "batches-in-store");
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>Sends the requests to each node in turn.</summary>
