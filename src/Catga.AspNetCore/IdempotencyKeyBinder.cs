@@ -14,7 +14,7 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator activa
 
     private readonly Action<object, object>? _setId = SetterOf(command, nameof(IIdentified.MessageId));
     private readonly Action<object, object>? _setRepeated = SetterOf(command, nameof(IIdentified.MayBeRepeated));
-    private readonly ILogger _logger = services.GetRequiredService<ILogger<CommandIdentity>>();
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<IdempotencyKeyBinder>>();
     private readonly bool _refusesTwoIds = new WarningFilter(services).IsError(WarningCode.KeyOverridden);
     private readonly WarningDeduplicator _warnings = new();
 

@@ -30,7 +30,7 @@ internal sealed class WriteAuthorizationPolicy(string name)
     /// <summary>Warns if the actions require only a login, including through an enclosing route group.</summary>
     public static async Task CheckAsync(IServiceProvider services, ActionEndpoints actions)
     {
-        ILogger logger = services.GetRequiredService<ILogger<ChangePolicy>>();
+        ILogger logger = services.GetRequiredService<ILogger<WriteAuthorizationPolicy>>();
         WarningFilter warnings = new(services);
         try
         {

@@ -238,7 +238,7 @@ public static class JobRegistrationExtensions
         if (provider.GetRequiredService<IJobStore>() is InMemoryJobStore)
         {
             JobLog.OnlyInMemory(new WarningFilter(provider)
-                .For(WarningCode.JobsInMemory, provider.GetRequiredService<ILogger<Running.JobTask>>()));
+                .For(WarningCode.JobsInMemory, provider.GetRequiredService<ILogger<LeaderSchedulerTask>>()));
         }
 
         return ActivatorUtilities.CreateInstance<LeaderSchedulerTask>(provider, coordinator);

@@ -6,7 +6,7 @@ namespace Catga.AspNetCore.Binding;
 internal sealed class AmbiguousValuePolicy(IServiceProvider services)
 {
     private readonly WarningDeduplicator _warnings = new();
-    private readonly ILogger _logger = services.GetRequiredService<ILogger<AmbiguousValues>>();
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<AmbiguousValuePolicy>>();
 
     private readonly bool? _areRefused =
         services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.RefusesAmbiguousValues

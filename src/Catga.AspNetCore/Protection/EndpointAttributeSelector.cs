@@ -51,7 +51,7 @@ internal sealed class EndpointAttributeSelector(
             return;
         }
 
-        ILogger logger = services.GetRequiredService<ILogger<AttributeSelection>>();
+        ILogger logger = services.GetRequiredService<ILogger<EndpointAttributeSelector>>();
         foreach (object attribute in attributes.Where(readOwn().AreOverriddenOnlyOnGroupBy))
         {
             string problem = $"{NameOf(attribute)} of {request} overrides a convention of {pattern}, because "
@@ -176,7 +176,7 @@ internal sealed class EndpointAttributeSelector(
 
     private void Report(LogLevel level, string problem)
     {
-        ILogger logger = services.GetRequiredService<ILogger<AttributeSelection>>();
+        ILogger logger = services.GetRequiredService<ILogger<EndpointAttributeSelector>>();
         if (Mode == EndpointAttributeMode.Default && _warnings.IsNew(problem)
             && new WarningFilter(services).Allows(WarningCode.AttributeConflict))
         {

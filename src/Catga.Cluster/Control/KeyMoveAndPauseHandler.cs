@@ -7,7 +7,7 @@ namespace Catga.Cluster.Control;
 /// <summary>Applies an operator's move, pause and resume commands to the keys of this node.</summary>
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class KeyMoveAndPauseHandler(
-    DrainedNodes drained, ILogger<KeyChanges> logger, KeyedTaskHost? host = null)
+    DrainedNodes drained, ILogger<KeyMoveAndPauseHandler> logger, KeyedTaskHost? host = null)
     : IRequestHandler<ClaimKey>, IRequestHandler<PauseKey>, IDisposable
 {
     private readonly SemaphoreSlim _pauseLock = new(1);

@@ -26,7 +26,7 @@ internal sealed class ThreadPoolStarvationMonitor : IThreadPoolWorkItem, IDispos
     private int _warnedAt = -TicksBetweenWarnings;
 
     public ThreadPoolStarvationMonitor(
-        TimeProvider clock, ILogger<ThreadPoolWatch> logger, IHostApplicationLifetime? lifetime = null)
+        TimeProvider clock, ILogger<ThreadPoolStarvationMonitor> logger, IHostApplicationLifetime? lifetime = null)
     {
         (_logger, _stopping) = (logger, lifetime?.ApplicationStopping ?? CancellationToken.None);
         Timers = DedicatedTimers.For(clock);

@@ -16,7 +16,7 @@ internal sealed class CertificateExpiry(
     IOptions<RaftHostOptions> hostOptions,
     IServiceProvider services,
     TimeProvider clock,
-    ILogger<Listening.CertificateExpiry> logger)
+    ILogger<CertificateExpiry> logger)
     : BackgroundService, IHostedLifecycleService
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(10);

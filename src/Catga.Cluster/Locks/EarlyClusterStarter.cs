@@ -19,7 +19,7 @@ internal sealed class EarlyClusterStarter(
     IClusterEngine engine,
     IOptions<RaftClusterConfiguration> cluster,
     ILoggerFactory loggers,
-    ILogger<EarlyStart> logger,
+    ILogger<EarlyClusterStarter> logger,
     IHostApplicationLifetime? lifetime = null)
     : IStartupFilter, IDisposable
 {

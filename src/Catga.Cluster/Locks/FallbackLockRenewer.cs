@@ -31,7 +31,7 @@ internal sealed class FallbackLockRenewer
         ThreadPoolStarvationMonitor pool,
         BlockingSender sender,
         TimeProvider clock,
-        ILogger<LockKeeper> logger)
+        ILogger<FallbackLockRenewer> logger)
     {
         (_engine, _service, Locks, _pool, _sender, _logger) = (engine, service, locks, pool, sender, logger);
         _clock = clock;

@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class LostChangesPolicy(
     IOptions<EntityFrameworkOptions> options,
     DatabaseDefaults defaults,
-    ILogger<ContextRules> logger,
+    ILogger<LostChangesPolicy> logger,
     IServiceProvider services,
     RuntimeWarnings? runtimeWarnings = null)
 {

@@ -18,7 +18,7 @@ internal sealed class UnsavedChangesReporter(
     ScopeContexts scope,
     UnsavedChangesPolicy policy,
     IOptions<EntityFrameworkOptions> options,
-    ILogger<UnsavedChanges> logger,
+    ILogger<UnsavedChangesReporter> logger,
     DatabaseDefaults defaults) : IUnsavedChanges, IDisposable
 {
     private readonly IReadOnlyList<DbContext> _contexts = scope.All;

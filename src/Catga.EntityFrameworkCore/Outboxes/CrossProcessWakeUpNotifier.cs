@@ -23,7 +23,7 @@ internal sealed class CrossProcessWakeUpNotifier(
     ApplicationDatabase database,
     OutboxPoller poller,
     TimeProvider clock,
-    ILogger<RelayNotifications> logger,
+    ILogger<CrossProcessWakeUpNotifier> logger,
     IClusterMessenger? cluster = null,
     JobSignals? jobs = null)
     : BackgroundService

@@ -15,7 +15,7 @@ internal sealed class MissingRelayCheck(
     RelayRegistration relays,
     CustomRelayMonitor customRelay,
     TimeProvider clock,
-    ILogger<RelayCheck> logger)
+    ILogger<MissingRelayCheck> logger)
     : BackgroundService
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);

@@ -21,7 +21,7 @@ internal sealed class DatabaseCheck(
     IOptions<EntityFrameworkOptions> options,
     DatabaseDefaults defaults,
     TimeProvider clock,
-    ILogger<Starting.DatabaseCheck> logger,
+    ILogger<DatabaseCheck> logger,
     IServiceProvider services) : IStartupCheck
 {
     // A program that can start without its database must not wait long for it.

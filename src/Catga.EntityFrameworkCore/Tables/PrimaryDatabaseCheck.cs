@@ -18,7 +18,7 @@ internal sealed class PrimaryDatabaseCheck(
     IOptions<EntityFrameworkOptions> options,
     DatabaseDefaults defaults,
     IServiceProvider services,
-    ILogger<ServedDatabase> logger)
+    ILogger<PrimaryDatabaseCheck> logger)
 {
     // The cache is bounded, because a rotating password produces ever new connection strings.
     private const int MaxCacheEntries = 10_000;

@@ -13,7 +13,7 @@ internal sealed class HandlerRetirement(
     RunningProcessRegistry processes,
     IRunStore store,
     RunChangeHandler runs,
-    ILogger<HandlerRegistration> logger,
+    ILogger<HandlerRetirement> logger,
     IHostEnvironment? environment = null) : IHandlerRetirement
 {
     private readonly string _application = environment?.ApplicationName ?? "";

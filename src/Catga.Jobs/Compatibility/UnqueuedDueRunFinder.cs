@@ -5,7 +5,7 @@ namespace Catga.Jobs.Compatibility;
 
 /// <summary>Finds the runs without a queue that are due now or soon.</summary>
 internal sealed class UnqueuedDueRunFinder(
-    IRunStore store, BackgroundHandlerRegistry handlers, DueJobPlanner planner, ILogger<Running.DueRuns> logger)
+    IRunStore store, BackgroundHandlerRegistry handlers, DueJobPlanner planner, ILogger<UnqueuedDueRunFinder> logger)
 {
     private readonly List<string> _unknownCommands = [];
     private DateTimeOffset _nextDeepScan;

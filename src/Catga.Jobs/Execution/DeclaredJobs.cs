@@ -35,7 +35,7 @@ internal sealed class DeclaredJobs
         IOptions<MessageSerializerOptions> options,
         IServiceProvider services,
         TimeProvider clock,
-        ILogger<Running.DeclaredJobs> logger)
+        ILogger<DeclaredJobs> logger)
     {
         (_defaults, _clock, _logger, _warnings) = (defaults, clock, logger, new(services));
         foreach (CommandTarget command in commands.All)

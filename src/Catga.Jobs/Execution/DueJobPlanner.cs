@@ -11,7 +11,7 @@ internal sealed class DueJobPlanner(
     BackgroundHandlerRegistry handlers,
     JobOverlapGuard overlap,
     JobDefaults defaults,
-    WorkLogger<Running.DueRuns> logger)
+    WorkLogger<DueJobPlanner> logger)
 {
     internal const int MaxAtOnce = 20;
 

@@ -21,7 +21,7 @@ internal sealed class JobAttempt(
     ActiveRuns activeRuns,
     IOptions<JobOptions> options,
     TimeProvider clock,
-    WorkLogger<Running.JobAttempt> logger,
+    WorkLogger<JobAttempt> logger,
     BackgroundConnections? connections = null)
 {
     private const int MaxErrorLength = RunCommandSender.MaxErrorLength;

@@ -5,7 +5,7 @@ namespace Catga.Jobs.Execution;
 
 /// <summary>Stores many changes together. If one of them is wrong or too large, the others are still stored.</summary>
 internal sealed class JobWriter(
-    IRunStore store, JobHistoryTrimmer history, IRunEventFactory events, WorkLogger<Running.JobWriter> logger)
+    IRunStore store, JobHistoryTrimmer history, IRunEventFactory events, WorkLogger<JobWriter> logger)
 {
     /// <summary>Stores changes. A run that fails or stops is stored atomically with its events.</summary>
     /// <returns>The runs of the changes that are stored, with their new versions.</returns>

@@ -14,7 +14,7 @@ internal sealed class LeaderSchedulerTask(
     IClusterCoordinator coordinator,
     Scheduler scheduler,
     IRunStore store,
-    ILogger<Running.JobTask> logger,
+    ILogger<LeaderSchedulerTask> logger,
     TimeProvider clock,
     JobDefaults defaults)
     : SingletonTaskRunner(coordinator, logger, clock: clock)
@@ -40,7 +40,7 @@ internal sealed class LeaderSchedulerTask(
 
 /// <summary>Runs the jobs without a cluster. Of the processes that share a store, one has the lease for that.</summary>
 internal sealed class StandaloneSchedulerService(
-    Scheduler scheduler, IRunStore store, ILogger<Running.JobService> logger, TimeProvider clock)
+    Scheduler scheduler, IRunStore store, ILogger<StandaloneSchedulerService> logger, TimeProvider clock)
     : BackgroundService
 {
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(1);

@@ -17,7 +17,7 @@ namespace Catga.Jobs.Execution;
 internal sealed class RunCommandSender(
     BackgroundHandlerRegistry handlers, StoredCommandReader commands, CommandExecutor executor, IRunStore store,
     RunResultSerializer results, NextRunClaimPolicy claimPolicy, HungHandlers hung, JobDefaults defaults,
-    TimeProvider clock, WorkLogger<Running.JobAttempt> logger)
+    TimeProvider clock, WorkLogger<RunCommandSender> logger)
 {
     internal const int MaxErrorLength = 2_000;
     private const int MaxStackTraceLength = 6_000;

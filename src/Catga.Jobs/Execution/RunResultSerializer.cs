@@ -11,7 +11,7 @@ namespace Catga.Jobs.Execution;
 
 /// <summary>Writes and reads <see cref="JobRun.Result"/>: a word for its kind, a space, and its content.</summary>
 internal sealed class RunResultSerializer(
-    IOptions<MessageSerializerOptions> options, WorkLogger<Running.StoredResults> logger)
+    IOptions<MessageSerializerOptions> options, WorkLogger<RunResultSerializer> logger)
 {
     private const int MaxBytes = 64 * 1024;
     private const int MaxMessageLength = 2_000;

@@ -12,7 +12,7 @@ internal sealed class Scheduler(
     JobAttempt attempt,
     ActiveRuns activeRuns,
     TimeProvider clock,
-    WorkLogger<Running.Scheduler> logger)
+    WorkLogger<Scheduler> logger)
 {
     private readonly RunLoop _loop = new(source, attempt, activeRuns, history, clock, logger);
 

@@ -23,7 +23,7 @@ internal sealed class StoredCommandReader(
     IMessageRegistry registry,
     MessageReader reader,
     ContextHeaders headers,
-    ILogger<Running.StoredCommands> logger,
+    ILogger<StoredCommandReader> logger,
     IdentifiedMessageReader? busReader = null)
 {
     private readonly WarningDeduplicator _warnings = new();

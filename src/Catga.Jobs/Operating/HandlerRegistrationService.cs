@@ -23,7 +23,7 @@ internal sealed class HandlerRegistrationService(
     IHandlerRetirement retirement,
     JobDefaults defaults,
     TimeProvider clock,
-    ILogger<HandlerRegistration> logger,
+    ILogger<HandlerRegistrationService> logger,
     IHostEnvironment? environment = null,
     IBusQueueIdentity? bus = null) : BackgroundService
 {

@@ -10,7 +10,8 @@ namespace Catga.Jobs.Operating;
 /// <summary>Stores the jobs that the application saved before startup, when there was no leader yet.</summary>
 /// <remarks>If the process exits first, the application saves them again at its next startup.</remarks>
 internal sealed class PreStartupJobBuffer(
-    StoreAccessRouter access, TimeProvider clock, ILogger<EarlyJobs> logger, IHostApplicationLifetime? host = null)
+    StoreAccessRouter access, TimeProvider clock, ILogger<PreStartupJobBuffer> logger, IHostApplicationLifetime? host =
+        null)
     : BackgroundService
 {
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(1);

@@ -28,7 +28,7 @@ internal sealed class RunFactory(
     JobDefaults defaults,
     RuntimeWarnings runtimeWarnings,
     TimeProvider clock,
-    ILogger<NewRuns> logger)
+    ILogger<RunFactory> logger)
 {
     // The memory that a run needs until it is stored, excluding its content.
     private const long BytesPerRun = 800;

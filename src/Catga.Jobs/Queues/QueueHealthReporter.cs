@@ -5,7 +5,7 @@ namespace Catga.Jobs.Queues;
 
 /// <summary>Reports stalled queues and jobs, and wrong clocks, to the health check and the log.</summary>
 internal sealed class QueueHealthReporter(
-    DeclaredJobMonitor jobs, ClockSkewRepair skew, StalledWorkMonitor monitor, ILogger<QueueKeeper> logger)
+    DeclaredJobMonitor jobs, ClockSkewRepair skew, StalledWorkMonitor monitor, ILogger<QueueHealthReporter> logger)
 {
     private readonly StallTracker _progress = monitor.Watch("queues");
 

@@ -19,7 +19,7 @@ internal sealed class QueueRunSource(
     StalledWorkMonitor monitor,
     IOptions<JobOptions> options,
     TimeProvider clock,
-    WorkLogger<QueueSource> logger) : IRunSource
+    WorkLogger<QueueRunSource> logger) : IRunSource
 {
     private const int MaxTakenAtOnce = 100;
 

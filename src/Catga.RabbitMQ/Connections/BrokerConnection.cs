@@ -23,7 +23,7 @@ internal sealed class BrokerConnection(
     IHostEnvironment application,
     IServiceProvider services,
     TimeProvider clock,
-    ILogger<Connecting.BrokerConnection> logger) : BackgroundService
+    ILogger<BrokerConnection> logger) : BackgroundService
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(5);

@@ -10,7 +10,8 @@ namespace Catga.RabbitMQ.Receiving;
 /// Requeuing the message would count as a delivery, and a queue can delete it at its delivery limit. So it returns to
 /// the service's queue as a new message, which also lets the messages behind it pass.
 /// </remarks>
-internal sealed class FailedMessageMover(QueueTopology queues, TimeProvider clock, WorkLogger<MessageMoves> logger)
+internal sealed class FailedMessageMover(QueueTopology queues, TimeProvider clock,
+    WorkLogger<FailedMessageMover> logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 

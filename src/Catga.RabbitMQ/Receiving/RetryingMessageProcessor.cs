@@ -19,7 +19,7 @@ internal sealed class RetryingMessageProcessor(
     PendingRetryTracker retries,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock,
-    WorkLogger<MessageHandling> logger)
+    WorkLogger<RetryingMessageProcessor> logger)
 {
     private readonly RabbitMqOptions _options = options.Value;
 

@@ -26,7 +26,7 @@ internal sealed class SharedServiceNameResolver(
     IOptions<RabbitMqOptions> options,
     IHostEnvironment environment,
     IServiceProvider services,
-    ILogger<ServiceNaming> logger,
+    ILogger<SharedServiceNameResolver> logger,
     CoreDefaults? defaults = null,
     ISharedServiceMetadataStore? records = null)
 {

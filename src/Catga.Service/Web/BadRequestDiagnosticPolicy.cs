@@ -7,7 +7,7 @@ namespace Catga.Service.Web;
 /// <summary>Warns when a middleware returns a 5xx for an unreadable request. Event IDs 1980 to 1989.</summary>
 /// <remarks>Only routing lets a library run between the application's middleware and its endpoints.</remarks>
 internal sealed partial class BadRequestDiagnosticPolicy(
-    IOptions<RouteHandlerOptions> options, ILogger<BadRequestWatch> logger)
+    IOptions<RouteHandlerOptions> options, ILogger<BadRequestDiagnosticPolicy> logger)
     : MatcherPolicy, IEndpointSelectorPolicy
 {
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _wrappers = [];

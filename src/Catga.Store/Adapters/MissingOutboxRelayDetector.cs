@@ -10,7 +10,8 @@ namespace Catga.Store.Adapters;
 /// there and unclaimed at two checks, no relay runs.
 /// </remarks>
 internal sealed class MissingOutboxRelayDetector(
-    StoreLogClient log, RelayRegistration relays, TimeProvider clock, ILogger<SenderCheck>? logger = null)
+    StoreLogClient log, RelayRegistration relays, TimeProvider clock, ILogger<MissingOutboxRelayDetector>? logger =
+        null)
     : BackgroundService
 {
     internal const string Advice =

@@ -23,7 +23,7 @@ internal sealed class EventDeliveryDispatcher(
     CoreDefaults defaults,
     TimeProvider clock,
     BackgroundConnections? connections = null,
-    ILogger<Delivering.EventDeliveries>? logger = null)
+    ILogger<EventDeliveryDispatcher>? logger = null)
 {
     // Resolved lazily to break a cycle: the runs need the mediator, which can need a bus, which needs this class.
     private IDeliveryQueue? Runs => field ??= services.GetService<IDeliveryQueue>();

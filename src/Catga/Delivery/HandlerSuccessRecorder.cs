@@ -14,7 +14,7 @@ internal sealed class HandlerSuccessRecorder(
     IServiceScopeFactory scopes,
     IOptions<MessageSerializerOptions> messages,
     TimeProvider clock,
-    WorkLogger<Delivering.HandlerRecords>? logger = null)
+    WorkLogger<HandlerSuccessRecorder>? logger = null)
 {
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(20);
 

@@ -19,7 +19,7 @@ internal sealed class InProcessMessageBus(
     EventDeliveryDispatcher deliveries,
     ContextHeaders headers,
     CommandScope commands,
-    WorkLogger<Delivering.InProcessMessageBus> logger) : IMessageBus, IDeliversInProcess
+    WorkLogger<InProcessMessageBus> logger) : IMessageBus, IDeliversInProcess
 {
     /// <summary>Whether other nodes can get the same messages, and run their own handlers for them.</summary>
     internal bool IsForEachNode { get; set; }

@@ -18,7 +18,7 @@ internal sealed class MessageReceiver(
     IdentifiedMessageReader reader,
     ContextHeaders headers,
     ICommandReceiver receiver,
-    WorkLogger<Delivering.MessageReceiver> logger)
+    WorkLogger<MessageReceiver> logger)
     : IMessageReceiver
 {
     public IReadOnlyCollection<IncomingMessage> Messages =>

@@ -12,7 +12,7 @@ namespace Catga.Messaging;
 /// error, the methods throw an <see cref="InvalidOperationException"/>.
 /// </remarks>
 internal sealed class LostMemberCheck(
-    IOptions<MessageSerializerOptions> options, IServiceProvider services, ILogger<Starting.Pitfalls>? logger = null)
+    IOptions<MessageSerializerOptions> options, IServiceProvider services, ILogger<RuntimeWarnings>? logger = null)
 {
     private readonly LostMemberFinder _finder = new(options.Value.Json);
     private readonly RuntimeWarnings _warnings = new(services, logger);

@@ -63,7 +63,7 @@ internal sealed class SettingsOptionsSetup<TOptions>(
         if (!_hasWarned)
         {
             new WarningFilter(services).Warn(
-                services.GetService<ILogger<Starting.StartCheck>>() ?? NullLogger<Starting.StartCheck>.Instance,
+                services.GetService<ILogger<StartupCheckRunner>>() ?? NullLogger<StartupCheckRunner>.Instance,
                 code, text);
         }
     }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Catga.Startup;
 
 /// <summary>Reports a likely mistake that shows only at run time. Each text is logged once.</summary>
-internal sealed class RuntimeWarnings(IServiceProvider services, ILogger<Starting.Pitfalls>? logger = null)
+internal sealed class RuntimeWarnings(IServiceProvider services, ILogger<RuntimeWarnings>? logger = null)
 {
     private readonly WarningDeduplicator _warnings = new();
     private readonly WarningFilter _filter = new(services);
@@ -20,13 +20,13 @@ internal sealed class RuntimeWarnings(IServiceProvider services, ILogger<Startin
     internal void Warn(WarningCode code, string text)
     {
         if (_filter.IsError(code) || _warnings.IsNew(text))
-            _filter.Warn(logger ?? NullLogger<Starting.Pitfalls>.Instance, code, text);
+            _filter.Warn(logger ?? NullLogger<RuntimeWarnings>.Instance, code, text);
     }
 
     /// <summary>Logs a warning even if it is an error, for a case that an earlier release did not reject.</summary>
     internal void Log(WarningCode code, string text)
     {
         if (_warnings.IsNew(text))
-            _filter.Log(logger ?? NullLogger<Starting.Pitfalls>.Instance, code, text);
+            _filter.Log(logger ?? NullLogger<RuntimeWarnings>.Instance, code, text);
     }
 }

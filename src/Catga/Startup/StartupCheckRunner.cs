@@ -14,10 +14,10 @@ internal sealed class StartupCheckRunner(
     CoreDefaults defaults,
     OneCallServiceRegistration? setup = null,
     IConfiguration? configuration = null,
-    ILogger<Starting.StartCheck>? logger = null) : IHostedService
+    ILogger<StartupCheckRunner>? logger = null) : IHostedService
 {
     private readonly ProcessPart[] _parts = [.. parts];
-    private readonly ILogger _logger = logger ?? NullLogger<Starting.StartCheck>.Instance;
+    private readonly ILogger _logger = logger ?? NullLogger<StartupCheckRunner>.Instance;
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {

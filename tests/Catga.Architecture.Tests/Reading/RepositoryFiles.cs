@@ -12,12 +12,8 @@ internal static class RepositoryFiles
     internal static IReadOnlyList<SourceFile> Code { get; } =
     [
         .. Files(".cs").Where(file =>
-            file.IsIn("src", "tests", "examples", "benchmarks", "eng") && !IsGuest(file) && !IsGenerated(file)
-            && file.Name != nameof(LogCategories)),
+            file.IsIn("src", "tests", "examples", "benchmarks", "eng") && !IsGuest(file) && !IsGenerated(file)),
     ];
-
-    /// <summary>The files that keep the released log categories of renamed classes.</summary>
-    internal static IEnumerable<SourceFile> LogCategories => Files("LogCategories.cs");
 
     /// <summary>The C# files of the library.</summary>
     internal static IEnumerable<SourceFile> Source => Code.Where(file => file.IsIn("src"));

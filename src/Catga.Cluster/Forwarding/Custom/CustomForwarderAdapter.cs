@@ -13,7 +13,7 @@ internal sealed class CustomForwarderAdapter(
     IncomingCommandDispatcher commands,
     RequestSigner signer,
     TimeProvider clock,
-    ILogger<ForwardingProtocol> logger)
+    ILogger<CustomForwarderAdapter> logger)
     : IForwardingProtocol
 {
     private const string Caller = "a caller of the custom forwarder";

@@ -4,7 +4,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Logs that no command can be sent to a node because one of the two nodes rejects a certificate.</summary>
 internal sealed class CertificateRejectionLogger(
-    PeerCertificates certificates, TimeProvider clock, ILogger<RefusedCertificates> logger)
+    PeerCertificates certificates, TimeProvider clock, ILogger<CertificateRejectionLogger> logger)
 {
     private readonly LogThrottle _logThrottle = new(clock);
 

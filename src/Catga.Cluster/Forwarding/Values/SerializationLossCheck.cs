@@ -12,7 +12,7 @@ internal sealed class SerializationLossCheck(
     IOptions<MessageSerializerOptions> messageOptions,
     LostMemberCheck lostMembers,
     WarningDeduplicator warnings,
-    ILogger<ValueCheck> logger,
+    ILogger<SerializationLossCheck> logger,
     IWrappedTargets? wrappedTargets = null)
     : IForwardabilityValidator
 {

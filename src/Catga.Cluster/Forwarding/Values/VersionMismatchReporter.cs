@@ -7,7 +7,8 @@ namespace Catga.Cluster.Forwarding.Values;
 
 /// <summary>Reports the members in which the releases of two nodes differ, as during a rolling update.</summary>
 internal sealed class VersionMismatchReporter(
-    IOptions<MessageSerializerOptions> messageOptions, WarningDeduplicator warnings, ILogger<ReleaseCheck> logger)
+    IOptions<MessageSerializerOptions> messageOptions, WarningDeduplicator warnings,
+    ILogger<VersionMismatchReporter> logger)
 {
     private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
     private readonly ConcurrentDictionary<JsonTypeInfo, ExpectedJsonShape> _expectedShapes = new();
