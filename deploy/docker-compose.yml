@@ -6,7 +6,7 @@
 x-node: &node
   image: order-system:${IMAGE_TAG:-latest}
   restart: unless-stopped
-  # 1 GiB, and twice the memory of Store__MaxStoreBytes, which is 512 MiB.
+  # 1 GiB, and twice the memory of Catga__Store__MaxStoreBytes, which is 512 MiB.
   mem_limit: 2g
   # A node that stops hands leadership over and finishes its requests. It takes at most 30 seconds for this.
   stop_grace_period: 40s
@@ -17,7 +17,7 @@ x-environment: &environment
   Cluster__Members__1: http://node1:5000
   Cluster__Members__2: http://node2:5000
   Cluster__Secret: ${CLUSTER_SECRET:?Set a secret that all nodes share}
-  # The nodes get this variable only if .env sets it. Preview 7 refuses to start with it, even if it is empty.
+  # The nodes get this variable only if .env sets it.
   Cluster__SecondarySecret:
   # The user of the .NET images can write to /home/app only.
   Cluster__PersistentStatePath: /home/app/data

@@ -20,7 +20,7 @@ defaults:
 
 jobs:
   faults:
-    name: Faults, newer servers and all releases (${{ matrix.shard }})
+    name: Faults, newer servers and rolling upgrades (${{ matrix.shard }})
     # Together, the shards take about five hours. GitHub ends a job after six.
     strategy:
       fail-fast: false

@@ -103,7 +103,7 @@ spec:
             - { name: data, mountPath: /home/app }
             - { name: tmp, mountPath: /tmp }
           resources:
-            # 1 GiB, and twice the memory of Store__MaxStoreBytes, which is 512 MiB.
+            # 1 GiB, and twice the memory of Catga__Store__MaxStoreBytes, which is 512 MiB.
             requests: { cpu: 250m, memory: 2Gi }
             limits: { memory: 2Gi }
           # The start may take ten minutes. Without this probe, the liveness probe would end it after 30 seconds.

@@ -14,7 +14,7 @@ internal sealed record Selection(Suite Suite, IReadOnlyList<TestProject> Project
 
         Arguments:
           (none)                            the first tier, which needs only the .NET SDK
-          --all                             the CI suite, with real servers and earlier releases; needs Linux
+          --all                             the CI suite, with real servers and the last release; needs Linux
           Catga.Tests Catga.Jobs.Tests      the CI suite of these projects
           -method '*votes_at_most_once*'    the tests that match options of xUnit, such as -method and -class
           --shard 2/3 ARGUMENTS             the second of three parts of the processes that ARGUMENTS would start

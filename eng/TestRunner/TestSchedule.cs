@@ -11,7 +11,7 @@ internal sealed class TestSchedule(Selection selection, string reports, StageTim
 
     // The sample programs run one after the other, so several processes share them.
     private const int ProgramShards = 2;
-    private const string ProgramTest = "*.A_program_passes_when*";
+    private const string ProgramTest = "*.A_program_passes";
 
     private int _plannedRuns;
 

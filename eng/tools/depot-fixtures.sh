@@ -103,15 +103,14 @@ answer_work() {
     stop TERM
 }
 
-# Makes the data for one version of the defaults: SUFFIX-OF-THE-NAMES [SETTING=VALUE …]
-make_depot() {
-    local suffix=$1 database='Database=Data Source=depot.db'
-    shift
-    store_work "work-in-database$suffix" "$@" "$database" CreatesTables=true
-    answer_work "work-in-database$suffix" "$@" "$database"
+# The tests find this data by the names that it has in earlier releases.
+make_work() {
+    local database='Database=Data Source=depot.db'
+    store_work work-in-database-defaults-2 "$database" CreatesTables=true
+    answer_work work-in-database-defaults-2 "$database"
     # With this limit, a snapshot contains some of the runs, and the log contains the others.
-    store_work "work-in-store$suffix" "$@" Recorder__Raft__SnapshotEveryEntries=40
-    answer_work "work-in-store$suffix" "$@"
+    store_work work-in-store-defaults-2 Recorder__Raft__SnapshotEveryEntries=40
+    answer_work work-in-store-defaults-2
 }
 
 # Prints what a store says about the fence of the gate: NAME TOKEN
@@ -123,7 +122,7 @@ ask_fence() {
 make_pauses() {
     local name=$1 token
     shift
-    local settings=("$@" Catga__Defaults=2 HasGates=true)
+    local settings=("$@" HasGates=true)
     mkdir "$work/$name"
     start Depot "$work/$name" 1 "${settings[@]}" ${1:+CreatesTables=true}
     send POST /queues/picks/pause
@@ -197,7 +196,7 @@ ask_claim() {
 make_results() {
     local name=$1 location token number
     shift
-    local settings=("$@" Catga__Defaults=2 HasGates=true Catga__Jobs__QueueRatesPerHour__shipments=1)
+    local settings=("$@" HasGates=true Catga__Jobs__QueueRatesPerHour__shipments=1)
     store_results "$name" "${settings[@]}" ${1:+CreatesTables=true}
 
     start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z
@@ -281,7 +280,7 @@ store_failures() {
 make_failures() {
     local name=$1 locations=()
     shift
-    local settings=("$@" Catga__Defaults=2 HasGates=true HasRefunds=true)
+    local settings=("$@" HasGates=true HasRefunds=true)
     store_failures "$name" "${settings[@]}" ${1:+CreatesTables=true}
 
     start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z
@@ -346,7 +345,7 @@ store_stops() {
 make_stops() {
     local name=$1
     shift
-    local settings=("$@" Catga__Defaults=2 HasGates=true HasRefunds=true)
+    local settings=("$@" HasGates=true HasRefunds=true)
     store_stops "$name" "${settings[@]}" ${1:+CreatesTables=true}
 
     start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z
@@ -390,7 +389,7 @@ store_batches() {
 make_batches() {
     local name=$1 number
     shift
-    local settings=("$@" Catga__Defaults=2 HasGates=true)
+    local settings=("$@" HasGates=true)
     store_batches "$name" "${settings[@]}" ${1:+CreatesTables=true}
 
     start Depot "$work/$name" 1 "${settings[@]}" Now=2027-01-01T00:30:00Z

@@ -14,7 +14,7 @@ builder.Services.AddDbContext<ShippingContext>(options =>
     options.UseSqlite(builder.Configuration["Sqlite"] ?? "Data Source=shipping.db"));
 
 // The outbox sends messages to the broker, and commands with [FromBus] come from there.
-builder.Services.AddCatga().WithDatabase<ShippingContext>().WithSafetyLevel(1)
+builder.Services.AddCatga().WithDatabase<ShippingContext>()
     .UseRabbitMq(bus =>
     {
         bus.Broker = builder.Configuration.GetValue<Uri>("RabbitMq") ?? bus.Broker;

@@ -28,7 +28,7 @@ builder.Services.AddSingleton<ICurrentUser>(provider => provider.GetRequiredServ
 builder.Services.AddSingleton<IInboxCaller>(provider => provider.GetRequiredService<CurrentUser>());
 
 // The nodes find each other in the database, which also elects their leader. One node is enough, and so are two.
-builder.Services.AddCatga().WithDatabase<TeamContext>().WithSafetyLevel(1);
+builder.Services.AddCatga().WithDatabase<TeamContext>();
 builder.Services.Configure<DatabaseEngineOptions>(
     options => options.Lease = builder.Configuration.GetValue("Lease", options.Lease));
 

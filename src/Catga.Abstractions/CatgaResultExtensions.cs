@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Catga;
 
 /// <summary>Awaits results for callers that expect success and need a <see cref="Task"/>.</summary>
@@ -17,17 +15,6 @@ public static class CatgaResultExtensions
     /// <returns>A task that completes when the request completes.</returns>
     /// <exception cref="CatgaException">The request failed.</exception>
     public static Task ThrowIfFailedAsync(this ValueTask<CatgaResult<Unit>> sending) => ReadAsync(sending);
-
-    // An application can have its own extension methods with the signatures above, which would be ambiguous (CS0121).
-    // The priority hides those two from the compiler, which then prefers the application's by-value parameter to "in".
-
-    /// <inheritdoc cref="GetValueOrThrowAsync{T}(ValueTask{CatgaResult{T}})"/>
-    [OverloadResolutionPriority(1)]
-    public static Task<T> GetValueOrThrowAsync<T>(this in ValueTask<CatgaResult<T>> sending) => ReadAsync(sending);
-
-    /// <inheritdoc cref="ThrowIfFailedAsync(ValueTask{CatgaResult{Unit}})"/>
-    [OverloadResolutionPriority(1)]
-    public static Task ThrowIfFailedAsync(this in ValueTask<CatgaResult<Unit>> sending) => ReadAsync(sending);
 
     private static async Task<T> ReadAsync<T>(ValueTask<CatgaResult<T>> sending) =>
         (await sending.ConfigureAwait(false)).GetValueOrThrow();

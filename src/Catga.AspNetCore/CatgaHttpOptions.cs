@@ -48,38 +48,6 @@ public sealed class CatgaHttpOptions
     /// <value>Default: <see cref="EndpointAttributeMode.Default"/>, which logs each conflict.</value>
     public EndpointAttributeMode Attributes { get; set; }
 
-    /// <summary>
-    /// Whether endpoints reject an ambiguous value, such as the date <c>02/03/2026</c>, with status 400.
-    /// </summary>
-    /// <value>
-    /// Default: null, which means true with the version 2 defaults, <c>UseDatabase</c> or <c>UseReplicatedStore</c>.
-    /// Otherwise, Catga logs a warning and rejects only values that would probably be misread, such as the number
-    /// <c>1,5</c>.
-    /// </value>
-    public bool? RefusesAmbiguousValues { get; set; }
-
-    /// <summary>
-    /// Whether <c>MapBackground</c> validates a command as <c>MapPost</c> does, and rejects an invalid one with status
-    /// 400 instead of enqueuing it.
-    /// </summary>
-    /// <value>Default: null, which means false, with a warning for each command that has validation rules.</value>
-    public bool? ValidatesBeforeEnqueue { get; set; }
-
-    /// <summary>
-    /// Whether the status endpoint of <c>MapBackground</c> reports a result as <c>MapPost</c> returns it, such as the
-    /// value of an <c>ErrorOr&lt;T&gt;</c>. A missing result is then always null, even for a value type.
-    /// </summary>
-    /// <value>Default: null, which means false, with a warning for each command that returns a result type.</value>
-    public bool? UnwrapsBackgroundResults { get; set; }
-
-    /// <summary>
-    /// Whether the status endpoint of <c>MapBackground</c> gets your own attributes of the command and its handler. If
-    /// this is false, a middleware that reads them neither charges for a poll nor protects it. Authorization attributes
-    /// always apply.
-    /// </summary>
-    /// <value>Default: null, which means true, with a warning for each command that has such attributes.</value>
-    public bool? CopiesAttributesToStatus { get; set; }
-
     /// <summary>Customizes an error response, for example to add a link.</summary>
     /// <value>Default: null.</value>
     public Action<HttpContext, CatgaError, ProblemDetails>? CustomizeProblem { get; set; }

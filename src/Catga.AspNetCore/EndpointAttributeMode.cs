@@ -3,10 +3,7 @@ namespace Catga.AspNetCore;
 /// <summary>Specifies how the attributes of a request and its handler affect the mapped endpoint.</summary>
 public enum EndpointAttributeMode
 {
-    /// <summary>
-    /// Same as <see cref="Restrict"/>, or <see cref="Override"/> if the application uses the version 1 defaults with
-    /// <c>UseDatabase</c> or <c>UseReplicatedStore</c>.
-    /// </summary>
+    /// <summary>Same as <see cref="Restrict"/>, and logs each conflict.</summary>
     Default,
 
     /// <summary>

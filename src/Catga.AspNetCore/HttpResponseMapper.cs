@@ -32,9 +32,6 @@ internal sealed class HttpResponseMapper<TResponse>
 
     internal Type BodyType => _unwrapsResults ? _kind!.ValueType : typeof(TResponse);
 
-    /// <summary>Whether the response is a result type, and the request does not ask for the whole object.</summary>
-    internal bool IsRecognized => _kind is not null;
-
     private bool IsDetailed => _choice is { Http: ResultTypeHttpMode.Detailed };
 
     internal static bool WantsWholeObject(RecognizeResultTypeAttribute? choice) =>
@@ -65,10 +62,6 @@ internal sealed class HttpResponseMapper<TResponse>
                 + "also keeps success statuses and error codes. With WholeObject, failures also return 200.");
         }
     }
-
-    /// <summary>Whether the serializer throws for the whole object, so that only its value can be returned.</summary>
-    internal bool MustUnwrap(JsonSerializerOptions json) =>
-        _kind is { HasOwnJson: false, IsDeclared: false } && !HasConverter(json);
 
     /// <summary>Returns the body for a success, which is <see cref="Unit"/> if there is none.</summary>
     internal object? BodyOf(TResponse response) =>

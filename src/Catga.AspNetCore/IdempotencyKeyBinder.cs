@@ -1,11 +1,10 @@
 using System.Reflection;
 using Catga.AspNetCore.Binding;
-using Catga.Startup;
 
 namespace Catga.AspNetCore;
 
 /// <summary>Gives a mapped command the ID from the <c>Idempotency-Key</c> header, unless it already has one.</summary>
-internal sealed class IdempotencyKeyBinder(Type command, RequestActivator activator, IServiceProvider services)
+internal sealed partial class IdempotencyKeyBinder(Type command, RequestActivator activator, IServiceProvider services)
 {
     private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
 
@@ -15,7 +14,6 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator activa
     private readonly Action<object, object>? _setId = SetterOf(command, nameof(IIdentified.MessageId));
     private readonly Action<object, object>? _setRepeated = SetterOf(command, nameof(IIdentified.MayBeRepeated));
     private readonly ILogger _logger = services.GetRequiredService<ILogger<IdempotencyKeyBinder>>();
-    private readonly bool _refusesTwoIds = new WarningFilter(services).IsError(WarningCode.KeyOverridden);
     private readonly WarningDeduplicator _warnings = new();
 
     internal bool TakesKey => _setId is not null;
@@ -30,7 +28,7 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator activa
         if (request is not IIdentified { MessageId: var id })
         {
             if (isUnused && _warnings.IsNew())
-                BindingLog.KeyIgnored(_logger, command.Name);
+                LogKeyIgnored(_logger, command.Name);
             return request;
         }
 
@@ -75,26 +73,16 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator activa
     private static bool IsId(string name) =>
         name.Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Reports a client-supplied ID that overrides the client's idempotency key.</summary>
+    /// <summary>Rejects a client-supplied ID that differs from the client's idempotency key.</summary>
     private void CompareWithKey(Guid id, HttpContext context)
     {
         if (IdempotencyKey.Parse(context.Request).TryGetValue(out IdempotencyKey key, out _) && key.Id == id)
             return;
 
         string header = IdempotencyKey.HeaderFor(context);
-        if (_refusesTwoIds)
-        {
-            string field = activator.Members.First(member => IsId(member.Name)).JsonName;
-            throw BindingErrorFactory.Of(
-                BindingErrorFactory.Of([(field, $"{field} differs from the {header} header. Send only one of them.")]));
-        }
-
-        services.GetService<RuntimeWarnings>()?.Warn(
-            WarningCode.KeyOverridden,
-            $"A client sent {TypeNames.Of(command)} with the {header} header and a different MessageId. The MessageId "
-            + "takes precedence, so a retry with the same key and a new MessageId does not get the first response, and "
-            + "can run the command again. Send only one of them. To reject such requests with 400, add this code to "
-            + "Catga:WarningsAsErrors.");
+        string field = activator.Members.First(member => IsId(member.Name)).JsonName;
+        throw BindingErrorFactory.Of(
+            BindingErrorFactory.Of([(field, $"{field} differs from the {header} header. Send only one of them.")]));
     }
 
     // An initial value such as Guid.NewGuid() identifies nothing, but one that is derived from other members does.
@@ -112,4 +100,10 @@ internal sealed class IdempotencyKeyBinder(Type command, RequestActivator activa
 
         Guid CreateId() => ((IIdentified)activator.Create(values)).MessageId;
     }
+
+    // Event IDs 1900 to 1949.
+    [LoggerMessage(EventId = 1904, Level = LogLevel.Warning,
+        Message = "A client sent an idempotency key for {Command}, but the key is ignored, so a retry runs the handler "
+            + "again. Implement IIdentified on the command")]
+    private static partial void LogKeyIgnored(ILogger logger, string command);
 }

@@ -66,10 +66,14 @@ internal sealed class RequestEndpoint<TRequest>
 
         // The groups around the endpoint are not known yet. What they cannot change is checked now.
         RequestBinder binder = plan.CreateBinder(pattern: null);
-        plan.WarnOfIgnoredMembers(binder);
+        plan.RefuseIgnoredMembers(binder);
         WarnOfLostMembers(binder);
         _routeParameters?.Run(_pattern, binder);
         plan.RefuseUnreadClaims(binder);
+
+        // No group is around the application itself, and ASP.NET Core may build the endpoint only for a request.
+        if (_endpoints is WebApplication)
+            plan.RefuseOpenMembers(plan.CreateBinder(_pattern));
         if (Responder.Result is not null)
             new RequestScopedMemberCheck(typeof(TRequest), services)
                 .Check(binder, isCompletedLater: _prepare is not null);
@@ -90,7 +94,7 @@ internal sealed class RequestEndpoint<TRequest>
         IReadOnlyList<Func<EndpointFilterFactoryContext, EndpointFilterDelegate, EndpointFilterDelegate>> filters)
     {
         RequestBinder binder = plan.CreateBinder(endpoint.RoutePattern);
-        plan.WarnOfOpenMembers(binder);
+        plan.RefuseOpenMembers(binder);
         _routeParameters?.Run(endpoint.RoutePattern, binder);
         WarnOfLostMembers(binder);
         if (Responder.Result is not null || IsForwarded)

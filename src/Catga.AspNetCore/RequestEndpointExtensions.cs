@@ -100,8 +100,7 @@ public static class RequestEndpointExtensions
             Responder = customResponder?.Invoke(route)
                 ?? EndpointResponder.For<TRequest>(route.HandlerService, endpoints.ServiceProvider),
             TakesKey = route.IsCommand && method != HttpMethods.Get
-                && (customResponder is null || typeof(TRequest).IsAssignableTo(typeof(IIdentified)))
-                && endpoints.ServiceProvider.GetService<CoreDefaults>() is { ReadsIdempotencyKey: true },
+                && (customResponder is null || typeof(TRequest).IsAssignableTo(typeof(IIdentified))),
             IsForwarded = catalog.IsForwarded(route),
             Attributes = new(
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),

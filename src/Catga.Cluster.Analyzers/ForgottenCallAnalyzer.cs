@@ -26,12 +26,11 @@ internal sealed class ForgottenCallAnalyzer() : ClusterAnalyzer(Rule)
         helpLinkUri: ClusterDiagnosticIds.Pages + ClusterDiagnosticIds.ForgottenCall + ".md",
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 
-    private static readonly string[] OneCalls =
-        ["WithDatabase", "WithReplicatedStore", "UseDatabase", "UseReplicatedStore"];
+    private static readonly string[] OneCalls = ["WithDatabase", "WithReplicatedStore"];
 
     private static readonly RegisteringCall[] Calls =
     [
-        new(["AddReplicatedStore", "UseReplicatedStore", "WithReplicatedStore"], "Catga.Store",
+        new(["AddReplicatedStore", "WithReplicatedStore"], "Catga.Store",
             ["Catga.Store.IStoreTransaction", "Catga.Store.IStoreReader", "Catga.Store.IReplicatedStore"]),
         new(["AddCatgaCluster", "WithCluster", "UseLeader", .. OneCalls], "Catga.Cluster",
             ["Catga.Cluster.IClusterCoordinator", "Catga.Cluster.IClusterLocks", "Catga.Cluster.IClusterMembership"]),

@@ -29,14 +29,14 @@ internal sealed class HandlerRegistrationCollector(Compilation compilation, Clus
 
         switch (method.Name)
         {
-            case "WithDatabase" or "UseDatabase" when IsOfCatga(method) && method.TypeArguments.Length == 1:
+            case "WithDatabase" when IsOfCatga(method) && method.TypeArguments.Length == 1:
                 _hasDatabaseDefaults = true;
                 _contexts.Add(method.TypeArguments[0]);
                 break;
             case "AddCatgaEntityFramework" when method.TypeArguments.Length == 1:
                 _contexts.Add(method.TypeArguments[0]);
                 break;
-            case "AddReplicatedStore" or "UseReplicatedStore" or "WithReplicatedStore":
+            case "AddReplicatedStore" or "WithReplicatedStore":
             case "UseLeaderRedirect" or "UseLeaderProxy":
                 _mayRunAllOnLeader = true;
                 break;

@@ -15,8 +15,8 @@ public sealed class DatabaseEngineOptions
     /// detect this when the leader's database session is gone and its address refuses connections.
     /// </summary>
     /// <value>
-    /// Default: false, or true with <c>UseDatabase</c>. Supported on PostgreSQL and MariaDB. If a firewall causes both
-    /// symptoms, the former leader may briefly assume that it still leads, but the database rejects its commits.
+    /// Default: true. Supported on PostgreSQL and MariaDB. If a firewall causes both symptoms, the former leader may
+    /// briefly assume that it still leads, but the database rejects its commits.
     /// </value>
-    public bool QuickTakeover { get; set; }
+    public bool QuickTakeover { get; set; } = true;
 }

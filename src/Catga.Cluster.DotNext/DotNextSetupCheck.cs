@@ -12,7 +12,7 @@ internal sealed class DotNextSetupCheck(
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         if (engine is DotNextEngine { StartsAlone: true } && FindMistake() is { } mistake)
-            report.Warn(WarningCode.DotNextSetupIgnored, mistake);
+            report.Add(WarningCode.DotNextSetupIgnored, mistake);
         return default;
     }
 

@@ -14,14 +14,14 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
         foreach (CommandTarget message in messages.All)
         {
             if (UnserializedMemberDetector.DescribeLost(message.Type) is { } lost)
-                report.Warn(WarningCode.MediatorMessageMember, lost);
+                report.Add(WarningCode.MediatorMessageMember, lost);
             if (UnserializedMemberDetector.DescribeUnwritable(message.Type) is { } unwritable)
-                report.Warn(WarningCode.MediatorMessageMember, unwritable);
+                report.Add(WarningCode.MediatorMessageMember, unwritable);
         }
 
         foreach (IGrouping<string, CommandTarget> shared in messages.SharedNames)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.SharedMediatorMessageName,
                 $"The message name '{shared.Key}' is used by {List(shared)}, so the leader rejects it. Give each "
                 + "message its own [MessageName].");
@@ -29,7 +29,7 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
 
         foreach (Type message in messages.Handled.Where(LacksAttributeOfBase))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MediatorAttributeNotInherited,
                 $"{message.Name} runs on any node, because it does not inherit [ForwardToLeader] or [LeaderOnly] from "
                 + "its base type. If it needs the leader, add the attribute to it.");
@@ -43,11 +43,11 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
         ];
         if (affected.Length > 0 && !messages.ForwardsAsCommands)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MediatorContextNotForwarded,
-                $"Catga ignores {(hasHooks ? "context hooks, " : "")}IIdentified.MessageId and [RefuseLostValues] for "
-                + $"these messages of the Mediator package: {List(affected)}. To change that, call "
-                + "AddMediatorCommandForwarding() after all nodes run this release.");
+                $"Catga would ignore {(hasHooks ? "context hooks, " : "")}IIdentified.MessageId and "
+                + $"[RefuseLostValues] for these messages of the Mediator package: {List(affected)}. Call "
+                + "AddMediatorCommandForwarding().");
         }
 
         return default;

@@ -50,6 +50,6 @@ public sealed record NodeStatus(ClusterRole Role, long Term, long CommitIndex)
 
 /// <summary>A lock that is held.</summary>
 /// <param name="Resource">The name of the locked resource.</param>
-/// <param name="NodeId">The name of the node that holds the lock; null if it runs an older version of Catga.</param>
+/// <param name="NodeId">The name of the node that holds the lock; null if it is unknown.</param>
 /// <param name="Waiting">The number of callers waiting for the lock.</param>
 public sealed record HeldLock(string Resource, string? NodeId, int Waiting);

@@ -26,9 +26,6 @@ public enum KeyClaimEndReason
     /// <summary>This node is drained, and <see cref="KeyedTaskOptions.ClaimDrainRate"/> is set.</summary>
     NodeDrained,
 
-    /// <summary>
-    /// The database no longer has the claim's fencing token, and <see cref="KeyedTaskOptions.EndsFencedClaims"/> is
-    /// set.
-    /// </summary>
+    /// <summary>The database no longer has the claim's fencing token, for example after a failover.</summary>
     Fenced,
 }

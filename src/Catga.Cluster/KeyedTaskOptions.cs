@@ -17,13 +17,6 @@ public sealed class KeyedTaskOptions
     /// <value>0 to 50,000. Default: 0, so a drain does not affect claims.</value>
     public int ClaimDrainRate { get; set; }
 
-    /// <summary>
-    /// Whether a claim ends when the database rejects one of its commits on this node, for example because a failover
-    /// has lost its fencing token. The next claim stores a new token.
-    /// </summary>
-    /// <value>Default: false, so the claim stays, its commits keep failing, and Catga logs a warning.</value>
-    public bool EndsFencedClaims { get; set; }
-
     /// <summary>How often each node asks an <see cref="IKeySource"/> for the keys.</summary>
     /// <value>1 s to 1 day. Default: 5 s.</value>
     public TimeSpan RefreshInterval { get; set; } = TimeSpan.FromSeconds(5);

@@ -112,13 +112,6 @@ public sealed class RaftClusterConfiguration
     public int? AllowedPort { get; set; }
 
     /// <summary>
-    /// This setting no longer has any effect. Nodes that keep their state in memory always form a new cluster when too
-    /// many of them have restarted to form a quorum. If the state is on disk, an operator must decide.
-    /// </summary>
-    /// <value>Default: false.</value>
-    public bool ReformWhenStateLost { get; set; }
-
-    /// <summary>
     /// Whether this node joins an existing cluster instead of forming a new one. It connects to <see cref="Members"/>,
     /// and the leader adds it.
     /// </summary>
@@ -196,7 +189,7 @@ public sealed class RaftClusterConfiguration
         return read;
     }
 
-    internal void Read(IConfiguration configuration, bool isStrict = false)
+    internal void Read(IConfiguration configuration)
     {
         SettingsReader section = new(configuration.GetSection(SectionName));
         LocalNodeEndpoint = section.Text(nameof(LocalNodeEndpoint)) ?? LocalNodeEndpoint;
@@ -209,7 +202,6 @@ public sealed class RaftClusterConfiguration
         PersistentStatePath = section.Text(nameof(PersistentStatePath)) ?? PersistentStatePath;
         Secret = section.Text(nameof(Secret)) ?? Secret;
         AllowedNetworks = section.List(nameof(AllowedNetworks)) ?? AllowedNetworks;
-        ReformWhenStateLost = section.Flag(nameof(ReformWhenStateLost), ReformWhenStateLost);
         KeepMembersInMemory = section.Flag(nameof(KeepMembersInMemory), KeepMembersInMemory);
         JoinsExisting = section.Flag(nameof(JoinsExisting), JoinsExisting);
         Standby = section.Flag(nameof(Standby), Standby);
@@ -218,52 +210,18 @@ public sealed class RaftClusterConfiguration
             Metadata[name] = value;
         HandOverTimeout = section.Time(nameof(HandOverTimeout), HandOverTimeout);
         MapHealth = section.Flag(nameof(MapHealth), MapHealth);
-        ReadForwarding(configuration, section.Section(nameof(Forwarding)));
+        ReadForwarding(section.Section(nameof(Forwarding)));
         ReadMembership(section.Section(nameof(Membership)));
-        string[] parts = ["Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft"];
-        section.Leave(parts);
-
-        // These settings are newer, so an application's existing keys with similar names must not become errors.
-        if (configuration.GetSection($"{SectionName}:Tasks").Exists())
-            section.Leave("Tasks");
-        if (configuration.GetSection($"{SectionName}:{nameof(AllowedPort)}").Exists())
-            AllowedPort = (int?)section.Value(nameof(AllowedPort), typeof(int)) ?? AllowedPort;
-
-        // Exists is false for a null value, with which an operator can end a rotation.
-        IEnumerable<string> keys = configuration.GetSection(SectionName).GetChildren().Select(setting => setting.Key);
-        if (keys.Contains(nameof(SecondarySecret), StringComparer.OrdinalIgnoreCase))
-            SecondarySecret = section.Text(nameof(SecondarySecret)) ?? SecondarySecret;
-        const string AcceptsShort = nameof(AcceptsShortSecondarySecret);
-        if (keys.Contains(AcceptsShort, StringComparer.OrdinalIgnoreCase))
-            AcceptsShortSecondarySecret = section.Flag(AcceptsShort, AcceptsShortSecondarySecret);
-        if (!isStrict)
-            TolerateSimilarNames(configuration, section, parts);
+        AllowedPort = (int?)section.Value(nameof(AllowedPort), typeof(int)) ?? AllowedPort;
+        SecondarySecret = section.Text(nameof(SecondarySecret)) ?? SecondarySecret;
+        AcceptsShortSecondarySecret = section.Flag(nameof(AcceptsShortSecondarySecret), AcceptsShortSecondarySecret);
+        section.Leave("Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft", "Tasks");
         section.CheckNames();
         Unreadable = section.Mistakes;
         UnknownSettings = section.Warnings;
     }
 
-    // A key such as NodeIp may belong to the application, so it only causes a warning. It is still an error where a
-    // typo would lose data or expose the cluster, as with Members, Secret and PersistentStatePath.
-    private static void TolerateSimilarNames(IConfiguration configuration, SettingsReader section, string[] parts)
-    {
-        string[] harmless =
-        [
-            nameof(NodeId), nameof(Metadata), nameof(ElectionTimeout), nameof(HeartbeatInterval),
-            nameof(HandOverTimeout), .. parts,
-        ];
-        foreach (IConfigurationSection setting in configuration.GetSection(SectionName).GetChildren())
-        {
-            if (!harmless.Contains(setting.Key, StringComparer.OrdinalIgnoreCase)
-                && Array.Find(harmless, known => Spelling.IsSimilar(setting.Key, known)) is { } similar)
-            {
-                section.Leave(setting.Key);
-                section.Warnings.Add($"{setting.Path} (similar to {similar})");
-            }
-        }
-    }
-
-    private void ReadForwarding(IConfiguration configuration, SettingsReader section)
+    private void ReadForwarding(SettingsReader section)
     {
         ForwardingOptions to = Forwarding;
         to.Timeout = section.Time(nameof(to.Timeout), to.Timeout);
@@ -280,9 +238,7 @@ public sealed class RaftClusterConfiguration
         to.SendsUser = section.Flag(nameof(to.SendsUser), to.SendsUser);
         to.UserClaims = section.List(nameof(to.UserClaims)) ?? to.UserClaims;
 
-        // Like AllowedPort, this newer setting must not turn an application's similar key into an error.
-        if (configuration.GetSection($"{SectionName}:{nameof(Forwarding)}:{nameof(to.ProxyTimeout)}").Exists())
-            to.ProxyTimeout = section.Time(nameof(to.ProxyTimeout), to.ProxyTimeout);
+        to.ProxyTimeout = section.Time(nameof(to.ProxyTimeout), to.ProxyTimeout);
         section.CheckNames();
     }
 

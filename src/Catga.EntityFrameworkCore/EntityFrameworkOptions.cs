@@ -29,8 +29,8 @@ public sealed class EntityFrameworkOptions
     /// <summary>
     /// How long the process that publishes messages or runs jobs can be unresponsive before another takes over. In a
     /// cluster, this applies only to <c>AddOutboxRelay</c>. After the same period, PostgreSQL and MariaDB end the relay
-    /// and job transactions. A process sends five heartbeats per period. With the version 2 defaults, a longer period
-    /// also delays the recovery of enqueued commands.
+    /// and job transactions. A process sends five heartbeats per period. A longer period also delays the recovery of
+    /// enqueued commands.
     /// </summary>
     /// <value>At least 1 s, at most 1 day. Default: 6 s.</value>
     public TimeSpan RelayLease { get; set; } = TimeSpan.FromSeconds(6);
@@ -41,10 +41,10 @@ public sealed class EntityFrameworkOptions
     /// transactions that have lost their connection.
     /// </summary>
     /// <value>
-    /// Default: false, or true with <c>WithDatabase</c> or <c>UseDatabase</c>. It works on PostgreSQL and MariaDB, and
-    /// costs one connection per process and one statement per transaction.
+    /// Default: true. It works on PostgreSQL and MariaDB, and costs one connection per process and one statement per
+    /// transaction.
     /// </value>
-    public bool EndsFrozenTransactions { get; set; }
+    public bool EndsFrozenTransactions { get; set; } = true;
 
     /// <summary>
     /// The name under which the service claims Catga's tables, so that no other service uses them by mistake.
@@ -58,20 +58,8 @@ public sealed class EntityFrameworkOptions
     /// The maximum number of concurrent transactions for runs, events and messages. Each queue and the outbox can
     /// always have one transaction, even above this limit.
     /// </summary>
-    /// <value>
-    /// At least 1. Default: null, which means half the connection pool with the version 2 defaults. With the version 1
-    /// defaults, it means two thirds with <c>UseDatabase</c>, and otherwise no limit.
-    /// </value>
+    /// <value>At least 1. Default: null, which means half the connection pool.</value>
     public int? BackgroundConnections { get; set; }
-
-    /// <summary>
-    /// Whether a handler's other contexts join its transaction if they have the same connection string.
-    /// </summary>
-    /// <value>
-    /// Default: false, or true with <c>WithDatabase</c> or <c>UseDatabase</c>. If true, a handler cannot save a context
-    /// for another database.
-    /// </value>
-    public bool SharesTransaction { get; set; }
 
     /// <summary>
     /// Whether contexts share a transaction even if their connection or transaction interceptors differ.
@@ -79,27 +67,12 @@ public sealed class EntityFrameworkOptions
     /// <value>Default: false, because such an interceptor can limit what its context may read.</value>
     public bool SharesDespiteInterceptors { get; set; }
 
-    /// <summary>Whether a rollback restores the entities that the contexts tracked before the command.</summary>
-    /// <value>Default: true. If false, a rollback detaches all entities, including the caller's.</value>
-    public bool KeepsEntitiesOfCaller
-    {
-        get => EntitiesOfCallerChoice ?? true;
-        set => EntitiesOfCallerChoice = value;
-    }
-
-    /// <summary>
-    /// Whether the reload before a <c>[OneAtATime]</c> handler also refreshes the concurrency tokens of the caller's
-    /// unchanged entities. Use true only if no caller relies on a token that it has checked.
-    /// </summary>
-    /// <value>Default: null, which means false, with a warning if a token is out of date.</value>
-    public bool? ReloadsConcurrencyTokens { get; set; }
-
     /// <summary>
     /// Whether Catga saves a nested command's changes before the next command begins, so that the next command's
     /// queries see them. If false, the changes wait for the sender's save or the commit.
     /// </summary>
-    /// <value>Default: null, which means true, with a warning if a sender can observe such a save.</value>
-    public bool? SavesNestedCommands { get; set; }
+    /// <value>Default: true.</value>
+    public bool SavesNestedCommands { get; set; } = true;
 
     /// <summary>
     /// Whether Catga saves again if interceptors or their event handlers change entities after a command's last save.
@@ -109,51 +82,16 @@ public sealed class EntityFrameworkOptions
     public bool SavesFollowUpChanges { get; set; } = true;
 
     /// <summary>
-    /// Whether CATGA7908, as an error, reads all contexts of a sender, including one that a parallel query is using. If
-    /// false, it reads the same contexts as the warning, which are those that the forwarded request can save.
-    /// </summary>
-    /// <value>Default: true; false from safety level 1.</value>
-    public bool InspectsAllContexts { get; set; } = true;
-
-    /// <summary>
-    /// Whether changes to runs and jobs, such as <c>CancelAsync</c>, join a transaction that the application began on
-    /// its context. If false, a rollback does not undo these changes. New runs are not affected.
-    /// </summary>
-    /// <value>
-    /// Default: null, which means true. With the version 1 defaults, null means true only with the version 2 tables,
-    /// and a rollback then logs a warning.
-    /// </value>
-    public bool? JobChangesJoinTransaction { get; set; }
-
-    /// <summary>Whether a handler fails if it would otherwise succeed with unsaved changes.</summary>
-    /// <value>
-    /// By default, the handler fails with <c>UseDatabase</c>, <see cref="SharesTransaction"/> or the version 2
-    /// defaults. Otherwise, Catga logs a warning. Use false if a command's sender saves its changes.
-    /// </value>
-    public bool RefusesUnsavedChanges
-    {
-        get => UnsavedChangesChoice ?? true;
-        set => UnsavedChangesChoice = value;
-    }
-
-    /// <summary>
     /// Whether each tenant database or schema has its own processes that publish its messages and run its jobs.
     /// </summary>
     /// <value>
-    /// Default: false. With <c>UseDatabase</c> or the version 2 defaults, Catga then rejects messages and delayed
-    /// commands for any database other than that of this process. Otherwise, it logs a warning.
+    /// Default: false. Catga then rejects messages and runs for any database other than that of this process.
     /// </value>
     public bool TenantsHaveWorkers { get; set; }
 
-    /// <summary>
-    /// How long a service set up with <c>WithDatabase</c> or <c>UseDatabase</c> waits for its database at startup.
-    /// </summary>
+    /// <summary>How long the application waits for its database at startup.</summary>
     /// <value>At least 1 s, at most 1 day. Default: 30 s.</value>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(30);
-
-    internal bool? UnsavedChangesChoice { get; private set; }
-
-    internal bool? EntitiesOfCallerChoice { get; private set; }
 
     internal List<DomainEventSource> DomainEvents { get; } = [];
 

@@ -24,10 +24,9 @@ public interface IJobScheduler
     /// The run ID; <c>catga.too_large</c>; or <see cref="CatgaErrorCodes.Conflict"/> if the ID belongs to another
     /// command.
     /// </returns>
-    /// <exception cref="InvalidOperationException">The command has no handler, or the store has no queues.</exception>
+    /// <exception cref="InvalidOperationException">The command has no handler.</exception>
     ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
-        IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default);
 
     /// <summary>Enqueues several commands atomically: either all or none.</summary>
     /// <remarks>The rules and limits of <see cref="EnqueueAsync"/> apply to each command.</remarks>
@@ -40,11 +39,11 @@ public interface IJobScheduler
     /// commands do not fit in the memory of the process, or in one transaction of the replicated store.
     /// </returns>
     /// <exception cref="ArgumentException">The number of IDs differs from the number of commands.</exception>
-    /// <exception cref="InvalidOperationException">A command has no handler, or the store has no queues.</exception>
+    /// <exception cref="InvalidOperationException">A command has no handler.</exception>
     ValueTask<CatgaResult<IReadOnlyList<Guid>>> EnqueueManyAsync<TResponse>(
         IEnumerable<IRequest<TResponse>> commands,
         IEnumerable<Guid>? ids = null,
-        CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        CancellationToken cancellationToken = default);
 
     /// <summary>Enqueues the items of a batch atomically, and a final command when all of them have ended.</summary>
     /// <remarks>
@@ -63,18 +62,17 @@ public interface IJobScheduler
     /// The batch ID; <c>catga.too_large</c>; or <see cref="CatgaErrorCodes.Conflict"/> if the ID belongs to a run, or
     /// to a batch with other commands or headers.
     /// </returns>
-    /// <exception cref="InvalidOperationException">A command has no handler, or the store has no queues.</exception>
+    /// <exception cref="InvalidOperationException">A command has no handler.</exception>
     [SuppressMessage("Naming", "CA1716", Justification = "Visual Basic can escape the name.")]
     ValueTask<CatgaResult<Guid>> EnqueueBatchAsync<TResponse>(
         IEnumerable<object> items, IRequest<TResponse> then, Guid? id = null,
-        CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        CancellationToken cancellationToken = default);
 
     /// <summary>Reads the progress of a batch. The counts are updated about once a second.</summary>
     /// <param name="id">The batch ID.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The progress, or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
-    ValueTask<CatgaResult<RunBatchStatus>> GetBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<RunBatchStatus>> GetBatchAsync(Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Stops the waiting and running items of a batch. Its final command still runs.</summary>
     /// <remarks>In a transaction, the call only records the request, and the items stop after the commit.</remarks>
@@ -84,8 +82,7 @@ public interface IJobScheduler
     /// Success, also for a repeated call; <see cref="CatgaErrorCodes.NotFound"/>; or
     /// <see cref="CatgaErrorCodes.Conflict"/> if all items have ended.
     /// </returns>
-    ValueTask<CatgaResult<Unit>> StopBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<Unit>> StopBatchAsync(Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Sends a command at the specified time.</summary>
     /// <remarks>
@@ -123,7 +120,7 @@ public interface IJobScheduler
     /// <returns>The response; the error of the last attempt; or one of the <see cref="RunErrorCodes"/>.</returns>
     /// <exception cref="System.Text.Json.JsonException">The stored JSON cannot be read as this type.</exception>
     ValueTask<CatgaResult<TResponse>> GetResultAsync<TResponse>(
-        Guid id, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Waits until a run has ended, including all its retries, and then reads its result.</summary>
     /// <typeparam name="TResponse">The response type of the command.</typeparam>
@@ -132,7 +129,7 @@ public interface IJobScheduler
     /// <returns>The same as <see cref="GetResultAsync"/>, but never <see cref="RunErrorCodes.Pending"/>.</returns>
     /// <exception cref="InvalidOperationException">The caller is in a transaction.</exception>
     ValueTask<CatgaResult<TResponse>> WaitForResultAsync<TResponse>(
-        Guid id, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Sets a named timer, which sends a command at the specified time. An existing timer is moved.</summary>
     /// <remarks>
@@ -146,13 +143,13 @@ public interface IJobScheduler
     /// <param name="time">When to send it. A time in the past means now.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>Success, or <c>catga.too_large</c>.</returns>
-    /// <exception cref="InvalidOperationException">The command has no handler, or the store has no queues.</exception>
+    /// <exception cref="InvalidOperationException">The command has no handler.</exception>
     ValueTask<CatgaResult<Unit>> SetTimerAsync<TResponse>(
         string owner,
         string name,
         IRequest<TResponse> command,
         DateTimeOffset time,
-        CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        CancellationToken cancellationToken = default);
 
     /// <summary>Cancels a timer that <see cref="SetTimerAsync"/> has set.</summary>
     /// <param name="owner">Identifies what the timer belongs to.</param>
@@ -163,7 +160,7 @@ public interface IJobScheduler
     /// <see cref="TryCancelTimerAsync"/>.
     /// </returns>
     ValueTask<CatgaResult<Unit>> CancelTimerAsync(
-        string owner, string name, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        string owner, string name, CancellationToken cancellationToken = default);
 
     /// <summary>Cancels a timer unless it has fired, and reports whether the cancellation was in time.</summary>
     /// <remarks>
@@ -178,7 +175,7 @@ public interface IJobScheduler
     /// canceled, or does not exist.
     /// </returns>
     ValueTask<CatgaResult<bool>> TryCancelTimerAsync(
-        string owner, string name, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        string owner, string name, CancellationToken cancellationToken = default);
 
     /// <summary>Creates or updates a job at run time.</summary>
     /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
@@ -232,7 +229,7 @@ public interface IJobScheduler
         string? after = null, int max = 100, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the newest runs of a job.</summary>
-    /// <param name="job">The job name; empty for delayed commands without a queue.</param>
+    /// <param name="job">The job name.</param>
     /// <param name="max">The maximum number of runs; 1 to 1,000.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The runs, ordered by due time, latest first.</returns>
@@ -265,15 +262,14 @@ public interface IJobScheduler
     /// <param name="id">The run ID.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The run, or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
-    ValueTask<CatgaResult<JobRun>> FindRunAsync(Guid id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<JobRun>> FindRunAsync(Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Finds runs of all kinds, including their progress.</summary>
     /// <param name="search">The search criteria.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The runs: oldest first in a search for waiting or running runs, otherwise newest first.</returns>
     ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindRunsAsync(
-        RunSearch search, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        RunSearch search, CancellationToken cancellationToken = default);
 
     /// <summary>Makes a delayed run due now. Also ends a backoff, or retries a failed run.</summary>
     /// <remarks>The run still waits for its key, and for the concurrency limit of its queue.</remarks>
@@ -283,8 +279,7 @@ public interface IJobScheduler
     /// Success; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if the run is neither
     /// waiting nor failed.
     /// </returns>
-    ValueTask<CatgaResult<Unit>> StartRunAsync(Guid id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<Unit>> StartRunAsync(Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Stops a run. If it has started, its handler is canceled within two seconds.</summary>
     /// <remarks>When the run has stopped, Catga sends <see cref="RunStopped{TCommand}"/> to its handlers.</remarks>
@@ -294,29 +289,25 @@ public interface IJobScheduler
     /// Success; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if the run has ended.
     /// A run that has started can still succeed, unless it has a transaction.
     /// </returns>
-    ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Retries failed runs, and ends the backoff of runs that are waiting for a retry.</summary>
     /// <param name="search">The search criteria. The change applies to all matches, not just one page.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The number of changed runs.</returns>
-    ValueTask<CatgaResult<int>> RetryRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<int>> RetryRunsAsync(RunSearch search, CancellationToken cancellationToken = default);
 
     /// <summary>Stops waiting and running runs.</summary>
     /// <param name="search">The search criteria. The change applies to all matches, not just one page.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The number of changed runs.</returns>
-    ValueTask<CatgaResult<int>> StopRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<int>> StopRunsAsync(RunSearch search, CancellationToken cancellationToken = default);
 
     /// <summary>Removes failed runs.</summary>
     /// <param name="search">The search criteria. The change applies to all matches, not just one page.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The number of changed runs.</returns>
-    ValueTask<CatgaResult<int>> DiscardRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<int>> DiscardRunsAsync(RunSearch search, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Retires a handler that no longer exists. It receives no more events, and its waiting runs are stopped.
@@ -330,16 +321,14 @@ public interface IJobScheduler
     /// The number of stopped runs; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/> if
     /// this process has the handler.
     /// </returns>
-    ValueTask<CatgaResult<int>> RetireHandlerAsync(string name, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<int>> RetireHandlerAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Pauses a queue on all replicas until you resume it. A restart does not resume it.</summary>
     /// <remarks>Runs that a replica has already taken continue. You can still enqueue new runs, which wait.</remarks>
     /// <param name="queue">The queue name.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>Success, even if the queue was already paused; or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
-    ValueTask<CatgaResult<Unit>> PauseQueueAsync(string queue, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<Unit>> PauseQueueAsync(string queue, CancellationToken cancellationToken = default);
 
     /// <summary>Resumes a paused queue, so that replicas take its runs again.</summary>
     /// <remarks>
@@ -348,12 +337,10 @@ public interface IJobScheduler
     /// <param name="queue">The queue name.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>Success, even if the queue was not paused; or <see cref="CatgaErrorCodes.NotFound"/>.</returns>
-    ValueTask<CatgaResult<Unit>> ResumeQueueAsync(string queue, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<Unit>> ResumeQueueAsync(string queue, CancellationToken cancellationToken = default);
 
     /// <summary>Counts the runs in all queues, and reports what is blocking them.</summary>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The queues, ordered by name.</returns>
-    ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> ReadQueuesAsync(CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    ValueTask<CatgaResult<IReadOnlyList<QueueStatus>>> ReadQueuesAsync(CancellationToken cancellationToken = default);
 }

@@ -54,12 +54,6 @@ internal static partial class JobLog
             + "handler")]
     internal static partial void KeepsItsId(ILogger logger, string job);
 
-    [LoggerMessage(EventId = 4512, Level = LogLevel.Warning,
-        Message = "The delayed command {Message} will run without its caller's headers, such as the tenant. To keep "
-            + "them, use the version 2 defaults and tables (WithDatabase and UseCatga()), or add [Background] to the "
-            + "handler")]
-    internal static partial void LosesHeaders(ILogger logger, string message);
-
     [LoggerMessage(EventId = 4513, Level = LogLevel.Warning,
         Message = "This process failed to store the heartbeat for its background runs")]
     internal static partial void HeartbeatFailed(ILogger logger, Exception exception);
@@ -89,15 +83,6 @@ internal static partial class JobLog
     [LoggerMessage(EventId = 4519, Level = LogLevel.Error,
         Message = "The job {Job}, which the application saved before startup, was rejected: {Reason}")]
     internal static partial void NotSaved(ILogger logger, string job, string reason);
-
-    [LoggerMessage(EventId = 4520, Level = LogLevel.Warning,
-        Message = "The stored command {Command} runs even though a value may be lost. {Problem}")]
-    internal static partial void MayBeRenamed(ILogger logger, string command, string problem);
-
-    [LoggerMessage(EventId = 4521, Level = LogLevel.Warning,
-        Message = "{Command} replaces the canceled command {Id}. If a canceled ID must stay canceled, set "
-            + "Catga:Jobs:ReplacesCancelled to false. Either value turns this warning off")]
-    internal static partial void ReplacesCancelled(ILogger logger, string command, Guid id);
 
     [LoggerMessage(EventId = 4522, Level = LogLevel.Warning,
         Message = "Failed to enqueue or schedule {Command}: {Error}")]
@@ -173,14 +158,16 @@ internal static partial class JobLog
             + "may have missed events in the meantime")]
     internal static partial void RetiredTooEarly(ILogger logger, string handler);
 
-    [LoggerMessage(EventId = 4533, Level = LogLevel.Warning,
-        Message = "No process has the handler {Handler} anymore, so Catga retired it and stopped its {Count} waiting "
-            + "runs. With Catga:Defaults = 2, the runs would wait until you retire the handler")]
-    internal static partial void Retired(ILogger logger, string handler, int count);
+    [LoggerMessage(EventId = 4560, Level = LogLevel.Information,
+        Message = "Moved {Count} stored runs that had no queue into the queues")]
+    internal static partial void RunsMoved(ILogger logger, int count);
 
-    [LoggerMessage(EventId = 4534, Level = LogLevel.Warning,
-        Message = "This application removed the handler {Handler}. Catga also retired it for {Application}, which is "
-            + "not running, so that its events no longer block other handlers. If that application starts again, the "
-            + "handler will have missed the events in between. With UseCatga(), they would wait in a queue")]
-    internal static partial void RetiredForOther(ILogger logger, string handler, string application);
+    [LoggerMessage(EventId = 4561, Level = LogLevel.Warning,
+        Message = "The delayed command {Command} and an enqueued command both had the ID {RunId}. Both are kept, and "
+            + "one of them now has the ID {NewRunId}")]
+    internal static partial void IdWasShared(ILogger logger, string command, Guid runId, Guid newRunId);
+
+    [LoggerMessage(EventId = 4562, Level = LogLevel.Information,
+        Message = "Imported {Jobs} jobs and {Runs} runs from {Store}, which is now empty. Remove its registration")]
+    internal static partial void StoreImported(ILogger logger, int jobs, int runs, string store);
 }

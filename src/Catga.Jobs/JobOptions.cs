@@ -5,11 +5,7 @@ public sealed class JobOptions
 {
     internal const int DefaultConcurrencyLimit = 10;
 
-    /// <summary>The concurrency limit for jobs and delayed commands without a queue.</summary>
-    /// <value>1 to 1,000. Default: 10.</value>
-    public int MaxParallelRuns { get; set; } = 10;
-
-    /// <summary>This replica's concurrency limit across all queues and the scheduler.</summary>
+    /// <summary>This replica's concurrency limit across all queues.</summary>
     /// <value>At least 1. Default: null, which means that only the queue and connection pool limits apply.</value>
     public int? MaxConcurrency { get; set; }
 
@@ -17,7 +13,7 @@ public sealed class JobOptions
     /// <value>1 to 1,000. Default: 50.</value>
     public int KeptRuns { get; set; } = 50;
 
-    /// <summary>How many delayed commands, and how many commands per queue, the history keeps.</summary>
+    /// <summary>How many commands per queue the history keeps.</summary>
     /// <value>1 to 100,000. Default: 1,000.</value>
     public int KeptDelayedCommands { get; set; } = 1_000;
 
@@ -45,49 +41,16 @@ public sealed class JobOptions
     public TimeSpan IdWindow { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>How long running handlers can continue at shutdown before they are canceled.</summary>
-    /// <value>
-    /// Zero to 1 day. Default: 5 s; with the version 2 defaults, two thirds of the host's shutdown timeout.
-    /// </value>
-    public TimeSpan StopTimeout { get => ChosenStop ?? TimeSpan.FromSeconds(5); set => ChosenStop = value; }
-
-    /// <summary>Whether a delayed or enqueued command replaces a canceled one with the same ID.</summary>
-    /// <value>Default: null, which means true. With false, a repeated call does not undo a cancellation.</value>
-    public bool? ReplacesCancelled { get; set; }
+    /// <value>Zero to 1 day. Default: two thirds of the host's shutdown timeout, which is usually 20 s.</value>
+    public TimeSpan StopTimeout { get => ChosenStop ?? TimeSpan.FromSeconds(20); set => ChosenStop = value; }
 
     /// <summary>
     /// Whether a run fails if its command has lost a stored member and gained a new one, as after a rename.
     /// </summary>
-    /// <value>
-    /// Default: null. The run then fails with <c>UseDatabase</c>, <c>UseReplicatedStore</c> or the version 2 defaults.
-    /// Otherwise, it fails only if the new member is a required parameter.
-    /// </value>
-    public bool? RefusesRenamedMembers { get; set; }
-
-    /// <summary>
-    /// Whether a <c>[NotTransactional]</c> or <c>[ForwardToOwner]</c> run of a timer continues, with its retries, when
-    /// a later run sets that timer again. If false, the earlier run is canceled, so that runs cannot pile up.
-    /// </summary>
-    /// <value>Default: true. The value applies to the runs that this replica starts.</value>
-    public bool DetachesTimerRuns { get; set; } = true;
-
-    /// <summary>
-    /// Whether <c>EnqueueAsync</c> and <c>SendAtAsync</c> return <see cref="RunErrorCodes.IdOfFailedRun"/> for the ID
-    /// of a failed run. If false, they succeed as for any duplicate. In both cases, the command does not run again.
-    /// </summary>
-    /// <value>Default: false; true from safety level 1. With the replicated store, the leader's value applies.</value>
-    public bool RefusesIdsOfFailedRuns { get; set; }
-
-    /// <summary>
-    /// Whether <c>StopRunsAsync</c> holds the queues of the runs that it stops, so that workers cannot outrun it. Other
-    /// runs of those queues then wait until the call returns.
-    /// </summary>
-    /// <value>Default: false; true from safety level 1. With the replicated store, the leader's value applies.</value>
-    public bool HoldsQueuesDuringStop { get; set; }
+    /// <value>Default: true.</value>
+    public bool RefusesRenamedMembers { get; set; } = true;
 
     internal TimeSpan? ChosenStop { get; private set; }
-
-    /// <summary>The host's shutdown timeout. Only the one-call setup can read the actual value.</summary>
-    internal TimeSpan ShutdownTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// Sets the limits of a queue. A handler chooses its queue with <see cref="BackgroundAttribute"/>.

@@ -2,12 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 using Catga.Background;
 using Catga.Cluster;
 using Catga.Delivery;
-using Catga.Jobs.Compatibility;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
+using Catga.Jobs.Migration;
 using Catga.Jobs.Operating;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
+using Catga.Jobs.Scheduling;
 using Catga.Jobs.Stores;
 using Catga.Messaging;
 using Catga.Settings;
@@ -26,7 +27,7 @@ public static class JobRegistrationExtensions
     /// <summary>
     /// Schedules the commands whose handlers have a <see cref="ScheduleAttribute"/>, and registers
     /// <see cref="IJobScheduler"/>. The cluster leader, or one of the processes that share a database, schedules the
-    /// jobs. All replicas execute queued runs.
+    /// jobs. All replicas execute their runs.
     /// </summary>
     /// <remarks>
     /// Jobs are stored in the replicated store or the application's database, or in memory if the application has
@@ -47,14 +48,12 @@ public static class JobRegistrationExtensions
         StalledWorkMonitor.AddTo(services);
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, JobRequestJson.Default));
-        services.TryAddSingleton<IJobStore, InMemoryJobStore>();
-        services.AddSingleton(static provider => provider.GetRequiredService<IJobStore>() as IRunStore
-            ?? ActivatorUtilities.CreateInstance<CustomJobStoreAdapter>(provider));
+        services.TryAddSingleton<IRunStore, InMemoryJobStore>();
         services.TryAddTransient<IJobScheduler, JobScheduler>();
         services.TryAddTransient<JobScheduler>();
         services.AddSingleton(static provider => new CurrentRun(provider.GetRequiredService<CommandScope>()));
         AddParts(services);
-        JobDefaultsByVersion.AddTo(services);
+        services.AddHostedService<RunMigrationService>();
         services.AddSingleton(CreateHost);
         services.AddHostedService<QueueHost>();
         services.AddHostedService<BatchWatcher>();
@@ -131,6 +130,8 @@ public static class JobRegistrationExtensions
         .AddSingleton<JobOverlapGuard>()
         .AddTransient<DueJobPlanner>()
         .AddSingleton<Scheduler>()
+        .AddSingleton<UnqueuedRunMover>()
+        .AddSingleton<CustomJobStoreImporter>()
         .AddSingleton<StoreAccessRouter>()
         .AddSingleton<ConcurrencyKeyScheduler>()
         .AddSingleton<QueueCoordinator>()
@@ -173,11 +174,8 @@ public static class JobRegistrationExtensions
 
     private static void AddOptions(IServiceCollection services)
     {
-        SettingsSection.AddTo<JobOptions>(services, "Jobs", isAlsoAtTop: true);
+        SettingsSection.AddTo<JobOptions>(services, "Jobs");
         services.AddOptions<JobOptions>()
-            .Validate(
-                static options => options.MaxParallelRuns is >= 1 and <= 1_000,
-                "JobOptions.MaxParallelRuns must be between 1 and 1,000.")
             .Validate(
                 static options => options.KeptRuns is >= 1 and <= 1_000,
                 "JobOptions.KeptRuns must be between 1 and 1,000.")
@@ -220,14 +218,14 @@ public static class JobRegistrationExtensions
     {
         IReadOnlyCollection<string> jobs = provider.GetRequiredService<DeclaredJobs>().Names;
         string place = provider.GetService<IClusterCoordinator>() is not null ? "on the leader"
-            : provider.GetRequiredService<IJobStore>() is ISharedJobStore ? "in the process that holds their lease"
+            : provider.GetRequiredService<IRunStore>() is ISharedJobStore ? "in the process that holds their lease"
             : "in this process";
         BackgroundHandlerRegistry handlers = provider.GetRequiredService<BackgroundHandlerRegistry>();
         JobOptions options = provider.GetRequiredService<IOptions<JobOptions>>().Value;
         IEnumerable<string> queues = handlers.Queues.Select(queue =>
             options.QueueLimits.TryGetValue(queue, out int limit) && limit == 0 ? $"{queue} (only enqueues)" : queue);
         return $"planned {place}; " + (jobs.Count == 0 ? "no schedules" : $"schedules: {StartupReport.List(jobs)}")
-            + (handlers.All.Any(each => each.IsQueued) ? $"; queues for work: {StartupReport.List(queues)}" : "");
+            + $"; queues for work: {StartupReport.List(queues)}";
     }
 
     private static IHostedService CreateHost(IServiceProvider provider)
@@ -235,7 +233,7 @@ public static class JobRegistrationExtensions
         if (provider.GetService<IClusterCoordinator>() is not { } coordinator)
             return ActivatorUtilities.CreateInstance<StandaloneSchedulerService>(provider);
 
-        if (provider.GetRequiredService<IJobStore>() is InMemoryJobStore)
+        if (provider.GetRequiredService<IRunStore>() is InMemoryJobStore)
         {
             JobLog.OnlyInMemory(new WarningFilter(provider)
                 .For(WarningCode.JobsInMemory, provider.GetRequiredService<ILogger<LeaderSchedulerTask>>()));

@@ -23,7 +23,7 @@ public sealed record JobSchedule(string Text)
     public bool RunsAllMissed { get; init; }
 
     /// <summary>The maximum number of attempts, including the first. Retries stop when the next run is due.</summary>
-    /// <value>At least 1. Default: 3; with the version 2 defaults, the same as for the handler's other runs.</value>
+    /// <value>At least 1. Default: the same as for the handler's other runs.</value>
     public int MaxAttempts { get => ChosenAttempts ?? DefaultAttempts; init => ChosenAttempts = value; }
 
     internal int? ChosenAttempts { get; init; }

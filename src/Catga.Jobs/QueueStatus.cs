@@ -3,7 +3,7 @@ namespace Catga.Jobs;
 /// <summary>The status of a queue.</summary>
 public sealed record QueueStatus
 {
-    /// <summary>The queue name; empty for jobs and delayed commands without a queue.</summary>
+    /// <summary>The queue name.</summary>
     public required string Name { get; init; }
 
     /// <summary>The number of waiting runs that have not failed before, including those due later.</summary>

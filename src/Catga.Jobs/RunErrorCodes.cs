@@ -12,10 +12,7 @@ public static class RunErrorCodes
     /// <summary>The run was canceled, stopped or skipped.</summary>
     public const string Stopped = "catga.run_stopped";
 
-    /// <summary>
-    /// Nothing was enqueued, because the ID belongs to a failed run. See
-    /// <see cref="JobOptions.RefusesIdsOfFailedRuns"/>.
-    /// </summary>
+    /// <summary>Nothing was enqueued, because the ID belongs to a failed run.</summary>
     public const string IdOfFailedRun = "catga.id_of_failed_run";
 
     /// <summary>The run succeeded, but its response was not stored. The message gives the reason.</summary>

@@ -36,7 +36,7 @@ public sealed class ScheduleAttribute(string schedule) : Attribute
     public bool RunsAllMissed { get; set; }
 
     /// <summary>The maximum number of attempts, including the first. Retries stop when the next run is due.</summary>
-    /// <value>At least 1. Default: 3; with the version 2 defaults, the same as for the handler's other runs.</value>
+    /// <value>At least 1. Default: the same as for the handler's other runs.</value>
     public int MaxAttempts { get => ChosenAttempts ?? JobSchedule.DefaultAttempts; set => ChosenAttempts = value; }
 
     internal int? ChosenAttempts { get; private set; }

@@ -59,10 +59,6 @@ public sealed class RabbitMqOptions
     /// </value>
     public Func<Type, string>? NameOf { get; set; }
 
-    /// <summary>Whether published messages use member names as declared, such as <c>OrderId</c>.</summary>
-    /// <value>Default: false, which means <c>orderId</c>. Catga reads both forms.</value>
-    public bool UsesDeclaredNames { get; set; }
-
     /// <summary>Finds the ID in the content of a received message if the sender does not set the ID property.</summary>
     /// <value>Default: null.</value>
     public Func<JsonElement, Guid>? MessageId { get; set; }

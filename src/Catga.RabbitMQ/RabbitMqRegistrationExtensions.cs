@@ -45,11 +45,7 @@ public static class RabbitMqRegistrationExtensions
             })));
         services.AddMessageReceiver();
         services.AddOptions<MessageSerializerOptions>().PostConfigure<IOptions<RabbitMqOptions>>(
-            static (messages, bus) =>
-            {
-                messages.UsesDeclaredNames |= bus.Value.UsesDeclaredNames;
-                messages.BusLimit = bus.Value.MaxMessageBytes;
-            });
+            static (messages, bus) => messages.BusLimit = bus.Value.MaxMessageBytes);
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<RabbitMqOptions>, RabbitMqOptionsValidator>());
         SettingsSection.AddTo<RabbitMqOptions>(services, "RabbitMq");
@@ -66,7 +62,6 @@ public static class RabbitMqRegistrationExtensions
         services.AddSingleton<SharedServiceNameResolver>();
         services.AddSingleton<IStartupCheck, UnusedQueueOptionsCheck>();
         services.AddSingleton<IStartupCheck, DefaultQueueNameCheck>();
-        services.AddSingleton<IStartupCheck, MassTransitExchangeNameCheck>();
         services.AddSingleton<HandlerInvoker>();
         services.AddSingleton<PendingRetryTracker>();
         services.AddSingleton<RetryingMessageProcessor>();

@@ -85,13 +85,6 @@ public sealed class RaftHostOptions
     /// <summary>The certificates for connections between https endpoints.</summary>
     public PeerTlsOptions Tls { get; } = new();
 
-    /// <summary>
-    /// This setting no longer has any effect. Nodes that keep their state in memory always form a new cluster when too
-    /// many of them have restarted to form a quorum. If the state is on disk, an operator must decide.
-    /// </summary>
-    /// <value>Default: false.</value>
-    public bool ReformWhenStateLost { get; set; }
-
     /// <summary>The number of applied entries after which a snapshot is taken.</summary>
     /// <value>At least 1. Default: 100,000.</value>
     public int SnapshotEveryEntries { get; set; } = 100_000;
@@ -126,12 +119,6 @@ public sealed class RaftHostOptions
 
     /// <summary>False if the application has suppressed the warning about an even number of members.</summary>
     internal bool WarnsOfEvenCount { get; set; } = true;
-
-    /// <summary>False if the application has suppressed the warning about a node that is behind the leader.</summary>
-    internal bool WarnsOfLag { get; set; } = true;
-
-    /// <summary>False if the application has suppressed the warning about calls from another cluster.</summary>
-    internal bool WarnsOfOtherCluster { get; set; } = true;
 
     /// <summary>
     /// Whether the node expects to be slow for 30 seconds after startup. Tests turn this off to measure nodes as if

@@ -16,8 +16,7 @@ public static class BackgroundEndpointExtensions
     /// </summary>
     /// <remarks>
     /// Both endpoints have the same authorization. If the application registers an <see cref="Inbox.IInboxCaller"/>, it
-    /// must return the same name for both requests. To reject an invalid command with 400, set
-    /// <see cref="CatgaHttpOptions.ValidatesBeforeEnqueue"/>.
+    /// must return the same name for both requests. An invalid command is rejected with 400.
     /// </remarks>
     /// <typeparam name="TCommand">A command whose handler has <c>KeepsResult</c>.</typeparam>
     /// <param name="endpoints">The application or a route group.</param>

@@ -4,10 +4,7 @@ using Catga.Jobs;
 namespace Catga.Service;
 
 /// <summary>The response body of a status endpoint from <c>MapBackground</c>.</summary>
-/// <typeparam name="TResponse">
-/// The response type of the command. With <see cref="AspNetCore.CatgaHttpOptions.UnwrapsBackgroundResults"/>, it is the
-/// nullable type of the body that <c>MapPost</c> would return.
-/// </typeparam>
+/// <typeparam name="TResponse">The nullable type of the body that <c>MapPost</c> would return.</typeparam>
 /// <param name="State">
 /// <c>waiting</c>, <c>running</c>, <c>succeeded</c>, <c>failed</c> or <c>canceled</c>. The last three are final.
 /// </param>

@@ -5,7 +5,6 @@ using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Health;
 using Catga.Dispatch;
 using Catga.Jobs;
-using Catga.Messaging;
 using Catga.Service.Defaults;
 using Catga.Service.Web;
 using Catga.Settings;
@@ -47,13 +46,8 @@ internal static class CommonServiceRegistrar
     internal static void Complete(IServiceCollection services)
     {
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ConcurrentHostCheck>());
-        services.AddJobs().AddOptions<JobOptions>().Configure<IOptions<HostOptions>>(
-            static (jobs, host) => jobs.ShutdownTimeout = host.Value.ShutdownTimeout);
+        services.AddJobs();
         DefaultBehaviors.AddTo(services);
-
-        // The options of the application are applied later, so they override these.
-        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<MessageSerializerOptions>>(
-            new ConfigureOptions<MessageSerializerOptions>(static each => each.RefusesIncompleteMessages = true)));
 
         // Without a cluster, nothing else reads this section.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<RaftClusterConfiguration>>(static provider =>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Catga.Cluster;
 using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
@@ -30,7 +29,7 @@ public static class DatabaseServiceExtensions
     /// <para>
     /// Call this method after <c>AddCatga</c> and after you register all contexts, and call
     /// <see cref="ModelBuilderExtensions.UseCatga"/> in the model. If anything is missing, startup fails with a message
-    /// that identifies it. The service uses the recommended defaults.
+    /// that identifies it.
     /// </para>
     /// </remarks>
     /// <typeparam name="TDbContext">The context whose model contains Catga's tables.</typeparam>
@@ -40,15 +39,18 @@ public static class DatabaseServiceExtensions
     /// <exception cref="InvalidOperationException">The application has already set up a store.</exception>
     public static IServiceCollection WithDatabase<TDbContext>(
         this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
-        where TDbContext : DbContext =>
-        SetUp<TDbContext>(services.WithRecommendedDefaults(), nameof(WithDatabase), configure);
+        where TDbContext : DbContext
+    {
+        CommonServiceRegistrar.Begin(services, nameof(WithDatabase));
+        services.AddCatgaEntityFramework<TDbContext>(configure).AddOutboxRelay();
+        CommonServiceRegistrar.Complete(services);
+        services.AddHealthChecks()
+            .AddCheck<DatabaseHealthCheck>("catga-database", tags: [HealthStartupFilter.ReadyTag]);
 
-    /// <summary>Works like <see cref="WithDatabase"/>, but does not change the defaults version.</summary>
-    /// <inheritdoc cref="WithDatabase"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection UseDatabase<TDbContext>(
-        this IServiceCollection services, Action<EntityFrameworkOptions>? configure = null)
-        where TDbContext : DbContext => SetUp<TDbContext>(services, nameof(UseDatabase), configure);
+        bool needsLeader = HandlerRequirementCheck.FindNeeds(RouteCatalog.Of(services))
+            .Any(need => need.Call.Call == RequiresRegistrationAttribute.Cluster);
+        return needsLeader ? services.UseLeader() : services.IdleDuringBuild();
+    }
 
     /// <summary>
     /// Uses the database to elect one replica as the leader, for <c>[ForwardToLeader]</c>, <c>[LeaderOnly]</c>,
@@ -67,51 +69,22 @@ public static class DatabaseServiceExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         if (CommonServiceRegistrar.Find(services) is not { } setup)
-            throw new InvalidOperationException(
-                "Call WithDatabase<TContext>() or UseDatabase<TContext>() before UseLeader().");
+            throw new InvalidOperationException("Call WithDatabase<TContext>() before UseLeader().");
 
         // The replicated store always has a leader.
-        if (setup.Call is not (nameof(WithDatabase) or nameof(UseDatabase))
-            || services.Any(service => service.ServiceType == typeof(HasLeader)))
+        if (setup.Call != nameof(WithDatabase) || services.Any(service => service.ServiceType == typeof(HasLeader)))
             return services;
 
         services.AddSingleton<HasLeader>();
         services.AddOptions<RaftClusterConfiguration>().PostConfigure<IServiceProviderIsService>(ConfigureWorker);
 
-        // Replicas of the previous version may still use the engine that the application has chosen.
         bool hasEngine = services.Any(service => service.ServiceType == typeof(IClusterEngine));
         services.AddCatgaCluster();
         if (!hasEngine)
-        {
-            // First, so that the options of the application can replace it.
-            services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<DatabaseEngineOptions>>(
-                new ConfigureOptions<DatabaseEngineOptions>(static engine => engine.QuickTakeover = true)));
             services.AddDatabaseEngine().AddSingleton(new SharedDatabaseMarker(ElectsLeader: true));
-        }
 
         CommonServiceRegistrar.AddClusterHealth(services);
         return services.IdleDuringBuild();
-    }
-
-    private static IServiceCollection SetUp<TDbContext>(
-        IServiceCollection services, string call, Action<EntityFrameworkOptions>? configure)
-        where TDbContext : DbContext
-    {
-        CommonServiceRegistrar.Begin(services, call);
-        services.AddCatgaEntityFramework<TDbContext>(options =>
-        {
-            options.SharesTransaction = true;
-            options.EndsFrozenTransactions = true;
-            configure?.Invoke(options);
-        });
-        services.AddOutboxRelay();
-        CommonServiceRegistrar.Complete(services);
-        services.AddHealthChecks()
-            .AddCheck<DatabaseHealthCheck>("catga-database", tags: [HealthStartupFilter.ReadyTag]);
-
-        bool needsLeader = HandlerRequirementCheck.FindNeeds(RouteCatalog.Of(services))
-            .Any(need => need.Call.Call == RequiresRegistrationAttribute.Cluster);
-        return needsLeader ? services.UseLeader() : services.IdleDuringBuild();
     }
 
     private static void ConfigureWorker(RaftClusterConfiguration node, IServiceProviderIsService registered)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Service.Defaults;
@@ -20,23 +19,14 @@ public static class StoreServiceExtensions
     /// Catga validates every request. Every request except a query runs on the leader, in a transaction with its
     /// outbox, and is handled once per ID. A query whose handler injects <see cref="IStoreReader"/> reads the latest
     /// state. Data is stored in the <c>catga-data</c> folder under the content root, unless you set
-    /// <c>Cluster:PersistentStatePath</c>. The service uses the recommended defaults.
+    /// <c>Cluster:PersistentStatePath</c>.
     /// </remarks>
     /// <param name="services">The service collection, after <c>AddCatga</c>.</param>
     /// <returns>The same service collection.</returns>
     /// <exception cref="InvalidOperationException">The application has already set up a store.</exception>
-    public static IServiceCollection WithReplicatedStore(this IServiceCollection services) =>
-        SetUp(services.WithRecommendedDefaults(), nameof(WithReplicatedStore));
-
-    /// <summary>Works like <see cref="WithReplicatedStore"/>, but does not change the defaults version.</summary>
-    /// <inheritdoc cref="WithReplicatedStore"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection UseReplicatedStore(this IServiceCollection services) =>
-        SetUp(services, nameof(UseReplicatedStore));
-
-    private static IServiceCollection SetUp(IServiceCollection services, string call)
+    public static IServiceCollection WithReplicatedStore(this IServiceCollection services)
     {
-        CommonServiceRegistrar.Begin(services, call);
+        CommonServiceRegistrar.Begin(services, nameof(WithReplicatedStore));
         services.AddCatgaCluster().AddReplicatedStore().AddOutboxProcessor();
         services.AddOptions<RaftClusterConfiguration>().PostConfigure<IHostEnvironment>(static (node, environment) =>
             node.PersistentStatePath ??= Path.Combine(environment.ContentRootPath, DefaultFolder));

@@ -19,7 +19,7 @@ internal sealed class HeapSizeCheck(IOptions<StoreOptions> options) : IStartupCh
         double memory = 1024 + (2 * store);
         if (heap < memory * HeapShare)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.HeapTooSmall,
                 $"The heap limit is {heap:0} MiB, but Catga:Store:MaxStoreBytes is {store:0} MiB, which needs a heap "
                 + $"of {memory * HeapShare:0} MiB. When the store fills up, this node can run out of memory or fail "

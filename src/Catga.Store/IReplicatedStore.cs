@@ -63,10 +63,8 @@ public interface IReplicatedStore
     /// A stream that does not end. A batch is sorted by key, and has each key at most once. The version of a deletion
     /// is the log index of its batch.
     /// </returns>
-    /// <exception cref="NotSupportedException">A custom implementation does not provide this method.</exception>
     IAsyncEnumerable<IReadOnlyList<StoreChange<T>>> MirrorAsync<T>(
-        string prefix, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement MirrorAsync.");
+        string prefix, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Writes a backup of the entire state. You can call this method on any node, and the store remains available

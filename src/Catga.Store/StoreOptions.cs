@@ -39,8 +39,8 @@ public sealed class StoreOptions
     /// How long conflicting transactions wait for a handler that runs again after a conflict. A slower handler gets no
     /// turn, and can conflict again.
     /// </summary>
-    /// <value>At most 1 hour; 100 ms suits most handlers. Default: zero, which disables turns.</value>
-    public TimeSpan MaxTurnDuration { get; set; }
+    /// <value>At most 1 hour. Zero disables turns. Default: 100 ms.</value>
+    public TimeSpan MaxTurnDuration { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The maximum number of pending messages in the outbox.</summary>
     /// <value>At least 1. Default: 100,000.</value>

@@ -72,10 +72,10 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<IOutboxDeadLetters>(static provider => provider.GetRequiredService<StoreOutbox>());
         services.TryAddSingleton<IOutboxStatistics>(static provider => provider.GetRequiredService<StoreOutbox>());
         services.TryAddSingleton<IInboxStore, StoreInbox>();
-        services.AddSingleton<IJobStore, ReplicatedJobStore>();
+        services.AddSingleton<IRunStore, ReplicatedJobStore>();
         services.TryAddSingleton<IInboxKeys, StoreInboxKeys>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<StoreOptions>, StoreOptionsValidator>());
-        SettingsSection.AddTo<StoreOptions>(services, "Store", isAlsoAtTop: true);
+        SettingsSection.AddTo<StoreOptions>(services, "Store");
         ProcessPart.AddTo(services, ProcessPartKind.Store, Describe);
         services.AddOptions<StoreOptions>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeapSizeCheck>());

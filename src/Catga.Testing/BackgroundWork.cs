@@ -23,10 +23,7 @@ public static class BackgroundWork
     /// </summary>
     /// <param name="services">The services of a started application or a <see cref="TestCluster"/> node.</param>
     /// <param name="timeout">How long to wait, in real time. Default: 30 seconds.</param>
-    /// <returns>
-    /// The runs that failed or are waiting for a retry, or an empty list if all succeeded. With the version 2 defaults,
-    /// the list also includes such events.
-    /// </returns>
+    /// <returns>The runs and events that failed or are waiting for a retry; empty if all succeeded.</returns>
     /// <exception cref="TimeoutException">Some runs did not finish in time.</exception>
     public static async Task<IReadOnlyList<JobRun>> RunUntilIdleAsync(
         this IServiceProvider services, TimeSpan? timeout = null)
@@ -55,8 +52,7 @@ public static class BackgroundWork
             await steps.WaitForNextTickAsync().ConfigureAwait(false);
         }
 
-        IOutboxList? events =
-            services.GetRequiredService<CoreDefaults>().ListsFailedEvents ? (outbox as IListedOutbox)?.List : null;
+        IOutboxList? events = (outbox as IListedOutbox)?.List;
         return
         [
             .. await FindAsync(jobs, new() { State = JobRunState.Failed }).ConfigureAwait(false),

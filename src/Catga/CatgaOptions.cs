@@ -4,21 +4,14 @@ namespace Catga;
 public sealed class CatgaOptions
 {
     /// <summary>
-    /// The version of the defaults. Upgrading Catga does not change an application's behavior, but increasing this
-    /// number does. The upgrade guide lists what each version changes.
-    /// </summary>
-    /// <value>1 or 2. Default: null, which means 1 and lets Catga report at startup that newer defaults exist.</value>
-    public int? Defaults { get; set; }
-
-    /// <summary>
     /// The codes of the warnings that Catga does not log, such as <c>CATGA7004</c>. Codes are case-insensitive, and
-    /// are combined with those in the <c>Catga:NoWarn</c> setting. Errors that fail startup cannot be suppressed.
+    /// are combined with those in the <c>Catga:NoWarn</c> setting. Errors cannot be suppressed.
     /// </summary>
     /// <value>Default: empty. An unknown code causes a warning.</value>
     public IList<string> NoWarn { get; } = [];
 
     /// <summary>
-    /// The codes of the warnings that Catga treats as errors, such as <c>CATGA7907</c>. Such a warning stops the
+    /// The codes of the warnings that Catga treats as errors, such as <c>CATGA7104</c>. Such a warning stops the
     /// startup, or throws an <see cref="InvalidOperationException"/> before its operation takes effect. Codes are
     /// case-insensitive, and are combined with those in the <c>Catga:WarningsAsErrors</c> setting.
     /// <see cref="NoWarn"/> takes precedence.
@@ -28,13 +21,6 @@ public sealed class CatgaOptions
     /// warning.
     /// </value>
     public IList<string> WarningsAsErrors { get; } = [];
-
-    /// <summary>
-    /// Whether Catga undoes a failed handler before the behaviors inside its transaction see the failure. If false,
-    /// the handler's changes, messages and entities remain, and are committed if a behavior returns a success.
-    /// </summary>
-    /// <value>Default: null, which means true, with a warning if a fallback replaces saved data.</value>
-    public bool? UndoesFailedAttempts { get; set; }
 
     /// <summary>Whether each attempt of a run or a message has a log scope with its ID.</summary>
     /// <value>Default: true. The <c>Catga:CreatesLogScopes</c> setting takes precedence.</value>

@@ -12,9 +12,6 @@ internal static class Failures
     internal static string Describe(Exception thrown) =>
         thrown.Data[HandlerKey] is string handler ? $"{handler}: {Explain(thrown)}" : Explain(thrown);
 
-    /// <summary>A sentence in the error for a second transaction. Other nodes match this exact text.</summary>
-    internal static string HasTransaction(Type message) => $"Catga begins a transaction for {message.Name}.";
-
     /// <summary>Records which of several handlers has failed. The exception keeps its type.</summary>
     internal static Exception Of(Type handler, Exception thrown)
     {

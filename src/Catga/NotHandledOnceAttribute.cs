@@ -2,7 +2,7 @@ namespace Catga;
 
 /// <summary>
 /// Runs the handler again for a command with a duplicate <see cref="IIdentified.MessageId"/>, in a service set up with
-/// <c>UseDatabase</c> or <c>UseReplicatedStore</c>. In other applications, it suppresses the related startup warning.
+/// <c>WithDatabase</c> or <c>WithReplicatedStore</c>. In other applications, it suppresses the related startup warning.
 /// </summary>
 /// <remarks>A transaction still detects the duplicates that Catga itself causes, such as a repeated job run.</remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]

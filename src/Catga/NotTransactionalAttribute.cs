@@ -1,8 +1,8 @@
 namespace Catga;
 
 /// <summary>
-/// Runs a command handler or event handler without a transaction, in a service set up with <c>UseDatabase</c> or
-/// <c>UseReplicatedStore</c>. Use it for a handler that is long-running or begins its own transactions. In other
+/// Runs a command handler or event handler without a transaction, in a service set up with <c>WithDatabase</c> or
+/// <c>WithReplicatedStore</c>. Use it for a handler that is long-running or begins its own transactions. In other
 /// applications, it suppresses the startup warning that the handler has an outbox but no transaction.
 /// </summary>
 /// <remarks>

@@ -4,6 +4,7 @@ using System.Security.Claims;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Mvc.ModelBinding;
 
 namespace Catga.AspNetCore.Tests;
 
@@ -82,6 +83,7 @@ public sealed class ChangeThing : ICommand<string>
     public decimal? Price { get; set; }
 
     [JsonIgnore]
+    [BindNever]
     public string ApprovedBy { get; set; } = "nobody";
 }
 

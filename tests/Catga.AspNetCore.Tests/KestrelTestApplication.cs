@@ -29,7 +29,7 @@ internal sealed class KestrelTestApplication : IAsyncDisposable
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         builder.Logging.ClearProviders().SetMinimumLevel(LogLevel.None);
-        builder.Services.AddCatga().UseDefaults(2);
+        builder.Services.AddCatga();
         builder.Services.AddOpenApi();
         if (explainsErrors)
             builder.Services.AddCatgaExceptionHandler();

@@ -1,48 +1,21 @@
-using System.Collections.Concurrent;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.ModelBinding;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Catga.AspNetCore.Tests;
 
-/// <summary>Checks that no member stays unbound unless the application opts out or gets a warning.</summary>
+/// <summary>Checks that no member stays unbound unless the application opts out .</summary>
 public sealed class UnboundMemberTests
 {
-    [Theory]
-    [InlineData("near=Rome")]
-    [InlineData("Near.Street=Main")]
-    [InlineData("near[street]=Main")]
-    public async Task An_optional_object_in_a_query_logs_a_warning_and_is_rejected_if_it_is_sent(string query)
-    {
-        using Warnings log = new();
-        await using KestrelTestApplication server =
-            await KestrelTestApplication.StartAsync(MapQuery<Search>, services => services.AddSingleton<ILoggerFactory>(log));
-
-        Answer without = await server.SendAsync("GET", "/?nearest=1");
-        Answer with = await server.SendAsync("GET", $"/?{query}");
-
-        Assert.Equal("1", without.Text);
-        Assert.Equal("near", Assert.Single(with.Refused));
-        Assert.Contains("Near of Search", Assert.Single(log.Lines), StringComparison.Ordinal);
-    }
+    [Fact]
+    public Task An_optional_object_in_a_query_stops_the_mapping() => AssertStopsAsync(MapQuery<Search>, "Near");
 
     [Fact]
-    public async Task An_optional_object_beside_a_file_is_refused_if_it_is_sent()
-    {
-        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(app => app.MapPost<Upload>("/").DisableAntiforgery());
-        using StringContent file = new("tea");
-        using StringContent street = new("Main Street");
-        using MultipartFormDataContent form = new() { { file, "file", "tea.txt" }, { street, "place.street" } };
-
-        Answer answer = await server.SendAsync("POST", "/", form);
-
-        Assert.Equal("place", Assert.Single(answer.Refused));
-    }
+    public Task An_optional_object_beside_a_file_stops_the_mapping() =>
+        AssertStopsAsync(app => app.MapPost<Upload>("/").DisableAntiforgery(), "Place");
 
     [Fact]
     public Task A_second_member_for_the_whole_body_stops_the_mapping() =>
@@ -65,38 +38,33 @@ public sealed class UnboundMemberTests
     }
 
     [Fact]
-    public async Task A_list_without_a_setter_logs_a_warning()
-    {
-        using Warnings log = new();
-
-        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(
-            app => app.MapPost<Tag>("/"), services => services.AddSingleton<ILoggerFactory>(log));
-
-        Assert.Contains("Tags of Tag", Assert.Single(log.Lines), StringComparison.Ordinal);
-    }
+    public Task A_list_without_a_setter_stops_the_mapping() => AssertStopsAsync(app => app.MapPost<Tag>("/"), "Tags", "CATGA1900");
 
     [Theory]
     [InlineData("PUT")]
     [InlineData("GET")]
-    public async Task A_query_cannot_set_a_BindNever_member_and_a_member_with_only_JsonIgnore_logs_a_warning(string method)
-    {
-        using Warnings log = new();
-        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(
-            app => _ = method is "PUT" ? app.MapPut<EditUser>("/{id}") : app.MapGet<EditUser>("/{id}"),
-            services => services.AddSingleton<ILoggerFactory>(log));
+    public Task A_member_with_only_JsonIgnore_that_a_query_could_set_stops_the_mapping(string method) => AssertStopsAsync(
+        app => _ = method is "PUT" ? app.MapPut<EditUser>("/{id}") : app.MapGet<EditUser>("/{id}"), "Page", "CATGA1902");
 
-        Answer answer = await server.SendAsync(method, "/5?level=100&page=20", method is "PUT" ? "{}" : null);
+    [Theory]
+    [InlineData("PUT")]
+    [InlineData("GET")]
+    public async Task A_query_cannot_set_a_BindNever_member(string method)
+    {
+        await using KestrelTestApplication server = await KestrelTestApplication.StartAsync(
+            app => _ = method is "PUT" ? app.MapPut<EditUser>("/{id}/{page}") : app.MapGet<EditUser>("/{id}/{page}"));
+
+        Answer answer = await server.SendAsync(method, "/5/20?level=100", method is "PUT" ? "{}" : null);
 
         Assert.Equal("25", answer.Text);
-        Assert.Contains("Page of EditUser has [JsonIgnore]", Assert.Single(log.Lines.Distinct()), StringComparison.Ordinal);
     }
 
-    private static async Task AssertStopsAsync(Action<IEndpointRouteBuilder> map, string member)
+    private static async Task AssertStopsAsync(Action<IEndpointRouteBuilder> map, string member, string code = "CATGA1901")
     {
         InvalidOperationException refused =
             await Assert.ThrowsAsync<InvalidOperationException>(() => KestrelTestApplication.StartAsync(map));
 
-        Assert.StartsWith($"CATGA1901: The member {member} of ", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{code}: The member {member} of ", refused.Message, StringComparison.Ordinal);
     }
 
     // A generic method, because the analyzer would report the mistake.
@@ -166,32 +134,5 @@ public sealed class UnboundMemberTests
         public ValueTask<CatgaResult<int>> HandleAsync(Compare request, CancellationToken cancellationToken) => new(1);
 
         public ValueTask<CatgaResult<int>> HandleAsync(Tag request, CancellationToken cancellationToken) => new(1);
-    }
-
-    private sealed class Warnings : ILoggerFactory, ILogger
-    {
-        internal ConcurrentQueue<string> Lines { get; } = new();
-
-        public ILogger CreateLogger(string categoryName) =>
-            categoryName.StartsWith("Catga.AspNetCore", StringComparison.Ordinal)
-                ? this
-                : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Warning;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-            Func<TState, Exception?, string> formatter) => Lines.Enqueue(formatter(state, exception));
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public void AddProvider(ILoggerProvider provider)
-        {
-        }
-
-        public void Dispose()
-        {
-        }
     }
 }

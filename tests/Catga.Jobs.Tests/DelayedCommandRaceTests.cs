@@ -19,7 +19,7 @@ public sealed class DelayedCommandRaceTests
 
     [Fact]
     public Task A_command_is_accepted_and_runs_once_if_the_response_of_the_leader_is_lost() =>
-        SendAsync(TimeSpan.Zero, static services => services.AddPipelineBehavior<AddRun, Unit, LostResponse>());
+        SendAsync(TimeSpan.Zero, static services => services.AddPipelineBehavior<EnqueueRun, Unit, LostResponse>());
 
     private static async Task SendAsync(TimeSpan delay, Action<IServiceCollection> change)
     {
@@ -35,7 +35,7 @@ public sealed class DelayedCommandRaceTests
 
         Assert.Null(id.Error);
         await Poll.UntilAsync("the command runs", () => host.Services.GetRequiredService<HandlerCallRecorder>().Count("remind Ada") > 0);
-        Assert.Equal(id.Value, Assert.Single((await jobs.ReadRunsAsync("", cancellationToken: TestToken)).Value).Id);
+        Assert.Equal(id.Value, Assert.Single((await jobs.FindRunsAsync(new(), TestToken)).Value).Id);
         await host.StopAsync(TestToken);
     }
 
@@ -54,13 +54,13 @@ public sealed class DelayedCommandRaceTests
         }
     }
 
-    private sealed class LostResponse : IPipelineBehavior<AddRun, Unit>
+    private sealed class LostResponse : IPipelineBehavior<EnqueueRun, Unit>
     {
         private int _requests;
 
         public async ValueTask<CatgaResult<Unit>> HandleAsync<TNext>(
-            AddRun request, TNext next, CancellationToken cancellationToken)
-            where TNext : struct, INext<AddRun, Unit>
+            EnqueueRun request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<EnqueueRun, Unit>
         {
             CatgaResult<Unit> result = await next.InvokeAsync(request, cancellationToken);
             return Interlocked.Increment(ref _requests) == 1

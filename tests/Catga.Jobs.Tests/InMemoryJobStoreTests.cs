@@ -4,5 +4,5 @@ namespace Catga.Jobs.Tests;
 
 public sealed class InMemoryJobStoreTests : JobStoreContractTests
 {
-    private protected override IJobStore Store { get; } = new InMemoryJobStore();
+    private protected override IRunStore Store { get; } = new InMemoryJobStore();
 }

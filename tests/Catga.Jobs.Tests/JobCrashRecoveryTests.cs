@@ -1,7 +1,6 @@
 using Catga.Messaging;
 using Catga.TestKit.Clocks;
 using Catga.TestKit.Waiting;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -41,18 +40,17 @@ public sealed class JobCrashRecoveryTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task After_two_crashes_interrupted_runs_execute_one_at_a_time_and_the_health_check_is_degraded()
+    public async Task After_two_crashes_interrupted_runs_execute_one_at_a_time()
     {
         await StartAsync(starts: 2);
         await Poll.UntilAsync("the first run", () => _callLog.Count("wait") > 0);
 
         _clock.Advance(TimeSpan.FromMinutes(2));
-        HealthReport health = await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestToken);
         int atOnce = _callLog.Count("wait");
         _callLog.Release.SetResult();
-        await Poll.UntilAsync("the other runs", () => _callLog.Count("wait") == 3);
+        await Poll.AdvanceUntilAsync(_clock.Advance, TimeSpan.FromSeconds(1), () => _callLog.Count("wait") == 3);
 
-        Assert.Equal((1, HealthStatus.Degraded), (atOnce, health.Status));
+        Assert.Equal(1, atOnce);
     }
 
     private async Task StartAsync(int starts)
@@ -68,7 +66,7 @@ public sealed class JobCrashRecoveryTests : IAsyncDisposable
             State = JobRunState.Running,
             Starts = starts,
         });
-        Assert.True(await _host.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [.. runs] }, TestToken));
+        Assert.True(await _host.Services.GetRequiredService<IRunStore>().SaveAsync(new() { Runs = [.. runs] }, TestToken));
         await _host.StartAsync(TestToken);
     }
 }

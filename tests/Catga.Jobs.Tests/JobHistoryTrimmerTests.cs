@@ -10,15 +10,14 @@ public sealed class JobHistoryTrimmerTests
     private static readonly DateTimeOffset Noon = new(2026, 6, 1, 12, 0, 0, TimeSpan.Zero);
 
     private readonly InMemoryJobStore _store = new();
-    private readonly JobOptions _options = new() { KeptRuns = 1, KeptDelayedCommands = 1 };
+    private readonly JobOptions _options = new() { KeptRuns = 1};
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData("nightly")]
-    [InlineData("")]
-    public async Task The_history_keeps_only_the_newest_finished_runs_regardless_of_how_many_runs_are_waiting(string job)
+    [Fact]
+    public async Task The_history_keeps_only_the_newest_finished_runs_regardless_of_how_many_runs_are_waiting()
     {
+        const string job = "nightly";
         JobRun[] ended = [.. Enumerable.Range(-4, 4).Select(hour => Create(job, hour, JobRunState.Succeeded))];
         JobRun[] waiting = [.. Enumerable.Range(1, 20).Select(hour => Create(job, hour, JobRunState.Waiting))];
         Assert.True(await _store.SaveAsync(new() { Runs = [.. ended, .. waiting] }, TestToken));
@@ -34,7 +33,8 @@ public sealed class JobHistoryTrimmerTests
 
     private static JobRun Create(string job, int hour, JobRunState state) => new()
     {
-        Id = RunIds.Generate(Noon),
+        Id = Guid.NewGuid(),
+        Queue = BackgroundAttribute.DefaultQueue,
         Job = job,
         Message = "shop.remind",
         Content = "{}",

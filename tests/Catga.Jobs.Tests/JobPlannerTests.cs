@@ -174,5 +174,5 @@ public sealed class JobPlannerTests
     }
 
     private static JobRun Fail(JobRun run, string error, JobRecord? job, DateTimeOffset now) =>
-        JobPlanner.End(new(run, AttemptOutcomeKind.Failed, error), job, JobPlanner.SchedulerPolicy, now);
+        JobPlanner.End(new(run, AttemptOutcomeKind.Failed, error), job, AttemptPolicy.Of([TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(1)]), now);
 }

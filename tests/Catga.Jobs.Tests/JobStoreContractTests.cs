@@ -7,7 +7,10 @@ public abstract class JobStoreContractTests
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    private protected abstract IJobStore Store { get; }
+    private protected abstract IRunStore Store { get; }
+
+    /// <summary>Whether the store keeps the commit index, which only the replicated store needs.</summary>
+    private protected virtual bool KeepsCommitIndex => true;
 
     [Fact]
     public async Task A_job_is_read_as_it_was_saved()
@@ -36,7 +39,7 @@ public abstract class JobStoreContractTests
             State = JobRunState.Failed,
             Starts = 4,
             Failures = 3,
-            CommitIndex = 1_766_000_000_000,
+            CommitIndex = KeepsCommitIndex ? 1_766_000_000_000 : 0,
             Node = "node1:5001",
             BeganAt = Noon.AddSeconds(1),
             EndedAt = Noon.AddSeconds(2),
@@ -133,7 +136,6 @@ public abstract class JobStoreContractTests
 
         Assert.Equal([runs[2].Id, runs[1].Id], newest.Select(run => run.Id));
         Assert.Equal([runs[1].Id, runs[0].Id], older.Select(run => run.Id));
-        Assert.Single(await Store.ReadHistoryAsync("", 10, cancellationToken: TestToken));
         Assert.Empty(await Store.ReadHistoryAsync("night", 10, cancellationToken: TestToken));
     }
 
@@ -188,6 +190,7 @@ public abstract class JobStoreContractTests
     {
         Id = Guid.NewGuid(),
         Job = job,
+        Queue = BackgroundAttribute.DefaultQueue,
         Message = "shop.close_day",
         Content = """{"shop":"Café 💡"}""",
         DueAt = due,

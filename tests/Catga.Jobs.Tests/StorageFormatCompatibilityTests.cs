@@ -34,7 +34,7 @@ public sealed class StorageFormatCompatibilityTests
     [Fact]
     public void Generated_IDs_and_timer_IDs_keep_their_suffixes()
     {
-        Assert.EndsWith("ca76a0", RunIds.Generate(Noon).ToString(), StringComparison.Ordinal);
+        Assert.EndsWith("ca76a0", RunIdSuffix.Generated.WriteTo(Guid.NewGuid()).ToString(), StringComparison.Ordinal);
         Assert.All(
             RunIds.OfTimer("order/7", "payment"), id => Assert.EndsWith("ca76a0713e", id.ToString(), StringComparison.Ordinal));
     }

@@ -102,9 +102,8 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
 
     [Theory]
     [InlineData("Catga.AspNetCore", "Catga")]
-    [InlineData("Catga.Cluster", "Catga.Cluster.Abstractions")]
+    [InlineData("Catga.Cluster", "Catga")]
     [InlineData("Catga.Cluster", "Catga.Raft.Hosting")]
-    [InlineData("Catga.Cluster.Abstractions", "Catga")]
     [InlineData("Catga.Cluster.Database", "Catga.EntityFrameworkCore")]
     [InlineData("Catga.Cluster.Kubernetes", "Catga.Cluster.Database")]
     [InlineData("Catga.Dashboard", "Catga.Cluster")]
@@ -123,13 +122,13 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
     [InlineData("Catga.EntityFrameworkCore")]
     [InlineData("Catga.Jobs")]
     [InlineData("Catga.RabbitMQ")]
-    public void A_service_without_a_cluster_gets_only_the_forwarded_types_of_the_cluster(string packageId)
+    public void A_service_without_a_cluster_gets_no_package_of_the_cluster(string packageId)
     {
         IEnumerable<string> own = Dependencies(packageId)
             .Select(element => (string)element.Attribute("id")!)
             .Where(id => id.StartsWith("Catga", StringComparison.Ordinal));
 
-        Assert.Equal(["Catga", "Catga.Cluster.Abstractions"], own.Order(StringComparer.Ordinal).ToArray());
+        Assert.Equal("Catga", Assert.Single(own));
     }
 
     private IEnumerable<XElement> Dependencies(string packageId = "Catga") =>

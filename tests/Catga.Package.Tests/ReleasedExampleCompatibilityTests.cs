@@ -3,51 +3,44 @@ using Catga.TestKit.Versions;
 
 namespace Catga.Package.Tests;
 
-/// <summary>
-/// Builds the examples and templates of each release, unchanged, with today's packages. So a program that was written
-/// for a release builds after an update.
-/// </summary>
+/// <summary>Builds the README's program and the templates of the last release, unchanged, with today's packages.</summary>
 [Trait("Suite", "Full")]
 public sealed class ReleasedExampleCompatibilityTests(NuGetPackagesFixture package)
 {
-    // The examples refer to the projects of their repository. A user refers to the packages with the same names.
-    // A reference to another example stays.
-    private const string PackagesForProjects =
-        """
-        <Project>
-          <ItemGroup>
-            <CatgaProject Include="@(ProjectReference)" Exclude="../*/*.csproj" />
-            <CatgaPackage Include="@(CatgaProject->'%(Filename)')" />
-            <CatgaPackage Include="Catga" Condition="'$(UsesCatga)' == 'true'" />
-            <ProjectReference Remove="@(CatgaProject)" />
-            <PackageVersion Include="@(CatgaPackage)" Version="[$(CatgaVersion)]" />
-            <PackageReference Include="@(CatgaPackage)" />
-          </ItemGroup>
-        </Project>
-        """;
-
-    [Theory]
-    [EveryRelease(OlderAreExplicit = true)]
-    public async Task The_examples_of_a_release_build_unchanged_with_the_packages_of_today(Release release)
+    [Fact]
+    public async Task The_program_in_the_README_runs_with_the_packages_of_today()
     {
         using TemporaryProjectFolder folder = new();
-        string[] projects = await UnpackAsync(release, "sources", folder);
-        await File.WriteAllTextAsync(Path.Combine(folder.Path, "Directory.Build.targets"), PackagesForProjects);
+        await Release.Previous.UnpackAsync("sources", folder.Path);
+        string greeter = Directory.CreateDirectory(Path.Combine(folder.Path, "Greeter")).FullName;
+        string project = Path.Combine(greeter, "Greeter.csproj");
+        await File.WriteAllTextAsync(Path.Combine(greeter, "Program.cs"), ReadmeCodeBlocks.FirstProgram(folder.Path));
+        await File.WriteAllTextAsync(project, $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>net10.0</TargetFramework>
+                <ManagePackageVersionsCentrally>false</ManagePackageVersionsCentrally>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="Catga" Version="[{package.Version}]" />
+                <PackageReference Include="Microsoft.Extensions.DependencyInjection" Version="$(ExtensionsVersion)" />
+              </ItemGroup>
+            </Project>
+            """);
 
-        // The host for Aspire uses no package of Catga.
-        await BuildAsync(folder, projects.Where(each => !each.EndsWith(".AppHost.csproj", StringComparison.Ordinal)));
+        await BuildAsync(folder, [project]);
 
-        string output = await DotNetCli.RunAsync(
-            folder.Path, package.Environment, "exec", "examples/ConsoleSample/bin/Debug/net10.0/ConsoleSample.dll");
-        Assert.StartsWith("Lent: Emma", output, StringComparison.Ordinal);
+        string output = await DotNetCli.RunAsync(greeter, package.Environment, "exec", "bin/Debug/net10.0/Greeter.dll");
+        Assert.Equal("Hello, Ada!", output.Trim());
     }
 
-    [Theory]
-    [EveryRelease(OlderAreExplicit = true)]
-    public async Task The_templates_of_a_release_build_and_pass_their_tests_with_the_packages_of_today(Release release)
+    [Fact]
+    public async Task The_templates_build_and_pass_their_tests_with_the_packages_of_today()
     {
         using TemporaryProjectFolder folder = new();
-        string[] projects = await UnpackAsync(release, "templates", folder);
+        await Release.Previous.UnpackAsync("templates", folder.Path);
+        string[] projects = Directory.GetFiles(folder.Path, "*.csproj", SearchOption.AllDirectories);
         foreach (string project in projects)
         {
             string text = await File.ReadAllTextAsync(project);
@@ -66,13 +59,6 @@ public sealed class ReleasedExampleCompatibilityTests(NuGetPackagesFixture packa
                 await DotNetCli.RunAsync(Path.GetDirectoryName(project)!, package.Environment, "exec", program);
             Assert.Matches("Total: [1-9]", output);
         }
-    }
-
-    /// <summary>Unpacks an archive of a release, and returns the paths of all projects.</summary>
-    private static async Task<string[]> UnpackAsync(Release release, string name, TemporaryProjectFolder folder)
-    {
-        await release.UnpackAsync(name, folder.Path);
-        return Directory.GetFiles(folder.Path, "*.csproj", SearchOption.AllDirectories);
     }
 
     private async Task BuildAsync(TemporaryProjectFolder folder, IEnumerable<string> projects)

@@ -21,14 +21,11 @@ internal sealed class CatgaQueue : IQueueLibrary
     {
         HostApplicationBuilder builder = QueueHosts.Create(tally);
 
-        // Releases before Preview 4 have only one version of the defaults.
-        if (typeof(JobRun).Assembly.ExportedTypes.Any(type => type.GetMember("UseDefaults").Length > 0))
-            builder.Configuration["Catga:Defaults"] = "2";
         builder.Services.AddSingleton(runs ?? new()).AddCatga()
             .AddDbContextPool<QueueContext>(options => _ = isMariaDb
                 ? options.UseMySql(connection, new MariaDbServerVersion("10.11"))
                 : options.UseNpgsql(connection))
-            .UseDatabase<QueueContext>()
+            .WithDatabase<QueueContext>()
             .AddJobs(jobs => jobs.AddQueue(BackgroundAttribute.DefaultQueue, places));
         if (hasBehaviors)
         {
@@ -56,7 +53,7 @@ internal sealed class CatgaQueue : IQueueLibrary
 public sealed class QueueContext(DbContextOptions<QueueContext> options) : DbContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaModel(version: 2).Entity<Receipt>();
+        modelBuilder.UseCatga().Entity<Receipt>();
 }
 
 internal sealed record AddReceipt(int Number, int Milliseconds = 0) : ICommand;

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Outbox.Load.Libraries;
 
-/// <summary>Catga with <c>UseDatabase</c>, and the defaults and tables of version 2.</summary>
+/// <summary>Catga with <c>WithDatabase</c>, and its default settings.</summary>
 internal sealed class CatgaOutbox : IOutboxLibrary
 {
     private readonly IHost _host;
@@ -20,14 +20,11 @@ internal sealed class CatgaOutbox : IOutboxLibrary
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
 
-        // Releases before Preview 4 have only one version of the defaults.
-        if (typeof(IOutboxStore).Assembly.ExportedTypes.Any(type => type.GetMember("UseDefaults").Length > 0))
-            builder.Configuration["Catga:Defaults"] = "2";
         builder.Services
             .AddSingleton(deliveries)
             .AddCatga()
             .AddDbContextPool<CatgaContext>(options => options.UseNpgsql(connection))
-            .UseDatabase<CatgaContext>();
+            .WithDatabase<CatgaContext>();
         _host = builder.Build();
         (_hasKeys, _hasIds) = (hasKeys, name.EndsWith("-id", StringComparison.Ordinal));
     }
@@ -64,7 +61,7 @@ public sealed class CatgaContext(DbContextOptions<CatgaContext> options) : LoadC
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         base.OnModelCreating(modelBuilder);
-        modelBuilder.AddCatgaModel(version: 2);
+        modelBuilder.UseCatga();
     }
 }
 

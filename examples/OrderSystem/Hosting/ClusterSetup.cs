@@ -21,16 +21,6 @@ internal static class ClusterSetup
         if (builder.Configuration[NodeSettings.DataSetting] is "")
             builder.Services.PostConfigure<RaftClusterConfiguration>(cluster => cluster.PersistentStatePath = null);
 
-        // Catga owns the Store section here. Under its full name, a misspelled setting also fails startup.
-        builder.Configuration.AddInMemoryCollection(
-        [
-            .. from setting in builder.Configuration.GetSection("Store").GetChildren()
-               where !Array.Exists(
-                   typeof(StoreOptions).GetProperties(),
-                   option => option.Name.Equals(setting.Key, StringComparison.OrdinalIgnoreCase))
-               select KeyValuePair.Create($"Catga:{setting.Path}", setting.Value),
-        ]);
-
         // With the database engine, the nodes find each other in the database.
         bool listsMembers = node.IsClustered && node.Engine is not Engine.Database;
         RaftClusterConfiguration clusterConfig = RaftClusterConfiguration.FromConfiguration(builder.Configuration);

@@ -36,7 +36,7 @@ internal sealed class ConsoleReporter
         DbException => $"The database cannot be opened. {exception.Message}",
         { InnerException: DbException cause } => ExplainFailedStart(cause),
 
-        // Startup validation found an error, such as --Store:MaxStoreBytes=512MB.
+        // Startup validation found an error, such as --Catga:Store:MaxStoreBytes=512MB.
         InvalidOperationException { Source: nameof(Catga) } => exception.Message,
         _ => null,
     };

@@ -10,7 +10,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
 builder.Services.AddDbContext<SignupsContext>(options =>
     options.UseSqlite(builder.Configuration.GetConnectionString("Signups") ?? SignupsContext.LocalDatabase));
-builder.Services.AddCatga().WithDatabase<SignupsContext>().WithSafetyLevel(1);
+builder.Services.AddCatga().WithDatabase<SignupsContext>();
 
 WebApplication app = builder.Build();
 

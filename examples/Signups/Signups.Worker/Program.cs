@@ -7,5 +7,5 @@ HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
 builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
 builder.Services.AddDbContext<SignupsContext>(options =>
     options.UseSqlite(builder.Configuration.GetConnectionString("Signups") ?? SignupsContext.LocalDatabase));
-builder.Services.AddCatga().WithDatabase<SignupsContext>().WithSafetyLevel(1);
+builder.Services.AddCatga().WithDatabase<SignupsContext>();
 await builder.Build().RunAsync();

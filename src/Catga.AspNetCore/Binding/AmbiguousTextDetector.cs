@@ -25,47 +25,36 @@ internal static partial class AmbiguousTextDetector
         @"^\s*(?<month>[0-9]{1,2})[-./](?<day>[0-9]{1,2})[-./][0-9]{4}", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex YearLast { get; }
 
-    // Countries that write dates with dots put the day first, but .NET reads the month first.
-    [GeneratedRegex(@"^\s*[0-9]{1,2}\.\s*[0-9]", Options, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex DateWithPoints { get; }
-
     // .NET reads 36:00:00 as 36 days, but 23:00:00 as 23 hours.
     [GeneratedRegex(
         @"^\s*-?0*(2[4-9]|[3-9][0-9]|[1-9][0-9]{2,}):[0-9]+:[0-9.]+\s*$", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex HoursAsDays { get; }
 
-    /// <summary>Estimates how likely it is that the client meant a value other than the parsed one.</summary>
-    internal static Ambiguity AmbiguityOf(string text, object? value) => value switch
+    /// <summary>Whether the client may have meant a value other than the parsed one.</summary>
+    internal static bool IsAmbiguous(string text, object? value) => value switch
     {
-        Enum choice => AmbiguityOfEnum(text, choice),
-        not (decimal or double or float or Half or DateTime or DateTimeOffset or DateOnly or TimeSpan) =>
-            Ambiguity.None,
-        _ when text.Length > MaxLength || IsOverflow(text, value) => Ambiguity.Strong,
-        TimeSpan => HoursAsDays.IsMatch(text) ? Ambiguity.Strong : Ambiguity.None,
-        DateTime or DateTimeOffset or DateOnly =>
-            IsClearDate(text) ? Ambiguity.None : DateWithPoints.IsMatch(text) ? Ambiguity.Strong : Ambiguity.Slight,
-        _ => text.Contains(',') ? AmbiguityOfCommas(text) : Ambiguity.None,
+        Enum choice => IsAmbiguousEnum(text, choice),
+        not (decimal or double or float or Half or DateTime or DateTimeOffset or DateOnly or TimeSpan) => false,
+        _ when text.Length > MaxLength || IsOverflow(text, value) => true,
+
+        // .NET reads a number without a unit as days.
+        TimeSpan span => HoursAsDays.IsMatch(text) || (span.Ticks != 0 && !text.Contains(':')),
+        DateTime or DateTimeOffset or DateOnly => !IsClearDate(text),
+
+        // Only a decimal point shows that commas separate thousands. Many countries write 1,500 for one and a half.
+        _ => text.Contains(',') && !(GroupedNumber.IsMatch(text) && text.Contains('.')),
     };
 
-    /// <summary>Whether .NET has read a number without a unit as days.</summary>
-    internal static bool IsNumberOfDays(string text, object? value) =>
-        value is TimeSpan { Ticks: not 0 } && !text.Contains(':');
-
-    // Only a decimal point shows that the commas separate thousands. Many countries write 1,500 for one and a half.
-    private static Ambiguity AmbiguityOfCommas(string text) =>
-        !GroupedNumber.IsMatch(text) ? Ambiguity.Strong : text.Contains('.') ? Ambiguity.None : Ambiguity.Slight;
-
     // Enum.TryParse accepts any number, and combines the bits of several names even if the enum has no flags.
-    private static Ambiguity AmbiguityOfEnum(string text, Enum value)
+    private static bool IsAmbiguousEnum(string text, Enum value)
     {
         Type type = value.GetType();
         if (!type.IsDefined(typeof(FlagsAttribute), inherit: false))
-            return text.Contains(',') ? Ambiguity.Strong
-                : Enum.IsDefined(type, value) ? Ambiguity.None : Ambiguity.Slight;
+            return text.Contains(',') || !Enum.IsDefined(type, value);
 
         Int128 unnamed = Enum.GetValuesAsUnderlyingType(type).Cast<object>()
             .Aggregate(BitsOf(value), (left, each) => left & ~BitsOf(each));
-        return unnamed == 0 ? Ambiguity.None : Ambiguity.Slight;
+        return unnamed != 0;
     }
 
     private static Int128 BitsOf(object number) => (Int128)Convert.ToDecimal(number, CultureInfo.InvariantCulture);

@@ -45,8 +45,6 @@ internal sealed class BindingPlan
 
     private bool IsCompletedLater { get; }
 
-    private BindingProblemReporter Problems => field ??= new(_services);
-
     private bool HasBody => Method != HttpMethods.Get && Method != HttpMethods.Delete;
 
     /// <summary>Creates the binder.</summary>
@@ -80,7 +78,6 @@ internal sealed class BindingPlan
         return new MemberBinder(_activator, sources!)
         {
             Json = _json,
-            Ambiguous = new(_services),
             ReadsForm = readsForm,
             IsCompletedLater = IsCompletedLater,
             RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType)
@@ -109,8 +106,8 @@ internal sealed class BindingPlan
         }
     }
 
-    /// <summary>Warns about members that clients appear able to send, but that never get a value.</summary>
-    internal void WarnOfIgnoredMembers(RequestBinder binder)
+    /// <summary>Rejects members that clients appear able to send, but that never get a value.</summary>
+    internal void RefuseIgnoredMembers(RequestBinder binder)
     {
         Type request = _request.ParameterType;
         if (IsCompletedLater || BindAsyncSource.MethodOf(request) is not null
@@ -121,15 +118,14 @@ internal sealed class BindingPlan
 
         // A body that is read as a whole can fill a list without a setter, so do not report it.
         bool isWhole = HasBody && !HasOwnParameters;
-        foreach (MemberInfo member in _activator.IgnoredMembers.Where(member => !isWhole || !IsPopulated(member)))
-            Problems.CannotBeSet(member.Name, request.Name);
-        foreach (UnsupportedTypeSource source
-            in (binder as MemberBinder)?.Sources.OfType<UnsupportedTypeSource>() ?? [])
-            Problems.CannotBeRead(source.Member.Name, request.Name, source.Member.Type.Name);
+        if (_activator.IgnoredMembers.FirstOrDefault(each => !isWhole || !IsPopulated(each)) is { } member)
+            throw BindingProblems.CannotBeSet(member.Name, request.Name);
+        if ((binder as MemberBinder)?.Sources.OfType<UnsupportedTypeSource>().FirstOrDefault() is { } source)
+            throw BindingProblems.CannotBeRead(source.Member.Name, request.Name, source.Member.Type.Name);
     }
 
-    /// <summary>Warns about members that appear closed to clients, but that a query or a form can set.</summary>
-    internal void WarnOfOpenMembers(RequestBinder binder)
+    /// <summary>Rejects members that appear closed to clients, but that a query or a form can set.</summary>
+    internal void RefuseOpenMembers(RequestBinder binder)
     {
         foreach (MemberSource source in (binder as MemberBinder)?.Sources ?? [])
         {
@@ -139,7 +135,7 @@ internal sealed class BindingPlan
                     or TextSource { Location: ValueLocation.Query or ValueLocation.Form }
                 && !member.Attributes.Any(attribute => attribute is IFromQueryMetadata or IFromFormMetadata))
             {
-                Problems.CanBeSet(member.Name, member.Owner.Name);
+                throw BindingProblems.CanBeSet(member.Name, member.Owner.Name);
             }
         }
     }
@@ -155,20 +151,20 @@ internal sealed class BindingPlan
         if (!IsCompletedLater && !_request.ParameterType.IsDefined(typeof(JsonConverterAttribute))
             && inJson.FirstOrDefault(member => member.IsRequired && _json.CannotCreate(member)) is { } never)
         {
-            Problems.AlwaysFails(
+            throw BindingProblems.AlwaysFails(
                 $"{SourceFinder.Describe(never)} cannot be read from JSON, because {never.Type.Name} is an interface "
                 + "or an abstract class. Use a class, add [JsonDerivedType] or a converter, or add [FromServices].");
         }
     }
 
     /// <summary>Rejects a member that needs the body after another one has read it.</summary>
-    private void RefuseSecondBody(MemberSource[] sources)
+    private static void RefuseSecondBody(MemberSource[] sources)
     {
         if (sources.OfType<WholeBodySource>().FirstOrDefault() is { } first
             && Array.Find(sources,
                 other => other != first && other is WholeBodySource or { Location: ValueLocation.Form }) is { } second)
         {
-            Problems.AlwaysFails(
+            throw BindingProblems.AlwaysFails(
                 $"{SourceFinder.Describe(second.Member)} has no source: {first.Member.Name} is the whole body. Remove "
                 + "[FromBody], or put both values into one type.");
         }
@@ -209,7 +205,6 @@ internal sealed class BindingPlan
         if (member is { IsNeverBound: true, IsRequired: false } || (member.IsNeverBound && IsCompletedLater))
             return DelegateSource.ForUnbound(member);
 
-        // Working applications have such properties, so they do not make the mapping fail.
         if (member is { Parameter: null, IsRequired: false })
         {
             return member.IsJsonIgnored || IsCompletedLater

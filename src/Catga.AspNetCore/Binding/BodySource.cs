@@ -45,8 +45,6 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
             return Convert(value, input);
         if (isInQuery || !unnamed.IsInDoubt(body))
             return MemberValue.Missing;
-        if (input.Ambiguous.Accepts(unnamed.Member, Ambiguity.Slight, "a name that the request also uses"))
-            return MemberValue.Missing;
 
         string other = unnamed.Member.JsonName;
         return input.Refuse(

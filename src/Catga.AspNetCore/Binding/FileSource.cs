@@ -6,15 +6,8 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
     internal static bool IsFile(Type type) => type == typeof(IFormFile) || ListTypes.ItemOf(type) == typeof(IFormFile);
 
     /// <summary>Whether files under another field name are accepted when a member has received none.</summary>
-    internal static bool AcceptsName(string field, RequestMember member, RequestInput input) =>
-        input.Sources.Any(source =>
-            CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.TakesField(field, input)))
-        || input.Ambiguous.Accepts(member, Ambiguity.Slight, "an ignored file with a different name");
-
-    /// <summary>Whether the form can have more files for a member than it takes.</summary>
-    internal static bool AcceptsSurplus(RequestMember member, RequestInput input) => input.Ambiguous.Accepts(
-        member, input.Sources.Any(source => CanReadAllFiles(source.Member.Type)) ? Ambiguity.Slight : Ambiguity.Strong,
-        "too many files");
+    internal static bool AcceptsName(string field, RequestInput input) => input.Sources.Any(source =>
+        CanReadAllFiles(source.Member.Type) || (source is FileSource file && file.TakesField(field, input)));
 
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(Read(input));
 
@@ -35,7 +28,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
         return files switch
         {
             [] => MemberValue.Missing,
-            [var file, ..] when files.Length == 1 || AcceptsSurplus(Member, input) => MemberValue.Of(file),
+            [var file] => MemberValue.Of(file),
             _ => input.Refuse(Name, $"{Name} accepts one file, but the form has {files.Length}."),
         };
     }
@@ -47,7 +40,7 @@ internal sealed class FileSource(RequestMember member, string name) : MemberSour
             return;
         foreach (string field in input.Form?.Files.Select(file => file.Name) ?? [])
         {
-            if (!AcceptsName(field, Member, input))
+            if (!AcceptsName(field, input))
                 input.Refuse(field,
                     $"The request does not accept a file named {field}, and the form has no file named {Name}.");
         }

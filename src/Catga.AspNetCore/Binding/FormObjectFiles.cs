@@ -29,7 +29,7 @@ internal sealed class FormObjectFiles(RequestMember member, FormPaths paths)
                 lacksFile = true;
             else if (property.PropertyType != typeof(IFormFile))
                 property.SetValue(created, ListTypes.Create(property.PropertyType, files));
-            else if (files.Length == 1 || FileSource.AcceptsSurplus(member, input))
+            else if (files.Length == 1)
                 property.SetValue(created, files[0]);
             else
                 input.Refuse(files[0].Name, $"{files[0].Name} accepts one file, but the form has {files.Length}.");
@@ -37,10 +37,8 @@ internal sealed class FormObjectFiles(RequestMember member, FormPaths paths)
 
         foreach ((string field, int count) in left.CountBy(file => file.Name, StringComparer.OrdinalIgnoreCase))
         {
-            bool isRefused = IsLost(paths.TypeAt(paths.PathOf(field)), count) is { } isLost
-                ? isLost && !FileSource.AcceptsSurplus(member, input)
-                : lacksFile && !FileSource.AcceptsName(field, member, input);
-            if (isRefused)
+            if (IsLost(paths.TypeAt(paths.PathOf(field)), count)
+                ?? (lacksFile && !FileSource.AcceptsName(field, input)))
                 input.Refuse(field, $"The request does not accept files in {field}.");
         }
     }

@@ -55,7 +55,7 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
         {
             string path = _paths.PathOf(field);
             if (path.Length == 0 && !StringValues.IsNullOrEmpty(sent))
-                RefuseTextForObject(field, input);
+                input.Refuse(field, $"{field} is an object. Send each of its members as a separate field.");
             else if (_paths.TypeAt(path) is not { } type || TextValueParser.Of(type) is not { } parser)
                 fields[path] = sent;
             else if (parser.IsBlank(sent) && (!type.IsValueType || Nullable.GetUnderlyingType(type) is not null))
@@ -70,17 +70,10 @@ internal sealed class FormObjectSource(RequestMember member, string name, IServi
         return numbered;
     }
 
-    // The field can also be a button that has the name of the object.
-    private void RefuseTextForObject(string field, RequestInput input)
-    {
-        if (!input.Ambiguous.Accepts(Member, Ambiguity.Slight, "a field that is ignored"))
-            input.Refuse(field, $"{field} is an object. Send each of its members as a separate field.");
-    }
-
     /// <summary>Returns the text in a form that ASP.NET Core can parse, or rejects the field.</summary>
     private StringValues Check(string field, StringValues text, TextValueParser parser, RequestInput input)
     {
-        if (parser.TryRead(text, Member, input, out object? value))
+        if (parser.TryRead(text, out object? value))
             return value is bool or Enum or string ? value.ToString() : parser.ItemsOf(text);
         input.Refuse(field, parser.Explain(field, text, Location));
         return default;

@@ -4,7 +4,7 @@ using Catga.Startup;
 
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Warns if a <c>[JsonIgnore]</c> member has a value at the endpoint, but would arrive empty.</summary>
+/// <summary>Refuses a command whose <c>[JsonIgnore]</c> member has a value, but would arrive empty.</summary>
 internal sealed class IgnoredValueCheck
 {
     private readonly SerializationObservers _observers;
@@ -16,14 +16,13 @@ internal sealed class IgnoredValueCheck
         MessageSerializerOptions options, RuntimeWarnings warnings, Func<MemberInfo, bool> isExempt) =>
         (_observers, _finder, _warnings, _isExempt) = (options.Observers, new(options.Json), warnings, isExempt);
 
-    /// <summary>Creates the check for an endpoint. Returns null if its warning is suppressed.</summary>
+    /// <summary>Creates the check for an endpoint.</summary>
     internal static IgnoredValueCheck? Create(
         Type command, RequestBinder binder, bool isCompletedLater, IServiceProvider services)
     {
-        return new WarningFilter(services).Allows(WarningCode.IgnoredValue)
-            && services.GetService<RuntimeWarnings>() is { } warnings
-                ? new(services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value, warnings, IsExempt)
-                : null;
+        return services.GetService<RuntimeWarnings>() is { } warnings
+            ? new(services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value, warnings, IsExempt)
+            : null;
 
         // Catga sets these members itself, or reports them as IgnoredMember.
         bool IsExempt(MemberInfo member) => LostMemberCheck.IsExempt(member, command)

@@ -45,10 +45,6 @@ internal sealed class ImplicitBodyMember(
         return Array.Exists(names, HasMember) || (IsOpen && !body.Names.Any(name => SourceOf(name) is BodySource));
     }
 
-    /// <summary>Whether a body has values, but none for a member of the request's body.</summary>
-    internal bool CouldBe(JsonBody body) => _type.Value.Kind != JsonTypeInfoKind.Enumerable
-        && body.Names.Any() && !body.Names.Any(name => SourceOf(name) is BodySource);
-
     /// <summary>
     /// Whether a name that both the object and the request have can be meant for the request. This is so if the body
     /// contains other values for the request too, or if the object takes any name.

@@ -68,8 +68,6 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
 {
     internal required JsonContract Json { get; init; }
 
-    internal required AmbiguousValuePolicy Ambiguous { get; init; }
-
     internal required bool ReadsForm { get; init; }
 
     /// <summary>Whether the application sets members after binding, so a missing one is not yet an error.</summary>
@@ -91,7 +89,7 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
 
     internal override async ValueTask<BoundRequest> BindAsync(HttpContext context)
     {
-        RequestInput input = new(context, sources, Ambiguous);
+        RequestInput input = new(context, sources);
         if (ReadsForm)
             input.Form = await RequestBody.ReadFormAsync(context).ConfigureAwait(false);
         if (ReadsBody && await RequestBody.ReadBytesAsync(context).ConfigureAwait(false) is { } text)
@@ -136,10 +134,7 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
             RefuseUnknownMembers(body, input);
     }
 
-    // A misspelt name would otherwise replace the object with an empty one.
-    private bool IsUnnamed(JsonBody body) => ImplicitBody is { } unnamed
-        && (unnamed.IsWholeBody(body) || (unnamed.CouldBe(body)
-            && Ambiguous.Accepts(unnamed.Member, Ambiguity.Strong, "a possibly unintended body")));
+    private bool IsUnnamed(JsonBody body) => ImplicitBody?.IsWholeBody(body) == true;
 
     private void RefuseUnknownMembers(JsonBody body, RequestInput input)
     {

@@ -1,14 +1,11 @@
 namespace Catga.AspNetCore.Binding;
 
 /// <summary>The content of one HTTP request, and its binding errors.</summary>
-internal sealed class RequestInput(
-    HttpContext context, IReadOnlyList<MemberSource> sources, AmbiguousValuePolicy ambiguous)
+internal sealed class RequestInput(HttpContext context, IReadOnlyList<MemberSource> sources)
 {
     private readonly List<(string Field, string Sentence)> _problems = [];
 
     internal HttpContext Context { get; } = context;
-
-    internal AmbiguousValuePolicy Ambiguous => ambiguous;
 
     internal IReadOnlyList<MemberSource> Sources => sources;
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Warns if a parameter such as <c>{order-id}</c> only seems to bind the member <c>OrderId</c>.</summary>
+/// <summary>Refuses a parameter such as <c>{order-id}</c> that only seems to bind the member <c>OrderId</c>.</summary>
 internal sealed class RouteParameterCheck(IServiceProvider services)
 {
     private RuntimeWarnings Warnings =>
@@ -11,7 +11,7 @@ internal sealed class RouteParameterCheck(IServiceProvider services)
 
     internal void Run(RoutePattern pattern, RequestBinder binder)
     {
-        if (pattern.Parameters.Count == 0 || !new WarningFilter(services).Allows(WarningCode.RouteParameterNotBound))
+        if (pattern.Parameters.Count == 0)
             return;
 
         MemberSource[] sources = [.. (binder as MemberBinder)?.Sources ?? (binder as BodyBinder)?.Sources ?? []];

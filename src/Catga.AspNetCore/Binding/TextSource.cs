@@ -31,12 +31,12 @@ internal sealed class TextSource(RequestMember member, ValueLocation location, s
         {
             // As in minimal APIs, a parameter that is a list is empty if the client sends no item.
             return parser.IsList && Member.Parameter is { HasDefaultValue: false }
-                && parser.TryRead(text, Member, input, out object? none)
+                && parser.TryRead(text, out object? none)
                 ? MemberValue.Of(none)
                 : Query?.Read(input) ?? MemberValue.Missing;
         }
 
-        return parser.TryRead(text, Member, input, out object? value)
+        return parser.TryRead(text, out object? value)
             ? MemberValue.Of(value)
             : input.Refuse(Name, parser.Explain(Name, text, Location));
     }

@@ -59,7 +59,7 @@ internal sealed class TextValueParser
 
     /// <summary>Reads the value.</summary>
     /// <returns>False if the text does not fit the type, or is rejected as ambiguous.</returns>
-    internal bool TryRead(StringValues text, RequestMember member, RequestInput input, out object? value)
+    internal bool TryRead(StringValues text, out object? value)
     {
         if (_type == typeof(StringValues))
         {
@@ -71,10 +71,7 @@ internal sealed class TextValueParser
             ? ParseOne(text.ToString(), out value)
             : TryReadList(ItemsOf(text), ParseOne, out value);
 
-        bool ParseOne(string one, out object? read) =>
-            _parse(one, out read)
-            && input.Ambiguous.Accepts(member, AmbiguityOf(one, read), "a string with several meanings")
-            && (!AmbiguousTextDetector.IsNumberOfDays(one, read) || input.Ambiguous.AcceptsNumberOfDays(member));
+        bool ParseOne(string one, out object? read) => _parse(one, out read) && !IsAmbiguous(one, read);
     }
 
     /// <summary>Describes a value, or an item of a list. Returns null if any text is valid.</summary>
@@ -99,10 +96,8 @@ internal sealed class TextValueParser
     }
 
     // In a list of flags, Read,Write can be one item or two.
-    private Ambiguity AmbiguityOf(string text, object? value) =>
-        IsList && text.Contains(',') && IsFlags(Single)
-            ? Ambiguity.Slight
-            : AmbiguousTextDetector.AmbiguityOf(text, value);
+    private bool IsAmbiguous(string text, object? value) =>
+        (IsList && text.Contains(',') && IsFlags(Single)) || AmbiguousTextDetector.IsAmbiguous(text, value);
 
     // Split records the positions of all commas, even with a limit. Text that keeps its commas is rejected later.
     private static string[] Divide(string text) => text.AsSpan().Count(',') < MaxItemsInText ? text.Split(',') : [text];

@@ -2,14 +2,13 @@ namespace Catga.AspNetCore.Binding;
 
 /// <summary>
 /// Stands for an optional property whose type cannot be read from the query or the form. It keeps its default value,
-/// and a request that tries to set it is ambiguous, because a filter of the application can read the value.
+/// and a request that tries to set it is rejected.
 /// </summary>
 internal sealed class UnsupportedTypeSource(RequestMember member)
     : MemberSource(member, ValueLocation.Server, member.JsonName)
 {
     internal override ValueTask<MemberValue> ReadAsync(RequestInput input) => new(
         input.Context.Request.Query.Keys.Concat(input.Form?.Keys ?? []).Any(IsForMember)
-        && !input.Ambiguous.Accepts(Member, Ambiguity.Slight, "a value that is ignored")
             ? input.Refuse(Name, $"{Name} cannot be bound from a query string or a form.")
             : MemberValue.Missing);
 

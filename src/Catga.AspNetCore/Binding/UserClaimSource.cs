@@ -62,7 +62,7 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
             return new(MemberValue.Of(null));
         if (!user.Identities.Any(identity => identity.IsAuthenticated))
             throw BindingErrorFactory.Of(CatgaError.Unauthorized("The request requires an authenticated user."));
-        return (_parser.IsList || texts.Length == 1) && _parser.TryRead(texts, Member, input, out object? value)
+        return (_parser.IsList || texts.Length == 1) && _parser.TryRead(texts, out object? value)
             ? new(MemberValue.Of(value))
             : throw BindingErrorFactory.Of(CatgaError.Forbidden($"The user must have one valid claim for {Name}."));
     }

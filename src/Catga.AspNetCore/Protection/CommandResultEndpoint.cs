@@ -17,17 +17,13 @@ internal sealed class CommandResultEndpoint(
     /// <param name="services">The services of the application.</param>
     internal void Protect(EndpointAttributeSelector attributes, RequestBinder binder, IServiceProvider services)
     {
-        bool? copies = services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.CopiesAttributesToStatus;
-        if (copies is null)
-            attributes.ReportCopied(IsOfApplication);
-
         // The metadata of outer groups precedes this marker, and the conventions of MapBackground follow it.
         group.WithMetadata(this);
         builder.Finally(endpoint =>
         {
             EndpointRequirements requirements = new([.. endpoint.Metadata], services) { HasOwnAuthorization = false };
             attributes.ReportOverridden(pattern, () => RequirementsOfGroup(endpoint.Metadata, services));
-            foreach (object item in attributes.For(requirements, read).Where(item => IsCopied(item, copies != false)))
+            foreach (object item in attributes.For(requirements, read).Where(IsCopied))
                 endpoint.Metadata.Add(item);
         });
         if (binder is MemberBinder members && members.Sources.OfType<UserClaimSource>().Any())
@@ -44,19 +40,12 @@ internal sealed class CommandResultEndpoint(
         };
     }
 
-    // The other attributes of ASP.NET Core describe or limit the command: polling must not use up its rate limit, for
-    // example. An attribute of the application may be checked by a middleware.
-    private static bool IsCopied(object item, bool copiesOwn) =>
-        ControlsAccess(item) || (!IsOfAspNetCore(item.GetType()) && (copiesOwn || item is not Attribute));
+    // The other attributes describe or limit the command: polling must not use up its rate limit, for example.
+    private static bool IsCopied(object item) =>
+        ControlsAccess(item) || (item is not Attribute && !IsOfAspNetCore(item.GetType()));
 
     private static bool ControlsAccess(object item) =>
         EndpointRequirements.IsAuthorization(item) || item is IAllowAnonymous or IHostMetadata;
-
-    // An attribute that adds a behavior is meant for the mediator.
-    private static bool IsOfApplication(object item) =>
-        !ControlsAccess(item) && item.GetType() is var type && !IsOfAspNetCore(type)
-        && (type.Namespace?.Split('.')[0], type.IsPublic) is not ((nameof(System), _) or (nameof(Catga), true))
-        && !type.IsDefined(typeof(PipelineBehaviorAttribute), inherit: true);
 
     private static bool IsOfAspNetCore(Type? type) => type is not null
         && (type.Namespace?.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal) == true
@@ -65,7 +54,7 @@ internal sealed class CommandResultEndpoint(
     private static async ValueTask<object?> RequireClaimsAsync(
         MemberBinder binder, EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
-        RequestInput input = new(invocation.HttpContext, binder.Sources, binder.Ambiguous);
+        RequestInput input = new(invocation.HttpContext, binder.Sources);
         try
         {
             foreach (UserClaimSource claim in binder.Sources.OfType<UserClaimSource>())

@@ -26,12 +26,7 @@ internal sealed class EndpointAttributeSelector(
         if (Mode is EndpointAttributeMode.Ignore or EndpointAttributeMode.Override)
             return Mode == EndpointAttributeMode.Ignore ? [] : Override(requirements);
 
-        bool overrides = Mode == EndpointAttributeMode.Default
-            && services.GetService<CoreDefaults>() is { KeepsEndpointProtection: false };
-        ReportConflicts(requirements, overrides);
-        if (overrides)
-            return Override(requirements);
-
+        ReportConflicts(requirements);
         List<object> selected = [.. attributes.Where(attribute => !requirements.AreLiftedBy(attribute))];
         if (attributes.OfType<IAllowAnonymous>().Any())
             LimitAllowAnonymous(selected, requirements);
@@ -62,21 +57,6 @@ internal sealed class EndpointAttributeSelector(
         }
     }
 
-    /// <summary>Reports the attributes that a middleware also finds on the status endpoint of a command.</summary>
-    internal void ReportCopied(Func<object, bool> isReported)
-    {
-        if (Mode != EndpointAttributeMode.Ignore
-            && new WarningFilter(services).Allows(WarningCode.AttributesCopiedToStatus)
-            && StartupReport.List(attributes.Where(isReported).Select(NameOf)) is { Length: > 0 } names)
-        {
-            services.GetService<RuntimeWarnings>()?.Warn(
-                WarningCode.AttributesCopiedToStatus,
-                $"The status endpoint of {request} also has {names}, so a middleware that reads them acts on each "
-                + "poll. If this is intended, set Catga:Http:CopiesAttributesToStatus to true. Otherwise, set it to "
-                + "false, and add each attribute that controls access with MapBackground(...).WithMetadata(...).");
-        }
-    }
-
     private static string NameOf(object attribute) =>
         $"[{attribute.GetType().Name.Replace("Attribute", "", StringComparison.Ordinal)}]";
 
@@ -86,7 +66,7 @@ internal sealed class EndpointAttributeSelector(
                 attributes, each => each is not IAllowAnonymous && !EndpointRequirements.IsAuthorization(each))
             : attributes;
 
-    private void ReportConflicts(EndpointRequirements requirements, bool overrides)
+    private void ReportConflicts(EndpointRequirements requirements)
     {
         foreach (object attribute in attributes)
         {
@@ -99,11 +79,9 @@ internal sealed class EndpointAttributeSelector(
             }
             else if (requirements.AreLiftedBy(attribute))
             {
-                Report(LogLevel.Warning, overrides
-                    ? $"{name} of {request} removes a protection from its endpoint. If this is intended, set {Setting} "
-                        + "to Override. Otherwise, set it to Restrict"
-                    : $"{name} of {request} does not apply, because it would remove a protection from its endpoint. If "
-                        + $"this is intended, configure it where you map the request, or set {Setting} to Override");
+                Report(LogLevel.Warning,
+                    $"{name} of {request} does not apply, because it would remove a protection from its endpoint. If "
+                    + $"this is intended, configure it where you map the request, or set {Setting} to Override");
             }
             else if (requirements.AreChangedBy(attribute))
             {

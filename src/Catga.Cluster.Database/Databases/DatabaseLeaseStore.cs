@@ -37,7 +37,7 @@ internal sealed class DatabaseLeaseStore : ILeaseStore, ISessionLocks, IDisposab
         (_database, _heartbeat, _pool) = (database, heartbeat, pool);
         _statementTimeout = LeaseAcquisitionPolicy.RenewalOf((options ?? new()).Lease);
         using AsyncServiceScope scope = database.Open(out DbContext context);
-        TableCreation.RequireLeases(context);
+        TableCreation.RequireTables(context);
         _dialect = context.Dialect();
         _lock = _dialect.HasOneWriter ? FileLock : RowLock;
         Own = SessionTag.IsSupported(context) ? database.Process : null;

@@ -29,7 +29,7 @@ public static class DatabaseEngineRegistrationExtensions
     /// through the database, so they need no member list.
     /// </summary>
     /// <remarks>
-    /// Call this method before or after <c>AddCatgaCluster</c>, and call <c>AddCatgaLeases</c> on the context's model.
+    /// Call this method before or after <c>AddCatgaCluster</c>, and call <c>UseCatga</c> on the context's model.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Configures the options.</param>
@@ -75,7 +75,7 @@ public static class DatabaseEngineRegistrationExtensions
             && services.Any(service => service.ServiceType == typeof(ITransactionFence)))
         {
             throw new InvalidOperationException(
-                "The database already elects the leader. Call AddEtcdEngine before WithDatabase or UseDatabase.");
+                "The database already elects the leader. Call AddEtcdEngine before WithDatabase.");
         }
 
         services.AddLeaseEngine(new LeaseStoreChoice(nameof(AddEtcdEngine)), configure);
@@ -103,15 +103,14 @@ public static class DatabaseEngineRegistrationExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         if (services.FirstOrDefault(service => service.ServiceType == typeof(LeaseStoreChoice))?.ImplementationInstance
-            is LeaseStoreChoice earlier && (earlier.IsStrict || choice.IsStrict))
+            is LeaseStoreChoice earlier && earlier != choice)
         {
             throw new InvalidOperationException(
                 $"Only one engine can elect the leader, but {choice.Call} is called after {earlier.Call}. Remove one "
-                + "of the calls. Choose the engine before WithDatabase or UseDatabase.");
+                + "of the calls. Choose the engine before WithDatabase.");
         }
 
         services.AddSingleton(choice);
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IgnoredElectionSettingsCheck>());
         services.AddClusterEngine<LeaseEngine>();
         services.AddHostedService<EngineLifetime>();
         services.AddHostedService<RejectedNodeCheck>();

@@ -23,9 +23,7 @@ internal sealed class DatabaseCopyGuard(NodeDescription self, ISessionLocks? loc
         }
     }
 
-    // Two servers can have the same name, so a leader with a session lock is always verified through that lock. Members
-    // of earlier releases report no database, and must not miss a broadcast in a rolling update.
-    private bool MayBeCopy(LeaseRecord record) => record.Node is { } node && (record.Name == LeaseRecord.Leader
-        ? node.Database != self.Database || node.SessionLock is not null
-        : node.Database != self.Database && node.Database is not null);
+    // Two servers can have the same name, so a leader with a session lock is always verified through that lock.
+    private bool MayBeCopy(LeaseRecord record) => record.Node is { } node
+        && (node.Database != self.Database || (record.Name == LeaseRecord.Leader && node.SessionLock is not null));
 }

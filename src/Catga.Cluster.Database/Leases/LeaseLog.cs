@@ -43,10 +43,4 @@ internal static partial class LeaseLog
         Message = "This node keeps the leadership, because no other node has kept it, but these nodes reject it and "
             + "cannot send it commands: {Nodes}. Give all nodes the same Cluster:Secret")]
     internal static partial void LeadsAlthoughRejected(ILogger logger, string nodes);
-
-    [LoggerMessage(EventId = 4308, Level = LogLevel.Warning,
-        Message = "CATGA4308: This node leads, but most other nodes reject it and cannot send it commands: {Nodes}. "
-            + "Give all nodes the same Cluster:Secret. To make such a node give up the leadership, add this code to "
-            + "Catga:WarningsAsErrors")]
-    internal static partial void LeaderIsRejected(ILogger logger, string nodes);
 }

@@ -55,7 +55,7 @@ internal sealed record NodeDescription
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid? Database { get; init; }
 
-    /// <summary>Whether the node follows the rule of <see cref="LeaseRenewalGaps"/>. Earlier releases do not.</summary>
+    /// <summary>Tells nodes of Preview 9 that this node follows the rule of <see cref="LeaseRenewalGaps"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ExtendsLocks { get; init; }
 }

@@ -39,7 +39,7 @@ internal sealed class LeaseRenewalGaps(TimeSpan lease, TimeProvider clock)
     /// <returns>The result of <see cref="IExtendsLocksDuringElection.ConfirmSilenceAsync"/>.</returns>
     public static TimeSpan? Confirm(LeaseRecord leader, TimeSpan unchangedFor, TimeSpan knownFor)
     {
-        if (leader is not { IsHeld: true, Node.ExtendsLocks: true } || unchangedFor < MaxGap * ClockDrift)
+        if (!leader.IsHeld || unchangedFor < MaxGap * ClockDrift)
             return null;
 
         TimeSpan longest = TimeSpan.FromMilliseconds(leader.Milliseconds) * MaxLeaseDurations / ClockDrift;

@@ -50,7 +50,7 @@ internal sealed class QuickTakeover(ISessionLocks locks, TimeProvider clock)
     /// <summary>Whether both signals indicate that the holder of a lease, which was just read, has exited.</summary>
     public async Task<bool> HasEndedAsync(LeaseRecord? leader, CancellationToken cancellationToken)
     {
-        // Leaders of older versions, and those without the option, have no lock.
+        // A leader without the option has no lock.
         if (leader is not { IsHeld: true, Node: { SessionLock: { } process, Endpoint: var endpoint } })
             return false;
 

@@ -4,15 +4,13 @@ using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Runtime;
-using Catga.Startup;
 
 namespace Catga.Cluster.Database.Leases;
 
 /// <summary>Makes a node leave the leadership to the others if they reject its secret.</summary>
 /// <remarks>
 /// Any process that reaches the leases can take them, but no node with another secret could send it commands. Rejection
-/// is mutual, so only the smaller side reacts. A node with a configured secret may be right although it is outnumbered,
-/// so it yields only on request.
+/// is mutual, so only the smaller side reacts.
 /// </remarks>
 internal sealed class RejectedNodeCheck(
     IClusterEngine engine,
@@ -28,7 +26,6 @@ internal sealed class RejectedNodeCheck(
     private static readonly TimeSpan ReturnTime = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<(string? NodeId, string Endpoint)> _accepting = [];
-    private readonly WarningFilter _warnings = new(services);
     private (string Rejecting, long At)? _lastHandOver;
     private (long Term, string Rejecting)? _keptLeadership;
 
@@ -66,16 +63,9 @@ internal sealed class RejectedNodeCheck(
         string? rejecting = leadership is null && probe.FindProblem(leader) is null && !leases.IsRejected
             ? null
             : await FindRejectingSideAsync(status, cancellationToken).ConfigureAwait(false);
-        leases.IsRejected = rejecting is not null && (!HasCredentials || _warnings.IsError(WarningCode.RejectedLeader));
+        leases.IsRejected = rejecting is not null;
         if (rejecting is null || leadership is not { Term: var term } || _keptLeadership == (term, rejecting))
             return;
-
-        if (!leases.IsRejected)
-        {
-            _keptLeadership = (term, rejecting);
-            LeaseLog.LeaderIsRejected(_warnings.For(WarningCode.RejectedLeader, logger), rejecting);
-            return;
-        }
 
         if (_lastHandOver is { } last && last.Rejecting == rejecting
             && BootClock.Best.GetElapsedTime(last.At) < ReturnTime)

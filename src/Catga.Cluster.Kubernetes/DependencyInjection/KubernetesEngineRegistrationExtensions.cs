@@ -13,7 +13,7 @@ public static class KubernetesEngineRegistrationExtensions
     /// through these objects, so they need no member list.
     /// </summary>
     /// <remarks>
-    /// Call this method before or after <c>AddCatgaCluster</c>, and before <c>UseDatabase</c>. The pod's service
+    /// Call this method before or after <c>AddCatgaCluster</c>, and before <c>WithDatabase</c>. The pod's service
     /// account needs permission to list, create, update and delete leases. To use another account or namespace,
     /// register a <see cref="KubernetesClientConfiguration"/>. The engine never reads a kubeconfig file automatically.
     /// </remarks>
@@ -38,7 +38,7 @@ public static class KubernetesEngineRegistrationExtensions
                 nameof(cluster));
         }
 
-        services.AddLeaseEngine(new LeaseStoreChoice(nameof(AddKubernetesEngine), IsStrict: true), configure);
+        services.AddLeaseEngine(new LeaseStoreChoice($"{nameof(AddKubernetesEngine)}(\"{cluster}\")"), configure);
         services.AddSingleton<ILeaseStore>(provider => new KubernetesLeaseStore(
             new KubernetesConnection(() => FindConfiguration(provider)),
             new KubernetesLeaseMapper(cluster, provider.GetRequiredService<TimeProvider>())));

@@ -38,7 +38,7 @@ internal sealed class ClusterControl(
 
                 return holders.FindMoveTarget(key) == nodeId && holders.NodeOfKey.GetValueOrDefault(key) == nodeId;
             },
-            "The key has not moved yet. Its task may ignore cancellation, or its node may run an earlier version.",
+            "The key has not moved yet. Its task may ignore cancellation.",
             cancellationToken).ConfigureAwait(false);
         return moved.Error is { } error ? error : Unit.Value;
     }
@@ -78,14 +78,8 @@ internal sealed class ClusterControl(
     }
 
     private async ValueTask<CatgaResult<Unit>> SendAsync(
-        string nodeId, ICommand change, CancellationToken cancellationToken)
-    {
-        CatgaResult<Unit> result =
-            (await messenger.SendToNodeAsync(nodeId, change, cancellationToken).ConfigureAwait(false)).Result;
-        return result.Error is { Code: ClusterErrorCodes.UnknownMessage } unknown
-            ? unknown with { Message = $"{nodeId} runs an earlier version of Catga. Upgrade that node first." }
-            : result;
-    }
+        string nodeId, ICommand change, CancellationToken cancellationToken) =>
+        (await messenger.SendToNodeAsync(nodeId, change, cancellationToken).ConfigureAwait(false)).Result;
 
     // A new leader needs one time to live before it knows all locks.
     private async Task<CatgaResult<KeyHolders>> WaitAsync(

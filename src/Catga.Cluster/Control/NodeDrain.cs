@@ -78,12 +78,8 @@ internal sealed class NodeDrain(
             .OrderByDescending(member => member.NodeId == status.LeaderNodeId)
             .Select(member => member.NodeId).OfType<string>())
         {
-            // A node of an earlier release cannot be drained.
-            if (await ConfirmAsync(node, cancellationToken).ConfigureAwait(false)
-                is null or ClusterErrorCodes.UnknownMessage)
-            {
+            if (await ConfirmAsync(node, cancellationToken).ConfigureAwait(false) is null)
                 return true;
-            }
         }
 
         return false;

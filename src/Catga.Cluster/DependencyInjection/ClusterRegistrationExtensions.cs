@@ -59,11 +59,11 @@ public static class ClusterRegistrationExtensions
         return services;
     }
 
-    /// <summary>Calls <see cref="AddCatgaCluster"/> and applies the recommended defaults.</summary>
+    /// <summary>Calls <see cref="AddCatgaCluster"/>, under a name that continues <c>AddCatga()</c>.</summary>
     /// <inheritdoc cref="AddCatgaCluster"/>
     public static IServiceCollection WithCluster(
         this IServiceCollection services, Action<RaftClusterConfiguration>? configure = null) =>
-        services.WithRecommendedDefaults().AddCatgaCluster(configure);
+        services.AddCatgaCluster(configure);
 
     /// <summary>Registers the cluster and the endpoints for node-to-node communication.</summary>
     /// <remarks>
@@ -234,19 +234,9 @@ public static class ClusterRegistrationExtensions
         if (provider.GetService<IConfiguration>() is not { } configuration)
             return;
 
-        settings.Read(configuration, isStrict: provider.GetService<CoreDefaults>()?.RefusesUnknownSettings == true);
-        if (provider.GetService<ILogger<RaftClusterConfiguration>>() is not { } logger)
-            return;
-
-        // With a one-call setup such as WithDatabase, IsolatedReplicaAndIgnoredSettingsCheck fails startup instead.
-        if (settings.UnknownSettings.Count > 0 && provider.GetService<OneCallServiceRegistration>() is null)
-        {
-            SettingsLog.Unknown(
-                new WarningFilter(provider).For(WarningCode.UnknownClusterSetting, logger),
-                string.Join(", ", settings.UnknownSettings));
-        }
-
-        if (settings.Secret is { } secret && char.IsWhiteSpace(secret[^1]))
+        settings.Read(configuration);
+        if (settings.Secret is { } secret && char.IsWhiteSpace(secret[^1])
+            && provider.GetService<ILogger<RaftClusterConfiguration>>() is { } logger)
         {
             SettingsLog.SecretEndsWithBlank(
                 new WarningFilter(provider).For(WarningCode.SecretEndsWithWhiteSpace, logger));

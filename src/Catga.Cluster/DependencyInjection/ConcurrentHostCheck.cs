@@ -9,7 +9,7 @@ internal sealed class ConcurrentHostCheck(IOptions<HostOptions> host) : IStartup
     {
         if (host.Value.ServicesStartConcurrently)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.HostIgnoresOrder,
                 "HostOptions.ServicesStartConcurrently is set, so Catga can begin to work before its startup checks "
                 + "and your migrations have finished. Remove the setting, and move slow startup work into "
@@ -18,7 +18,7 @@ internal sealed class ConcurrentHostCheck(IOptions<HostOptions> host) : IStartup
 
         if (host.Value.ServicesStopConcurrently)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.HostIgnoresOrder,
                 "HostOptions.ServicesStopConcurrently is set, so a stopping node can hand over or close its server "
                 + "before its work has finished. Runs are then repeated, and commands can have unknown outcomes. "

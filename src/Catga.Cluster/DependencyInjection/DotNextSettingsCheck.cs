@@ -21,14 +21,14 @@ internal sealed class DotNextSettingsCheck(
         if (services.Any(service => service.ServiceType.FullName
             is "DotNext.Net.Cluster.Consensus.Raft.IRaftCluster" or "DotNext.Net.Cluster.Consensus.Raft.RaftCluster"))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.DotNextSetupIgnored,
                 $"The application runs a DotNext cluster, but Catga does not use it, {Consequence}. Call "
                 + "UseDotNextCluster() from the package Catga.Cluster.DotNext.");
         }
         else if (FindIgnoredSetting(cluster, configuration) is { } mistake)
         {
-            report.Warn(WarningCode.DotNextSetupIgnored, mistake);
+            report.Add(WarningCode.DotNextSetupIgnored, mistake);
         }
 
         return default;

@@ -13,10 +13,9 @@ internal sealed class EngineLimitsCheck(
         if (engine is not IHasLimits limited)
             return default;
 
-        ClusterSettingsInUse settings = new(services);
-        EngineLimit[] limits = [.. limited.FindLimits(settings), .. settings.Ignore("ReformWhenStateLost")];
+        EngineLimit[] limits = [.. limited.FindLimits(new ClusterSettingsInUse(services))];
         foreach (EngineLimit limit in limits.Where(limit => limit.Warning is not null))
-            report.Warn(WarningCode.UnsupportedByEngine, $"The engine does not support {limit.Name}. {limit.Warning}");
+            report.Add(WarningCode.UnsupportedByEngine, $"The engine does not support {limit.Name}. {limit.Warning}");
 
         string harmless = string.Join(", ", limits.Where(limit => limit.Warning is null).Select(limit => limit.Name));
         if (logger is not null && harmless.Length > 0)

@@ -107,10 +107,7 @@ public static class EngineRegistrationExtensions
             .Configure<IOptions<RaftClusterConfiguration>>((host, cluster) => Apply(cluster.Value, host))
             .Configure<IServiceProvider>(static (host, provider) =>
             {
-                WarningFilter warnings = new(provider);
-                host.WarnsOfEvenCount = warnings.Allows(WarningCode.EvenMemberCount);
-                host.WarnsOfLag = warnings.Allows(WarningCode.NodeIsLagging);
-                host.WarnsOfOtherCluster = warnings.Allows(WarningCode.CalledByOtherCluster);
+                host.WarnsOfEvenCount = new WarningFilter(provider).Allows(WarningCode.EvenMemberCount);
                 host.DecorateState = state => state is IBuiltInState
                     ? state
                     : new ApplicationState(state, provider.GetRequiredService<ILogger<ApplicationState>>());
@@ -179,7 +176,6 @@ public static class EngineRegistrationExtensions
         // A single node never shares its secret, so a random one is enough.
         to.Secret = from.Secret ?? (from.IsAlone ? Guid.NewGuid().ToString() : null);
         to.SecondarySecret = from.SecondarySecret;
-        to.ReformWhenStateLost = from.ReformWhenStateLost;
     }
 
     // Without an address, the name cannot include a port. Earlier versions named the node localhost:80, and a node that

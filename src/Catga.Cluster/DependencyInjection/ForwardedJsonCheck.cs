@@ -25,7 +25,7 @@ internal sealed class ForwardedJsonCheck(RouteCatalog catalog, IOptions<MessageS
         ];
         if (types.Where(type => !HasMetadata(type, json)).ToArray() is [_, ..] unlisted)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ForwardingNeedsReflection,
                 "A follower cannot forward the commands that use these types, because the JSON options have no "
                 + $"metadata for them: {StartupReport.List(unlisted.Select(TypeNames.Of))}. Add them to a "
@@ -35,7 +35,7 @@ internal sealed class ForwardedJsonCheck(RouteCatalog catalog, IOptions<MessageS
         if (types.Where(type => NeedsReflection(type) && !json.Converters.Any(each => IsOwnConverter(each, type)))
             .ToArray() is [_, ..] results)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ForwardingNeedsReflection,
                 "A follower cannot receive these responses without reflection for JSON, so their commands can fail "
                 + $"or have an unknown outcome: {StartupReport.List(results.Select(TypeNames.Of))}. Return a "

@@ -28,26 +28,25 @@ internal sealed class IsolatedReplicaAndIgnoredSettingsCheck(
 
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        // Without strict checks, a warning is logged when the settings are read.
-        if (report.IsStrict && cluster.Value.UnknownSettings.Count > 0)
+        if (cluster.Value.UnknownSettings.Count > 0)
         {
-            report.ErrorIfStrict(
+            report.Add(
                 WarningCode.UnknownClusterSetting, SettingsCheck.DescribeUnknown(cluster.Value.UnknownSettings));
         }
 
         if (database is not null && engine is EmbeddedRaft && cluster.Value.IsAlone)
         {
-            report.ErrorIfStrict(
+            report.Add(
                 WarningCode.EveryReplicaLeads,
                 "This node makes itself the leader, and so would every other replica with the same database. Jobs and "
                 + "messages could then take effect twice. Call "
-                + $"{(report.IsStrict ? "UseLeader() instead of AddCatgaCluster()" : "AddDatabaseEngine()")}, so that "
-                + "the database elects the leader.");
+                + $"{(report.Call is null ? "AddDatabaseEngine()" : "UseLeader() instead of AddCatgaCluster()")}, so "
+                + "that the database elects the leader.");
         }
 
-        if (report.IsStrict && database?.ElectsLeader == true && cluster.Value.Members.Count > 0)
+        if (database?.ElectsLeader == true && cluster.Value.Members.Count > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MembersIgnored,
                 "Cluster:Members has no effect, because the database elects the leader. To keep the embedded Raft "
                 + $"engine, call AddCatgaCluster() before {report.Call}.");

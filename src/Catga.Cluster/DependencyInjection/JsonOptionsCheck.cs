@@ -13,7 +13,7 @@ internal sealed class JsonOptionsCheck(IOptions<MessageSerializerOptions> option
         JsonSerializerOptions json = options.Value.Json;
         if (json.DictionaryKeyPolicy is not null)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.UnsafeJsonOption,
                 "MessageSerializerOptions.Json has a DictionaryKeyPolicy, which changes the keys of forwarded, "
                 + "enqueued and stored dictionaries. Reading does not restore them. Remove the policy.");
@@ -21,7 +21,7 @@ internal sealed class JsonOptionsCheck(IOptions<MessageSerializerOptions> option
 
         if (json.ReferenceHandler == ReferenceHandler.Preserve)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.UnsafeJsonOption,
                 "MessageSerializerOptions.Json has ReferenceHandler.Preserve, which cannot read a shared object into "
                 + "a constructor parameter. Such commands and responses fail on a follower, and so do jobs with the "

@@ -13,7 +13,7 @@ internal sealed class RelativeStatePathCheck(
             && environment?.ContentRootPath is { Length: > 0 } root
             && Path.GetFullPath(path) != Path.GetFullPath(path, Path.GetFullPath(root)))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.RelativeStatePath,
                 $"Cluster:PersistentStatePath is relative to the working directory, not to the content root {root}. "
                 + $"This node uses {Path.GetFullPath(path)}, and would not find its data if it started in another "

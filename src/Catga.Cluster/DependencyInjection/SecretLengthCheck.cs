@@ -14,7 +14,7 @@ internal sealed class SecretLengthCheck(IOptions<RaftClusterConfiguration> clust
     {
         if ((cluster.Value.Secret ?? host.Value.Secret) is { Length: < ClusterSecret.MinLength })
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ShortSecret,
                 $"Cluster:Secret has fewer than {ClusterSecret.MinLength} characters, and anyone who guesses it can "
                 + "run commands on the leader. Change it to a long random string. To avoid an outage, use "
@@ -23,7 +23,7 @@ internal sealed class SecretLengthCheck(IOptions<RaftClusterConfiguration> clust
 
         if (ClusterSecret.FindSecondary(cluster.Value, host.Value) is { Length: < ClusterSecret.MinLength })
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ShortSecondarySecret,
                 $"Cluster:SecondarySecret has fewer than {ClusterSecret.MinLength} characters, "
                 + (cluster.Value.AcceptsShortSecondarySecret

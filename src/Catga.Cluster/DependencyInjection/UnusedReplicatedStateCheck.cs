@@ -16,7 +16,7 @@ internal sealed class UnusedReplicatedStateCheck(IServiceCollection services, IC
         bool hasStore = registered.Any(service => service.ServiceType == typeof(ReplicatedStoreMarker));
         if (hasStore && states > 1)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ReplicatedStateUnused,
                 "The application registers both the replicated store and its own IReplicatedState, but a Raft log has "
                 + "one state. Only the one that was registered last receives commands. Remove one of the two.");
@@ -24,7 +24,7 @@ internal sealed class UnusedReplicatedStateCheck(IServiceCollection services, IC
         else if (!hasStore && states > 0 && engine is not EmbeddedRaft
             && !registered.Any(service => service.ServiceType == typeof(IReplicatedLog)))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ReplicatedStateUnused,
                 $"The application's IReplicatedState receives no commands, because {engine.GetType().Name} only elects "
                 + "the leader. Remove the engine to use the embedded Raft.");

@@ -43,7 +43,6 @@ internal sealed class ClusterSettingsInUse(IServiceProvider services)
         "HeartbeatInterval" => Values.HeartbeatInterval != _defaults.HeartbeatInterval || IsConfigured(name),
         "PersistentStatePath" => Values.PersistentStatePath is not null,
         "KeepMembersInMemory" => Values.KeepMembersInMemory,
-        "ReformWhenStateLost" => Values.ReformWhenStateLost,
         "JoinsExisting" => Values.JoinsExisting,
         "Standby" => Values.Standby,
         "Observer" => Values.Observer,

@@ -48,7 +48,7 @@ internal sealed record ForwardedCommand
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForThisNode { get; set; }
 
-    /// <summary>The name of the only node that may run the command, or null. Earlier versions ignore it.</summary>
+    /// <summary>The name of the only node that may run the command, or null.</summary>
     public string? Recipient { get; set; }
 
     /// <summary>The name of the lock whose holder must run the command; null if it is not for an owner.</summary>
@@ -120,7 +120,7 @@ internal sealed record ForwardedCommand
 
     /// <summary>
     /// Encodes <see cref="Owner"/>, <see cref="NeedsFence"/> and <see cref="RefusesLostValues"/> as prefixes of the
-    /// message name. An older node would ignore an unknown property, but it rejects an unknown name.
+    /// message name. A node that does not support one of them rejects the name, but would ignore a property.
     /// </summary>
     public ForwardedCommand AsSent() => Owner is null && !NeedsFence && !RefusesLostValues ? this : this with
     {

@@ -21,16 +21,10 @@ internal sealed class RequestSigner
     /// <summary>The header that carries the signature of a request or a rejection.</summary>
     public const string Header = "Catga-Proof";
 
-    /// <summary>
-    /// The recipient of a request that only asks for a node's process ID. Nodes of earlier versions reject it like any
-    /// other wrong ID, and the rejection also contains their ID.
-    /// </summary>
+    /// <summary>The recipient of a request that only asks for a node's process ID.</summary>
     public const string AnyRecipient = "any";
 
-    /// <summary>
-    /// The recipient of a request with which a stopping process asks for no further commands. Nodes of earlier versions
-    /// reject it like any other wrong ID.
-    /// </summary>
+    /// <summary>The recipient of a request with which a stopping process asks for no further commands.</summary>
     public const string StopRecipient = "stopping";
 
     /// <summary>The length of every signature, in hexadecimal digits.</summary>
@@ -70,7 +64,7 @@ internal sealed class RequestSigner
 
     /// <summary>
     /// Returns the recipient of a request that only asks whether a node has this endpoint. That node rejects it with
-    /// status 200. Other nodes, and those of earlier versions, reject it with 401.
+    /// status 200. Other nodes reject it with 401.
     /// </summary>
     public static string RecipientAt(Uri endpoint) => "at-" + Convert.ToHexStringLower(
         SHA256.HashData(Encoding.UTF8.GetBytes(Endpoints.Format(endpoint))).AsSpan(0, 16));

@@ -19,7 +19,6 @@ internal sealed class ClusterHealthCheck(
     IClusterCoordinator coordinator,
     IClusterEngine engine,
     TimeProvider clock,
-    IServiceProvider services,
     SingletonTaskNames? tasks = null,
     LeaderProbeState? probe = null,
     DrainedNodes? drained = null)
@@ -68,22 +67,20 @@ internal sealed class ClusterHealthCheck(
 
         // The node stays in service, because its data may have been left on purpose.
         return result.Status == HealthStatus.Healthy
-            && (engine.Status.UnusedNodeFolderWarning ?? FindWarningAsError(result.Data)) is { } problem
+            && (engine.Status.UnusedNodeFolderWarning ?? FindDegradation(result.Data)) is { } problem
                 ? HealthCheckResult.Degraded(problem, data: result.Data)
                 : result;
     }
 
-    // These conditions have no operation to reject, so they change the status if the application asks for an error.
-    private string? FindWarningAsError(IReadOnlyDictionary<string, object> facts) =>
-        facts.TryGetValue(EntriesBehind, out object? entries) && IsError(WarningCode.NodeIsLagging)
+    // These conditions have no operation to reject, so they change the status.
+    private string? FindDegradation(IReadOnlyDictionary<string, object> facts) =>
+        facts.TryGetValue(EntriesBehind, out object? entries)
             ? $"This node is {entries} log entries behind the leader"
-        : facts.TryGetValue(TasksNotRunning, out object? names) && IsError(WarningCode.SingletonTaskNotOnLeader)
+        : facts.TryGetValue(TasksNotRunning, out object? names)
             ? $"No node runs these singleton tasks, because the leader does not have them: {names}"
-        : engine.Status.IsCalledByOtherCluster && IsError(WarningCode.CalledByOtherCluster)
+        : engine.Status.IsCalledByOtherCluster
             ? "This node runs alone, but another cluster calls it as a member. See event 2025 in its log"
         : null;
-
-    private bool IsError(WarningCode code) => new WarningFilter(services).IsError(code);
 
     private HealthCheckResult Evaluate(ClusterStatus view)
     {

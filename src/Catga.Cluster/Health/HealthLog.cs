@@ -3,11 +3,6 @@ namespace Catga.Cluster.Health;
 /// <summary>Event IDs 3950 to 3959.</summary>
 internal static partial class HealthLog
 {
-    [LoggerMessage(EventId = 3950, Level = LogLevel.Warning,
-        Message = "CATGA3950: Catga answers {Path} before the application's middleware or endpoint does. To keep your "
-            + "own response, set Catga:Defaults to 2 or Cluster:MapHealth to false")]
-    internal static partial void AnswersFirst(ILogger logger, string path);
-
     [LoggerMessage(EventId = 3951, Level = LogLevel.Warning,
         Message = "CATGA3951: {Path} runs all health checks, so it returns 503 while {Check} fails. If it is a "
             + "liveness probe, exclude that check with HealthCheckOptions.Predicate. Any predicate turns this warning "

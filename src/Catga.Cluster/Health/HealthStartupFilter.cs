@@ -29,7 +29,6 @@ internal sealed class HealthStartupFilter(
 
     private readonly ConcurrentDictionary<string, bool> _isOfCatga = new(StringComparer.Ordinal);
     private Func<HttpContext, bool>[] _branches = [];
-    private readonly WarningDeduplicator _warnings = new();
 
     private ILogger Logger => services.GetRequiredService<ILogger<HealthStartupFilter>>();
 
@@ -81,28 +80,13 @@ internal sealed class HealthStartupFilter(
             _ => null,
         };
         bool isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
-        return checks is null || !isRead || IsMapped(path) || IsLeftToApplication(context, path)
+        return checks is null || !isRead || IsMapped(path) || IsLeftToApplication(context)
             ? following(context)
             : ReportAsync(context, checks);
     }
 
-    private bool IsLeftToApplication(HttpContext context, string path)
-    {
-        if (!_branches.Any(takes => takes(context))
-            && !Endpoints.Any(endpoint => ExistingHealthEndpointFinder.Matches(endpoint, context.Request)))
-        {
-            return false;
-        }
-
-        bool isLeft = services.GetService<CoreDefaults>() is { LeavesHealthToApplication: true };
-        if (!isLeft && _warnings.IsNew()
-            && new WarningFilter(services).Allows(WarningCode.HealthPathTaken))
-        {
-            HealthLog.AnswersFirst(Logger, path);
-        }
-
-        return isLeft;
-    }
+    private bool IsLeftToApplication(HttpContext context) => _branches.Any(takes => takes(context))
+        || Endpoints.Any(endpoint => ExistingHealthEndpointFinder.Matches(endpoint, context.Request));
 
     private async Task ReportAsync(HttpContext context, Func<HealthCheckRegistration, bool> checks)
     {

@@ -3,12 +3,10 @@ using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Locks;
-using Catga.Cluster.Operations;
 
 namespace Catga.Cluster.KeyedTasks;
 
 /// <summary>Holds the locks of keyed tasks and claims, with one request to the leader for all of them.</summary>
-/// <remarks>A leader of an earlier release does not support batches, and gets one request per lock.</remarks>
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class BatchedLockClient(
     IMediator mediator,
@@ -45,13 +43,6 @@ internal sealed class BatchedLockClient(
         CachedHolders known = _cachedHolders;
         CatgaResult<HolderList> answer =
             await QueryAsync(new ListHolders(known.Digest), cancellationToken).ConfigureAwait(false);
-        if (answer.Error?.Code == ClusterErrorCodes.UnknownMessage)
-        {
-            CatgaResult<IReadOnlyList<HeldLock>> all =
-                await QueryAsync(new ListLocks(), cancellationToken).ConfigureAwait(false);
-            answer = all.IsSuccess ? HolderList.Of(all.Value, isInGracePeriod: false, known.Digest) : all.Error;
-        }
-
         if (!answer.TryGetValue(out HolderList? list, out CatgaError? error))
             return error;
 
@@ -60,23 +51,16 @@ internal sealed class BatchedLockClient(
         return new KeyHoldersSnapshot(known.Tasks, list.IsInGracePeriod);
     }
 
-    public async Task<CatgaResult<KeyHolder>> FindAsync(FindHolder query, CancellationToken cancellationToken)
-    {
-        CatgaResult<KeyHolder> answer = await QueryAsync(query, cancellationToken).ConfigureAwait(false);
-        return answer.Error is not { Code: ClusterErrorCodes.UnknownMessage } error ? answer : error with
-        {
-            Message = "The leader runs an earlier version of Catga, which cannot find the owner of a key. Nothing was "
-                + "done; retry after that node is updated.",
-        };
-    }
+    public Task<CatgaResult<KeyHolder>> FindAsync(FindHolder query, CancellationToken cancellationToken) =>
+        QueryAsync(query, cancellationToken);
 
     public async Task<CatgaResult<KeyHolder>[]> FindAllAsync(FindHolder[] queries, CancellationToken cancellationToken)
     {
-        using TimeLimit limit = new(RequestTimeout, clock, cancellationToken);
-        return await BatchFallback.SendAsync(
-            queries,
-            all => QueryAsync(new FindHolders(all), cancellationToken),
-            one => FindAsync(one, limit.Token)).ConfigureAwait(false);
+        CatgaResult<KeyHolder[]> answer =
+            await QueryAsync(new FindHolders(queries), cancellationToken).ConfigureAwait(false);
+        return answer.TryGetValue(out KeyHolder[]? holders, out CatgaError? error)
+            ? Array.ConvertAll(holders, CatgaResult.Success)
+            : Array.ConvertAll(queries, _ => (CatgaResult<KeyHolder>)error);
     }
 
     public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) =>
@@ -175,9 +159,8 @@ internal sealed class BatchedLockClient(
             return replies;
 
         LockBatch batch = new(action, Node, locks);
-        CatgaResult<LockBatchReply> answer = await SendAsync(batch, cancellationToken).ConfigureAwait(false);
-        if (answer.Error?.Code == ClusterErrorCodes.UnknownMessage)
-            return await SendSinglyAsync(batch, cancellationToken).ConfigureAwait(false);
+        CatgaResult<LockBatchReply> answer = await AskAsync(
+            token => mediator.SendAsync(batch, token), RequestTimeout, cancellationToken).ConfigureAwait(false);
         if (answer.TryGetValue(out LockBatchReply? reply, out _))
         {
             Array.Fill(replies, new LockReply(IsHeld: true, reply.Token));
@@ -187,34 +170,6 @@ internal sealed class BatchedLockClient(
 
         return replies;
     }
-
-    private async Task<LockReply?[]> SendSinglyAsync(LockBatch batch, CancellationToken cancellationToken)
-    {
-        using TimeLimit limit = new(RequestTimeout, clock, cancellationToken);
-        LockReply?[] replies = new LockReply?[batch.Locks.Length];
-        foreach (int[] part in Enumerable.Range(0, replies.Length).Chunk(BatchFallback.MaxSingleRequests))
-        {
-            if (limit.Token.IsCancellationRequested)
-                break;
-            await Task.WhenAll(part.Select(async index =>
-            {
-                CatgaResult<LockReply> answer =
-                    await SendAsync(batch.RequestFor(batch.Locks[index]), limit.Token).ConfigureAwait(false);
-
-                // A single request stays queued if it is not granted. Its result stays null, so that it is released.
-                if (answer.TryGetValue(out LockReply? reply, out _)
-                    && (reply.IsHeld || batch.Action != LockAction.Acquire))
-                {
-                    replies[index] = reply;
-                }
-            })).ConfigureAwait(false);
-        }
-
-        return replies;
-    }
-
-    private Task<CatgaResult<T>> SendAsync<T>(IRequest<T> request, CancellationToken cancellationToken) =>
-        AskAsync(token => mediator.SendAsync(request, token), RequestTimeout, cancellationToken);
 
     // Every application's dashboard also sends these queries, so they bypass any custom forwarder.
     private Task<CatgaResult<T>> QueryAsync<T>(IQuery<T> query, CancellationToken cancellationToken) => AskAsync<T>(

@@ -1,7 +1,7 @@
 namespace Catga.Cluster.KeyedTasks;
 
 /// <summary>Divides the keys of one task among the nodes, for a <see cref="KeyAssignmentPlan"/>.</summary>
-/// <remarks>For a single task without placement hints, the result must match earlier releases.</remarks>
+/// <remarks>Each node computes the plan, so in a rolling upgrade it must match that of the last release.</remarks>
 internal sealed class KeyBalancer
 {
     // Keys come and go, so an imbalance of up to a tenth of a share is not worth restarting a task.

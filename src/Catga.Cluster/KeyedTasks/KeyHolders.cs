@@ -9,7 +9,7 @@ namespace Catga.Cluster.KeyedTasks;
 /// <remarks>
 /// A node holds one lock to show that it has the task, and one for each of its keys. So all nodes see the same members
 /// with every engine, and a node without the task is not a member. Further locks are the node's
-/// <see cref="PlacementHint"/>s. Earlier releases grant and ignore those.
+/// <see cref="PlacementHint"/>s.
 /// </remarks>
 internal sealed class KeyHolders
 {

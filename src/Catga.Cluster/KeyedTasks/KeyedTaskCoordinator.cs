@@ -7,7 +7,7 @@ namespace Catga.Cluster.KeyedTasks;
 /// <param name="wake">Begins the next round early.</param>
 internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self, KeyedTaskServices shared, Action wake)
 {
-    // A leader of an earlier release creates a token for each lock, and the first locks must not expire meanwhile.
+    // The leader serves no other lock request while it grants a batch, so renewals must not wait behind a long one.
     public const int MaxLocksPerAcquire = 500;
 
     private readonly KeySourceCache _keyCache = new(task, shared);

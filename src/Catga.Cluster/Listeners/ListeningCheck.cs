@@ -11,12 +11,11 @@ namespace Catga.Cluster.Listeners;
 internal sealed class ListeningCheck(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<RaftHostOptions> host,
-    IServer? server = null,
-    CoreDefaults? defaults = null)
+    IServer? server = null)
     : LifecycleService
 {
     private readonly IServer? _server = server
-        ?? ((defaults is { RunsAloneWithoutServer: true } && cluster.Value.IsAlone) || cluster.Value.HasNoServer
+        ?? (cluster.Value.IsAlone || cluster.Value.HasNoServer
             ? null
             : throw new InvalidOperationException(
                 "AddCatgaCluster() needs a web application, because the nodes talk to each other over HTTP. Create the "

@@ -7,7 +7,7 @@ namespace Catga.Cluster.Locks;
 /// <param name="Resource">The name of the lock.</param>
 /// <param name="Holder">Identifies one attempt to acquire the lock, and then the granted lock.</param>
 /// <param name="Wait">How long the leader may wait for the lock before it responds.</param>
-/// <param name="Node">The name of the node that asks; null from nodes with an older version.</param>
+/// <param name="Node">The name of the node that asks; null if it releases the lock.</param>
 /// <param name="Behind">How many callers on that node wait behind this one.</param>
 /// <param name="Token">
 /// In a renewal, the fencing token with which the holder reclaims its lock from a new leader; otherwise zero.

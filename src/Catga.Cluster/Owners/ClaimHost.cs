@@ -80,6 +80,7 @@ internal sealed class ClaimHost(
         }
     }
 
+    // Preview 9 sends a single request without a batch, so a rolling upgrade from it needs this handler.
     public async ValueTask<CatgaResult<bool>> HandleAsync(YieldKey request, CancellationToken cancellationToken) =>
         await YieldAsync(request).ConfigureAwait(false);
 
@@ -163,13 +164,7 @@ internal sealed class ClaimHost(
         lock (_lock)
             runner =
                 _runs.GetValueOrDefault(ClaimsOfNode.LockOf(name, fence.Key))?.Find(each => each.OwnsKey(fence.Token));
-        if (runner is null)
-            return;
-
-        if (shared.Options.EndsFencedClaims)
-            _ = runner.EndAsync(KeyClaimEndReason.Fenced, shared.TimeToFinish);
-        else
-            monitor.WarnOfLostFence(name);
+        _ = runner?.EndAsync(KeyClaimEndReason.Fenced, shared.TimeToFinish);
     }
 
     private void Remove(KeyClaimRunner runner)

@@ -34,13 +34,6 @@ internal sealed class ClaimMonitor(
         }
     }
 
-    public void WarnOfLostFence(string name) => Warn(
-        WarningCode.ClaimFenceLost,
-        name,
-        $"The database rejects the commits of a claim of {name} that still owns its key. Its row in CatgaFences was "
-        + "probably deleted, or lost in a failover. Claim the key again. To end such claims, so that their devices "
-        + "reconnect, set Cluster:Tasks:EndsFencedClaims to true.");
-
     public void WarnOfLimit() => Warn(
         WarningCode.ClaimLimitReached,
         name: "",

@@ -12,7 +12,7 @@ internal sealed class ClaimYieldBatcher(IClusterMessenger messenger)
     // A response can wait for a handler that ignores its token, which must not delay the next claims.
     private const int MaxRequestsPerNode = 4;
 
-    private readonly ConcurrentDictionary<string, CallBatcher<Func<YieldKey>, CatgaResult<bool>>> _batchers =
+    private readonly ConcurrentDictionary<string, CallBatcher<Func<YieldKey>, bool?>> _batchers =
         new(StringComparer.Ordinal);
 
     /// <summary>Asks a node to release a key.</summary>
@@ -22,22 +22,22 @@ internal sealed class ClaimYieldBatcher(IClusterMessenger messenger)
     /// <returns>Whether the node has released the key; null if it has not responded.</returns>
     public async Task<bool?> AskAsync(string node, Func<YieldKey> createRequest, CancellationToken cancellationToken)
     {
-        Task<CatgaResult<bool>> asking = _batchers.GetOrAdd(node, CreateBatcher)
+        Task<bool?> asking = _batchers.GetOrAdd(node, CreateBatcher)
             .AddAsync(createRequest, cancellationToken).WaitAsync(cancellationToken);
         await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return asking.IsCompletedSuccessfully
-            && (await asking.ConfigureAwait(false)).TryGetValue(out bool hasYielded, out _) ? hasYielded : null;
+        return asking.IsCompletedSuccessfully ? await asking.ConfigureAwait(false) : null;
     }
 
-    private CallBatcher<Func<YieldKey>, CatgaResult<bool>> CreateBatcher(string node) => new(
-        MaxPerBatch,
-        MaxRequestsPerNode,
-        (requests, token) => BatchFallback.SendAsync(
-            requests,
-            all => SendAsync(node, new YieldKeys(Array.ConvertAll(all, static create => create())), token),
-            create => SendAsync(node, create(), token)));
+    private CallBatcher<Func<YieldKey>, bool?> CreateBatcher(string node) =>
+        new(MaxPerBatch, MaxRequestsPerNode, (requests, token) => SendAsync(node, requests, token));
 
-    private async Task<CatgaResult<T>> SendAsync<T>(
-        string node, IRequest<T> request, CancellationToken cancellationToken) =>
-        (await messenger.SendToNodeAsync(node, request, cancellationToken).ConfigureAwait(false)).Result;
+    private async Task<bool?[]> SendAsync(string node, Func<YieldKey>[] requests, CancellationToken cancellationToken)
+    {
+        YieldKeys batch = new(Array.ConvertAll(requests, static create => create()));
+        NodeAnswer<bool[]> answer =
+            await messenger.SendToNodeAsync(node, batch, cancellationToken).ConfigureAwait(false);
+        return answer.Result.TryGetValue(out bool[]? haveYielded, out _)
+            ? Array.ConvertAll(haveYielded, static hasYielded => (bool?)hasYielded)
+            : new bool?[requests.Length];
+    }
 }

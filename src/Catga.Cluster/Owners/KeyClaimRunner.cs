@@ -203,7 +203,7 @@ internal sealed class KeyClaimRunner(
         {
             if (!cancellationToken.IsCancellationRequested)
                 _obstacle = error.Message;
-            return error.Code == ClusterErrorCodes.UnknownMessage;
+            return false;
         }
 
         _isInGracePeriod = holder.IsInGracePeriod;

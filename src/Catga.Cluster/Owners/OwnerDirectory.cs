@@ -38,7 +38,7 @@ internal sealed class OwnerDirectory(
         CatgaResult<KeyHolder> answer = await locks.FindAsync(new(route.Resource), limit.Token).ConfigureAwait(false);
         if (!answer.TryGetValue(out KeyHolder? holder, out CatgaError? error))
         {
-            bool isFinal = error.Code is ClusterErrorCodes.UnknownMessage or ClusterErrorCodes.StateLost;
+            bool isFinal = error.Code == ClusterErrorCodes.StateLost;
             FoundOwner failed = Refuse(
                 isFinal ? error : ClusterErrors.NoLeader($"No leader has named the owner of {route}."), !isFinal);
             failed.Refusal!.IsLate = limit.HasPassed;

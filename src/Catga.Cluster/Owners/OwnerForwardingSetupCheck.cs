@@ -25,7 +25,7 @@ internal sealed class OwnerForwardingSetupCheck(
         {
             try
             {
-                foreach (string mistake in FindMistakes(route, attributes.Read(route), report.IsStrict))
+                foreach (string mistake in FindMistakes(route, attributes.Read(route), report.Call is not null))
                     report.Refuse($"{route.Handler.Type.Name} has [ForwardToOwner], but {mistake}");
             }
             catch (InvalidOperationException mistake)

@@ -3,10 +3,6 @@ namespace Catga.Cluster.Settings;
 /// <summary>Event IDs 3900 to 3999.</summary>
 internal static partial class SettingsLog
 {
-    [LoggerMessage(EventId = 3900, Level = LogLevel.Warning,
-        Message = "CATGA3900: Catga ignores these unknown settings: {Settings}")]
-    internal static partial void Unknown(ILogger logger, string settings);
-
     [LoggerMessage(EventId = 3910, Level = LogLevel.Information,
         Message = "Cluster:HeartbeatInterval ({Configured:0.#} ms) exceeds a third of the election timeout. This node "
             + "uses an election timeout of {Timeout:0.#} ms and a heartbeat interval of {Interval:0.#} ms")]

@@ -34,7 +34,7 @@ internal sealed record DuplicateLeaderServiceCheck(Type Service, string? Name, D
     {
         if (IsIgnored)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.DuplicateLeaderService,
                 $"AddHostedServiceOnLeader was called with several factories for {Service.Name}, but only the first "
                 + "one runs. Remove a duplicate call, or name each service: AddHostedServiceOnLeader(name, factory).");

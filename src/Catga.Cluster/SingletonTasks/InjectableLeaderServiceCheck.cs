@@ -13,7 +13,7 @@ internal sealed class InjectableLeaderServiceCheck(
     {
         if (services.Any(IsShared))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.LeaderServiceIsSingleton,
                 $"{service.Name} is registered with {call} and also as a singleton. Code that injects it can get an "
                 + "instance that does not run, such as on a follower or after a leader change, so work that it passes "

@@ -63,11 +63,7 @@ internal sealed class UnrunTaskCheck(
         using Activity unrecorded = new Activity(nameof(UnrunTaskCheck)).Start();
         NodeAnswer<string[]> answer = await services.GetRequiredService<IClusterMessenger>()
             .SendToLeaderAsync(new CompareSingletonTasks(tasks.All), cancellationToken).ConfigureAwait(false);
-
-        // A leader of an earlier release cannot tell.
-        return answer.Result.TryGetValue(out string[]? missing, out CatgaError? error) ? missing
-            : error.Code == ClusterErrorCodes.UnknownMessage ? []
-            : null;
+        return answer.Result.TryGetValue(out string[]? missing, out _) ? missing : null;
     }
 
     private void Record(string leader, string[] missing)

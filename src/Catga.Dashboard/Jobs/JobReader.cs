@@ -23,7 +23,7 @@ internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider servic
         Guid[] lastRuns = [.. jobs.Value.Select(job => job.LastRunId).OfType<Guid>()];
         IReadOnlyList<JobRun> runs = lastRuns.Length == 0
             ? []
-            : await services.GetRequiredService<IJobStore>().FindRunsAsync(lastRuns, cancellationToken)
+            : await services.GetRequiredService<IRunStore>().FindRunsAsync(lastRuns, cancellationToken)
                 .ConfigureAwait(false);
         List<JobSummary> states = [];
         foreach (JobRecord job in jobs.Value.Take(MaxJobs))

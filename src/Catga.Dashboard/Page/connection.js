@@ -38,7 +38,7 @@ function open(address) {
   source.onmessage = event => {
     [...sources].filter(other => other !== source).forEach(close);
     origin = address;
-    receive(addNames(addAddress({ unknown: [], ...JSON.parse(event.data) }))); // Earlier versions do not send it.
+    receive(addNames(addAddress(JSON.parse(event.data))));
   };
   source.onerror = () => {
     close(source);
@@ -166,7 +166,7 @@ export async function ask(path, { method = "GET", timeout = longestRead, signal 
 async function explain(answer) {
   if (answer.ok || answer.redirected || answer.status === 401)
     return loggedOut;
-  const usual = { 403: loggedOut, 404: "This node does not support the request. It may run an earlier version." };
+  const usual = { 403: loggedOut, 404: "This node does not support the request. It may run another version." };
   const text = answer.headers.get("Content-Type")?.match(/html|json/) ? "" : await answer.text();
   return text || usual[answer.status] || `The node responded with status ${answer.status}.`;
 }

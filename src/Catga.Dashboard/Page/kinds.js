@@ -3,8 +3,7 @@ const sum = (queues, figure) => queues.reduce((total, queue) => total + queue[fi
 
 const stateNames = { retried: "Being retried" };
 export const nameOfState = state => stateNames[state.toLowerCase()] ?? state[0].toUpperCase() + state.slice(1);
-export const nameOfQueue = name =>
-  name === "catga.batches" ? "Batches" : name ? `Queue: ${name}` : "Jobs and delayed commands";
+export const nameOfQueue = name => name === "catga.batches" ? "Batches" : `Queue: ${name}`;
 
 // "has" says whether the application has such a list. "count" returns null as long as the counts are not known.
 export const kinds = {

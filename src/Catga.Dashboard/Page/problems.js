@@ -1,7 +1,7 @@
 // Finds the runs and messages that need attention, the worst ones first.
 import { addressOf } from "./address.js";
 import { count, duration, shortName } from "./elements.js";
-import { kinds, nameOfQueue } from "./kinds.js";
+import { kinds } from "./kinds.js";
 
 // Without these counts, the page cannot say whether something has failed.
 export function findUnreadable({ jobsFailure, runsFailure, outboxFailure, receivedFailure }) {
@@ -39,7 +39,7 @@ export function findWorkProblems(snapshot) {
       target: addressOf("outbox", { state: "waiting" }),
     },
     ...(runs?.queues ?? []).filter(queue => queue.problem).map(({ name, problem, waiting, retried }) => ({
-      text: name ? `The "${name}" queue has a problem` : `${nameOfQueue(name)} have a problem`,
+      text: `The "${name}" queue has a problem`,
       advice: problem,
       target: addressOf("runs", { state: waiting === 0 && retried > 0 ? "retried" : "waiting", queue: name }),
     })),

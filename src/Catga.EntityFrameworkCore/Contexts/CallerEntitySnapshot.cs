@@ -4,12 +4,9 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>The entities that the contexts tracked before a command began. They belong to its caller.</summary>
-/// <param name="isKept">False if the application wants its contexts to forget all entities after a rollback.</param>
 /// <param name="requestType">The type of the command.</param>
 /// <param name="scope">The contexts of the scope.</param>
-/// <param name="policy">The application's settings.</param>
-internal sealed class CallerEntitySnapshot(
-    bool isKept, Type requestType, ScopeContexts scope, LostChangesPolicy policy) : IDisposable
+internal sealed class CallerEntitySnapshot(Type requestType, ScopeContexts scope) : IDisposable
 {
     private readonly List<ContextSnapshot> _contexts = [];
     private readonly int _earlierConflicts = scope.ConflictCount;
@@ -17,12 +14,9 @@ internal sealed class CallerEntitySnapshot(
     /// <summary>The command; null if it is never retried.</summary>
     internal object? Request { get; set; }
 
-    /// <summary>Whether the changes that a rollback keeps belong to the same command, not to its caller.</summary>
-    internal bool IsInner { get; init; }
-
     internal bool IsEmpty => _contexts.TrueForAll(each => each.IsEmpty);
 
-    private DetachedEntityMonitor DetachedEntities => scope.DetachedEntities ??= new(policy);
+    private DetachedEntityMonitor DetachedEntities => scope.DetachedEntities ??= new();
 
     /// <summary>Takes a snapshot of a context's entities, unless an earlier attempt already did.</summary>
     internal void Keep(DbContext context)
@@ -47,14 +41,13 @@ internal sealed class CallerEntitySnapshot(
         foreach (ContextSnapshot snapshot in _contexts.Where(each => ScopeContexts.IsAlive(each.Context)))
         {
             (scope.TrackerRepair ??= new(scope)).Watch(snapshot.Context);
-            List<(EntityEntry, EntryOrigin)> dropped =
-                snapshot.Clear(isRetry,
-                    entity => (isRetry || policy.Defaults.RestoresEntities) && !listed.Contains(entity));
-            if (isKept)
-                RestoreEntities(snapshot, dropped, isRetry);
+            List<(EntityEntry, EntryOrigin)> dropped = snapshot.Clear(isRetry, entity => !listed.Contains(entity));
+            snapshot.Restore();
+            foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
+                DetachedEntities.Watch(entry, requestType, origin);
             foreach (EntryValueSnapshot conflict in
                 conflicts.Where(each => snapshot.Context.Equals(each.Entry.Context)))
-                (scope.Conflicts ??= new(policy, DetachedEntities)).Watch(conflict, requestType);
+                (scope.Conflicts ??= new(DetachedEntities)).Watch(conflict, requestType);
         }
     }
 
@@ -65,13 +58,4 @@ internal sealed class CallerEntitySnapshot(
     internal void RestoreRequest() => _contexts.ForEach(static each => each.RestoreCarried());
 
     public void Dispose() => _contexts.ForEach(static each => each.Dispose());
-
-    private void RestoreEntities(ContextSnapshot snapshot, List<(EntityEntry, EntryOrigin)> dropped, bool isRetry)
-    {
-        EntityEntry[] restored = snapshot.Restore();
-        if (!isRetry && !IsInner && policy.WarnsOfKeptChanges)
-            (scope.CallerChanges ??= new(policy)).Watch(snapshot.Context, restored, requestType);
-        foreach ((EntityEntry entry, EntryOrigin origin) in dropped)
-            DetachedEntities.Watch(entry, requestType, origin);
-    }
 }

@@ -4,12 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Replaces a context's registration, and reports each context that it creates to the scope.</summary>
-internal sealed class ContextCreationObserver(Type type, Func<IServiceProvider, object> create)
-    : Messaging.IChangeTrackedServiceFactory
+internal sealed class ContextCreationObserver(Func<IServiceProvider, object> create)
 {
-    public bool HasOtherState => type.GetFields().Any(each => !each.IsInitOnly && !each.IsStatic)
-        || type.GetProperties().Any(each => each.CanWrite && !each.PropertyType.IsAssignableTo(typeof(IQueryable)));
-
     /// <summary>Makes each scope track its contexts. This applies only to contexts registered so far.</summary>
     internal static void AddTo(IServiceCollection services)
     {
@@ -29,8 +25,7 @@ internal sealed class ContextCreationObserver(Type type, Func<IServiceProvider, 
         ];
         foreach ((int place, ServiceDescriptor context) in contexts)
         {
-            ContextCreationObserver observer =
-                new(context.ServiceType, context.ImplementationFactory ?? AddHidden(services, context));
+            ContextCreationObserver observer = new(context.ImplementationFactory ?? AddHidden(services, context));
             services[place] = new(context.ServiceType, observer.Create, context.Lifetime);
         }
     }

@@ -5,49 +5,28 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Event IDs 4800 to 4899.</summary>
 internal static partial class ContextLog
 {
-    [LoggerMessage(EventId = 4800,
+    [LoggerMessage(EventId = 4800, Level = LogLevel.Error,
         Message = "{Request} succeeded, but its changes in {Context} were not saved and are lost. Add [Transactional] "
             + "to the handler, or call SaveChangesAsync. A query should not change data")]
-    internal static partial void CommandLeftChanges(ILogger logger, LogLevel level, string request, string context);
+    internal static partial void CommandLeftChanges(ILogger logger, string request, string context);
 
-    [LoggerMessage(EventId = 4801,
+    [LoggerMessage(EventId = 4801, Level = LogLevel.Warning,
         Message = "The event handlers for {Event} did not save their changes in {Context}, so the changes are lost. "
             + "Call SaveChangesAsync, or send a command")]
-    internal static partial void EventLeftChanges(ILogger logger, LogLevel level, string @event, string context);
+    internal static partial void EventLeftChanges(ILogger logger, string @event, string context);
 
     [LoggerMessage(EventId = 4802, Level = LogLevel.Warning,
         Message = "The handler of {Request} saves {Context} outside its transaction, so these changes are not rolled "
             + "back if the handler fails. A context joins the transaction if it comes from the handler's scope rather "
-            + "than a factory, has the same connection string and interceptors, and Catga:Database:SharesTransaction "
-            + "is true. If the interceptors differ but do not restrict privileges, set "
-            + "Catga:Database:SharesDespiteInterceptors to true")]
+            + "than a factory, and has the same connection string and interceptors. If the interceptors differ but do "
+            + "not restrict privileges, set Catga:Database:SharesDespiteInterceptors to true")]
     internal static partial void SavesOutside(ILogger logger, string request, string context);
-
-    [LoggerMessage(EventId = 4803, Level = LogLevel.Warning,
-        Message = "The handler of {Request} succeeded, but left unsaved changes in {Context}. They are lost unless the "
-            + "caller saves them. If this is intended, set Catga:Database:RefusesUnsavedChanges to false. Set it to "
-            + "true to make such a handler fail")]
-    internal static partial void MayLoseChanges(ILogger logger, string request, string context);
-
-    [LoggerMessage(EventId = 4804, Level = LogLevel.Warning,
-        Message = "The handler of {Request} ignored a PostgreSQL error that rolled back its transaction. Anything that "
-            + "it wrote without Entity Framework is lost. Use ON CONFLICT or a savepoint, or set "
-            + "Catga:Database:RefusesUnsavedChanges to true to make such a handler fail")]
-    internal static partial void IgnoredError(ILogger logger, string request);
-
-    [LoggerMessage(EventId = 4805, Level = LogLevel.Warning,
-        Message = "The handler of {Request} rolled back to a savepoint, but the events that it enqueued after the "
-            + "savepoint are still published. To discard them, set Catga:Defaults to 2")]
-    internal static partial void KeepsMessages(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4806, Level = LogLevel.Warning,
         Message = "The caller of {Request} tracks a {Entity} whose JSON columns, optional complex values and loaded "
             + "collections cannot be reloaded, so the handler may read stale values and overwrite newer ones. Use "
             + "AsNoTracking() in the caller")]
     internal static partial void StaysStale(ILogger logger, string request, string entity);
-
-    [LoggerMessage(EventId = 4807, Level = LogLevel.Warning, Message = "CATGA4807: {Problem}")]
-    internal static partial void ChangedDetached(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 4808, Level = LogLevel.Warning,
         Message = "The handler of {Request} left pending changes to a {Entity} after a save that failed or did not "
@@ -70,27 +49,8 @@ internal static partial class ContextLog
     [LoggerMessage(EventId = 4811, Level = LogLevel.Warning,
         Message = "A {Entity} changed in the database after the caller of {Request} loaded it. The entity keeps its "
             + "concurrency token, so saving it fails with a concurrency conflict. If the handler should use the latest "
-            + "row, use AsNoTracking() in the caller, or set Catga:Database:ReloadsConcurrencyTokens to true. Either "
-            + "value turns this warning off")]
+            + "row, use AsNoTracking() in the caller")]
     internal static partial void KeepsToken(ILogger logger, string request, string entity);
-
-    [LoggerMessage(EventId = 4812, Level = LogLevel.Warning,
-        Message = "SaveChanges is writing a change to a {Entity} that the caller made before {Request} was rolled "
-            + "back. If the change belongs to the command, make it in the handler, or set "
-            + "Catga:Database:KeepsEntitiesOfCaller to false. Either value turns this warning off")]
-    internal static partial void SavesKept(ILogger logger, string request, string entity);
-
-    [LoggerMessage(EventId = 4813, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has left changes in {Context}. Catga does not save them, because this "
-            + "context configures its connections differently. Call SaveChangesAsync in the handler. If the context's "
-            + "interceptors do not restrict privileges, set Catga:Database:SharesDespiteInterceptors to true")]
-    internal static partial void HasOwnSetup(ILogger logger, string request, string context);
-
-    [LoggerMessage(EventId = 4814, Level = LogLevel.Warning,
-        Message = "A {Context} transaction ended without a commit, which also rolled back an IJobScheduler call, such "
-            + "as CancelAsync. The run or job is unchanged. To apply such calls immediately, set "
-            + "Catga:Database:JobChangesJoinTransaction to false. Either value turns this warning off")]
-    internal static partial void UndoesJobChange(ILogger logger, string context);
 
     [LoggerMessage(EventId = 4830, Level = LogLevel.Warning,
         Message = "The handler of {Request} has succeeded after its cancellation and was rolled back, so a retry runs "
@@ -138,24 +98,6 @@ internal static partial class ContextLog
             + "the cancellation. To roll back such work, call ThrowIfCancellationRequested and let the exception "
             + "propagate, or add [RollBackOnCancellation]")]
     internal static partial void CommitsBrokenOffWork(ILogger logger, string request);
-
-    [LoggerMessage(EventId = 4838, Level = LogLevel.Warning,
-        Message = "CATGA4838: The handler of {Request} has caught the exception of a domain event handler, or one of "
-            + "its behaviors has, so Catga commits the changes that the event handlers had made until then. The event "
-            + "is not published again. Let the exception propagate, or catch it in the event handler")]
-    internal static partial void IgnoresFailedEvent(ILogger logger, Exception failure, string request);
-
-    [LoggerMessage(EventId = 4839, Level = LogLevel.Warning,
-        Message = "CATGA4839: The handler of {Request} did not succeed, but a behavior returned a success, so the "
-            + "changes of the failed attempt are committed. Await each call of next before you continue. For a nested "
-            + "command, set Catga:Defaults to 2. On SQL Server, turn off MultipleActiveResultSets")]
-    internal static partial void CommitsFailedAttempt(ILogger logger, string request);
-
-    [LoggerMessage(EventId = 4840, Level = LogLevel.Warning,
-        Message = "Catga saves the changes of the commands that the handler of {Sender} sends before that handler "
-            + "ends, so {Effect}. To wait for its own save or the commit, set Catga:Database:SavesNestedCommands to "
-            + "false. Later commands then do not find these rows in queries. Either value turns this warning off")]
-    internal static partial void SavesNestedCommands(ILogger logger, string sender, string effect);
 
     [LoggerMessage(EventId = 4841, Level = LogLevel.Warning,
         Message = "The handler of {Request} returned a success after it was canceled, and Catga assumes that its work "

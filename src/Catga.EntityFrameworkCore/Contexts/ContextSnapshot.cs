@@ -35,6 +35,10 @@ internal sealed class ContextSnapshot : IDisposable
     /// <param name="resets">Selects the entities to reset to their loaded values.</param>
     internal List<(EntityEntry Entry, EntryOrigin Origin)> Clear(bool isRetry, Func<object, bool> resets)
     {
+        // The rollback of a nested command has tracked the snapshot's own entities again, but they are not new.
+        foreach (EntitySnapshot kept in _entities)
+            _arrivals.Remove(kept.Entity);
+
         TrackedEntries tracked = new(Context);
         NewlyTrackedEntry[] arrivals = [.. _arrivals
             .Where(each => tracked.FindNewest(each.Value.Entry) is not null && !_carriedObjects.ContainsKey(each.Key))

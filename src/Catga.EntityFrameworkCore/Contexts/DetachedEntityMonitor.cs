@@ -4,8 +4,8 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
-/// <summary>Reports at each save if the application has changed an entity that a rollback has detached.</summary>
-internal sealed class DetachedEntityMonitor(LostChangesPolicy policy)
+/// <summary>Fails a save if the application has changed an entity that a rollback has detached.</summary>
+internal sealed class DetachedEntityMonitor
 {
     // The references are weak, because an entity that the application has released needs no monitoring.
     private readonly ConditionalWeakTable<object, DetachedEntry> _detachedEntries = [];
@@ -51,7 +51,7 @@ internal sealed class DetachedEntityMonitor(LostChangesPolicy policy)
             else if (isLost)
                 _detachedEntries.AddOrUpdate(entity, new(new(entry.Entry), request, origin));
             if (isLost)
-                policy.ReportDetached(request, entry.Type.ClrType, isCertain: origin == EntryOrigin.Query);
+                throw LostChangesPolicy.DescribeDetached(request, entry.Type.ClrType);
         }
     }
 

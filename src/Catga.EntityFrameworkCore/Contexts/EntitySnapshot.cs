@@ -44,6 +44,8 @@ internal sealed class EntitySnapshot
             : [];
     }
 
+    internal object Entity => _entity;
+
     /// <summary>
     /// Deleted entities come first, so that no deletion cascades again. Then come the join entities of many-to-many
     /// relationships, because Entity Framework creates missing ones.

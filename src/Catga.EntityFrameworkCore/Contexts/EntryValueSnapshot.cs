@@ -58,9 +58,9 @@ internal sealed class EntryValueSnapshot
         || Differ(edited.Property, undone.Current, CurrentOf(edited.Property))).All(static isEdited => isEdited);
 
     /// <summary>Whether another entry for the same row changes each value that the snapshot shows as changed.</summary>
-    internal bool IsEditedIn(EntityEntry other, bool needsSameValues) => _values.All(each =>
+    internal bool IsEditedIn(EntityEntry other) => _values.All(each =>
         each.Property.IsConcurrencyToken || !Differ(each.Property, each.Current, each.Original)
-        || (!needsSameValues && other.Property(each.Property).IsModified)
+        || other.Property(each.Property).IsModified
         || !Differ(each.Property, each.Current, other.Property(each.Property).CurrentValue));
 
     internal bool IsTracked(TrackedEntries tracked) =>

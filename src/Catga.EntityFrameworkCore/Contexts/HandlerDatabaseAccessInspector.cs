@@ -9,10 +9,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Finds out from the service registrations how each handler can access a database.</summary>
-internal sealed class HandlerDatabaseAccessInspector(
-    RouteCatalog catalog, MediatorRoot mediator, DatabaseDefaults defaults)
+internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, MediatorRoot mediator)
 {
-    private readonly ConcurrentDictionary<Type, bool> _beginsLate = new();
     private readonly ConcurrentDictionary<Type, bool> _usesContext = new();
     private readonly ConcurrentDictionary<Type, HashSet<string>> _calls = new();
 
@@ -37,7 +35,7 @@ internal sealed class HandlerDatabaseAccessInspector(
             && type.Assembly != typeof(HandlerDatabaseAccessInspector).Assembly);
 
     /// <summary>Whether the transaction of a message opens its connection only when it is first needed.</summary>
-    internal bool BeginsLate(Type message) => _beginsLate.GetOrAdd(message, static (key, self) => self.Plan(key), this);
+    internal bool BeginsLate(Type message) => catalog.Find(message) is not null && !UsesContext(message);
 
     /// <summary>Whether the handler of a message, or a behavior in its transaction, can get a context.</summary>
     internal bool UsesContext(Type message) => _usesContext.GetOrAdd(
@@ -65,9 +63,6 @@ internal sealed class HandlerDatabaseAccessInspector(
         type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true
         && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
             or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ");
-
-    private bool Plan(Type message) => catalog.Find(message) is not null && !UsesContext(message)
-        && (defaults.BeginsLate || Reach(message).Any(OpensSeparateConnections));
 
     private IEnumerable<Type> Reach(Type message) => HandlersOf(message)
         .Concat(catalog.Find(message) is HandlerRoute ? InnerBehaviors(mediator.FindRequest(message).Behaviors) : [])

@@ -10,15 +10,12 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
-/// <summary>Decides whether a suspected loss of changes fails a handler, or causes a warning.</summary>
+/// <summary>Reports the changes that a commit would lose, and decides which contexts share a transaction.</summary>
 internal sealed class LostChangesPolicy(
     IOptions<EntityFrameworkOptions> options,
-    DatabaseDefaults defaults,
     ILogger<LostChangesPolicy> logger,
-    IServiceProvider services,
     RuntimeWarnings? runtimeWarnings = null)
 {
-    private readonly WarningFilter _filter = new(services);
     private readonly WarningDeduplicator _warnings = new();
 
     /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
@@ -29,84 +26,36 @@ internal sealed class LostChangesPolicy(
 
     internal EntityFrameworkOptions Options => options.Value;
 
-    internal bool WatchesUnsavedChanges => Options.UnsavedChangesChoice != false;
+    /// <summary>Describes a save that would miss a change to an entity that a rollback has detached.</summary>
+    internal static InvalidOperationException DescribeDetached(Type request, Type entity) => new(WarningFilter.Format(
+        WarningCode.DetachedEntityChanged,
+        $"A change to a {entity.Name} was not saved, because the rollback of {request.Name} has detached its entry. If "
+        + "a service keeps the entity, load it before you send the command, or query it again. Resolve a conflict in "
+        + "the handler, or send the command again."));
 
-    internal DatabaseDefaults Defaults => defaults;
+    internal static InvalidOperationException DescribeKeptAttempt(Type request) => new(WarningFilter.Format(
+        WarningCode.FailedAttemptCommitted,
+        $"The handler of {request.Name} did not succeed, but a behavior returned a success, and the failed attempt "
+        + "cannot be undone alone. Nothing was saved. Await each call of next before you continue. On SQL Server, "
+        + "turn off MultipleActiveResultSets."));
 
-    /// <summary>Whether the application may rely on earlier rollbacks, which discarded the caller's changes.</summary>
-    internal bool WarnsOfKeptChanges => Options.EntitiesOfCallerChoice is null && !defaults.RestoresEntities;
-
-    internal bool WarnsOfRewrites { get; } = runtimeWarnings?.IsEnabled(WarningCode.SavedEntitySavedAgain) == true;
-
-    private bool RefusesLostChanges =>
-        Options.UnsavedChangesChoice ?? (defaults.RefusesLostChanges || Options.SharesTransaction);
-
-    /// <summary>Whether a handler can succeed with unsaved changes, which its sender may still save.</summary>
-    internal bool ToleratesUnsaved(Type request, DbContext context)
-    {
-        if (!RefusesLostChanges)
-            ContextLog.MayLoseChanges(Warnings, request.Name, context.GetType().Name);
-        return !RefusesLostChanges;
-    }
-
-    /// <summary>Whether a handler can succeed after an error that rolled back no change known to Catga.</summary>
-    internal bool ToleratesRollback(Type request)
-    {
-        // This error already applied when RefusesUnsavedChanges = false was released, so false does not turn it off.
-        if (RefusesLostChanges || defaults.RefusesLostChanges)
-            return false;
-
-        ContextLog.IgnoredError(logger, request.Name);
-        return true;
-    }
-
-    /// <summary>Whether a rollback to a savepoint discards the messages enqueued after that savepoint.</summary>
-    internal bool DiscardsAtSavepoint(Type request)
-    {
-        if (!defaults.DiscardsAtSavepoint)
-            ContextLog.KeepsMessages(Warnings, request.Name);
-        return defaults.DiscardsAtSavepoint;
-    }
-
-    /// <summary>Whether the caller's entity gets the current concurrency token of its row.</summary>
-    /// <remarks>The caller may have compared the old one with the version that its user has edited.</remarks>
-    internal bool ReloadsToken(Type request, Type entity)
-    {
-        if (Options.ReloadsConcurrencyTokens is null)
-            ContextLog.KeepsToken(Warnings, request.Name, entity.Name);
-        return Options.ReloadsConcurrencyTokens == true;
-    }
-
-    /// <summary>Reports a change to an entity that a rollback has detached.</summary>
-    internal void ReportDetached(Type request, Type entity, bool isCertain)
-    {
-        string problem = $"A change to a {entity.Name} was not saved, because the rollback of {request.Name} has "
-            + "detached its entry. If a service keeps the entity, load it before you send the command, or query it "
-            + "again. Resolve a conflict in the handler, or send the command again. For a behavior inside the "
-            + "transaction, you can set Catga:UndoesFailedAttempts to false, but its retries then keep the rows and "
-            + "events of failed attempts.";
-
-        // A behavior that retries can swallow the exception, so also log the problem.
-        ContextLog.ChangedDetached(_filter.For(WarningCode.DetachedEntityChanged, logger), problem);
-        if (isCertain && defaults.RestoresEntities && WatchesUnsavedChanges)
-            throw new InvalidOperationException(problem);
-    }
-
-    internal void ReportKeptAttempt(Type request) =>
-        ContextLog.CommitsFailedAttempt(_filter.For(WarningCode.FailedAttemptCommitted, Warnings), request.Name);
-
-    internal void ReportIgnoredEventFailure(Type request, Exception failure) => ContextLog.IgnoresFailedEvent(
-        _filter.For(WarningCode.DomainEventFailureIgnored, Warnings), failure, request.Name);
+    internal static InvalidOperationException DescribeIgnoredEventFailure(Type request, Exception failure) => new(
+        WarningFilter.Format(
+            WarningCode.DomainEventFailureIgnored,
+            $"The handler of {request.Name} or one of its behaviors has caught the exception of a domain event "
+            + "handler, so the event would be half handled. Nothing was saved. Let the exception propagate, or catch "
+            + "it in the event handler."),
+        failure);
 
     internal void ReportChangesAfterLastSave(Type request, string changes) => runtimeWarnings?.Warn(
         WarningCode.ChangesAfterLastSave,
-        $"Repeated saves of {TypeNames.Of(request)} keep leaving changes, so the commit misses the last ones: "
-        + $"{changes}. Their events are still published. Make these changes before the save, as in SavingChangesAsync, "
+        $"Repeated saves of {TypeNames.Of(request)} keep leaving changes, so the commit would miss the last ones: "
+        + $"{changes}. Nothing was saved. Make these changes before the save, as in SavingChangesAsync, "
         + "or call SaveChangesAsync in the code that makes them.");
 
     internal void ReportRewrite(Type request, string[] properties) => runtimeWarnings?.Warn(
         WarningCode.SavedEntitySavedAgain,
-        $"The save of {TypeNames.Of(request)} has written an entity and then changed it, so Catga saves these "
+        $"The save of {TypeNames.Of(request)} has written an entity and then changed it, so Catga would save these "
         + $"properties again: {StartupReport.List(properties.Order(StringComparer.Ordinal))}. If the new values must "
         + "not be stored, such as decrypted text, use a value converter, or set Catga:Database:SavesFollowUpChanges to "
         + "false. Otherwise, call SaveChangesAsync in the code that sets them.");
@@ -137,7 +86,7 @@ internal sealed class LostChangesPolicy(
 
     /// <summary>Whether a context can take part in the transaction of another one.</summary>
     internal bool CanShare(DbContext borrower, DbContext lender) =>
-        Options.SharesTransaction && BorrowedConnection.CanBorrow(borrower, lender)
+        BorrowedConnection.CanBorrow(borrower, lender)
         && (Options.SharesDespiteInterceptors || (SessionSetupComparison.IsAlike(borrower, lender)
-            && (!defaults.ComparesDataSources || SessionSetupComparison.HaveSameSource(borrower, lender))));
+            && SessionSetupComparison.HaveSameSource(borrower, lender)));
 }

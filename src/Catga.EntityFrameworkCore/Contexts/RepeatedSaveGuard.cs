@@ -14,9 +14,6 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     /// <summary>Whether a save is calling the application's interceptors or its SaveChanges override.</summary>
     internal bool IsRunning => _runningCount > 0;
 
-    /// <summary>Whether Catga, not the application, started the current save.</summary>
-    internal bool IsAutomatic { get; private set; }
-
     /// <summary>How many entities were saved so far.</summary>
     internal int Count { get; private set; }
 
@@ -47,7 +44,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 
     /// <summary>Whether the only pending changes are those of a failed save whose error the handler caught.</summary>
     internal bool IsGivenUp(DbContext context) =>
-        policy.Defaults.SkipsFailedSave && !HasEvents && _leftovers.TryGetValue(context, out var left) && left.HasFailed
+        !HasEvents && _leftovers.TryGetValue(context, out var left) && left.HasFailed
         && context.ChangeTracker.HasChanges()
         && new TrackedEntries(context) is var tracked && tracked.Unsaved.Count() == left.Entries.Length
         && left.Entries.All(entry => entry.IsSame(tracked));
@@ -87,7 +84,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         }
 
         _writtenEntries.Clear();
-        (int before, bool wasAutomatic, IsAutomatic) = (_runningCount++, IsAutomatic, true);
+        int before = _runningCount++;
 
         // An interceptor can suppress the save, and an override can leave its changes unaccepted.
         bool isAccepted = !TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
@@ -95,7 +92,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         {
             Keys.RecordKey(sender, change);
             isAccepted |= change.NewState is EntityState.Unchanged or EntityState.Detached;
-            if (change.NewState == EntityState.Unchanged && policy.WarnsOfRewrites)
+            if (change.NewState == EntityState.Unchanged)
                 _writtenEntries.Add(change.Entry);
         };
         context.ChangeTracker.StateChanged += noteChange;
@@ -106,7 +103,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         }
         finally
         {
-            (_runningCount, IsAutomatic) = (before, wasAutomatic);
+            _runningCount = before;
             context.ChangeTracker.StateChanged -= noteChange;
         }
     }

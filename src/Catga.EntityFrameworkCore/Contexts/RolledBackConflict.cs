@@ -26,9 +26,6 @@ internal sealed class RolledBackConflict(EntryValueSnapshot rejected)
     /// <summary>The sequence number of the rollback within its scope.</summary>
     internal int Number { get; set; }
 
-    /// <summary>Whether Catga has reported that a save omitted the resolved change.</summary>
-    internal bool IsReported { get; set; }
-
     /// <summary>Whether a save has failed because it would omit the resolved change.</summary>
     internal bool IsRefused { get; set; }
 
@@ -60,13 +57,11 @@ internal sealed class RolledBackConflict(EntryValueSnapshot rejected)
             tracked.OriginalValues.SetValues(Entry.OriginalValues);
     }
 
-    // A repeat can compute other values from the current row. But after a save that should have written the change,
-    // other values belong to another change.
+    // A repeat can compute other values from the current row.
     private bool Repeats(EntityEntry tracked) =>
         rejected.State == EntityState.Deleted ? tracked.State == EntityState.Deleted
-        : IsReported ? rejected.IsEditedIn(tracked, needsSameValues: true)
         : ReferenceEquals(tracked.Entity, Entry.Entity) && Origin is null ? rejected.IsEditedAgain(RestoredValues)
-        : rejected.IsEditedIn(tracked, needsSameValues: false);
+        : rejected.IsEditedIn(tracked);
 
     private bool HasSameKey(EntityEntry tracked)
     {

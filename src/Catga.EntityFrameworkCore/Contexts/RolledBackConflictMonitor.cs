@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// An application can resolve such an entry and save it, as it would without Catga. That save writes nothing, because
 /// the context has forgotten the entry. If the handler runs again, it repeats the change instead.
 /// </remarks>
-internal sealed class RolledBackConflictMonitor(LostChangesPolicy policy, DetachedEntityMonitor detached)
+internal sealed class RolledBackConflictMonitor(DetachedEntityMonitor detached)
 {
     private readonly List<RolledBackConflict> _open = [];
 
@@ -95,12 +95,10 @@ internal sealed class RolledBackConflictMonitor(LostChangesPolicy policy, Detach
             {
                 _open.Remove(conflict);
             }
-            else if (!conflict.IsReported && conflict.IsResolved)
+            else if (conflict.IsResolved)
             {
-                // The report throws if the warning is an error.
                 conflict.IsRefused = true;
-                policy.ReportDetached(conflict.Request, conflict.Entry.Metadata.ClrType, isCertain: false);
-                (conflict.IsRefused, conflict.IsReported) = (false, true);
+                throw LostChangesPolicy.DescribeDetached(conflict.Request, conflict.Entry.Metadata.ClrType);
             }
         }
     }

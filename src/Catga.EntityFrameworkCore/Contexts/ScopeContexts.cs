@@ -31,9 +31,6 @@ internal sealed class ScopeContexts
     /// <summary>The unsaved entries that rollbacks have removed; null before the first rollback.</summary>
     internal ChangeTrackerRepair? TrackerRepair { get; set; }
 
-    /// <summary>The unsaved changes that rollbacks have restored for the caller; null before the first one.</summary>
-    internal CallerChangeMonitor? CallerChanges { get; set; }
-
     /// <summary>Whether a context has not been disposed.</summary>
     internal static bool IsAlive(DbContext context)
     {

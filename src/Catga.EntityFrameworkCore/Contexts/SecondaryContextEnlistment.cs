@@ -68,13 +68,8 @@ internal sealed class SecondaryContextEnlistment(
     /// <summary>Throws an exception if the commit would leave changes of the handler unsaved.</summary>
     internal void RequireNoChangesOutside()
     {
-        foreach (DbContext left in _outside.Where(ScopeContexts.HasChanges))
-        {
-            if (policy.WatchesUnsavedChanges && !policy.ToleratesUnsaved(request, left))
-                throw CreateRefusal(left);
-            if (IsOutsideForItsSetup(left))
-                ContextLog.HasOwnSetup(policy.Warnings, request.Name, left.GetType().Name);
-        }
+        if (_outside.Find(ScopeContexts.HasChanges) is { } left)
+            throw CreateRefusal(left);
     }
 
     /// <summary>Reloads tracked entities, including the caller's, so that the handler sees current values.</summary>
@@ -95,11 +90,14 @@ internal sealed class SecondaryContextEnlistment(
                     ContextLog.StaysStale(policy.Warnings, request.Name, type.Key.ClrType.Name);
             }
 
-            // A new token would let the handler overwrite the parts that remain stale.
-            await EntityReloader.ReloadAsync(
-                entries,
-                type => policy.ReloadsToken(request, type.ClrType) && !EntityReloader.StaysPartlyStale(type),
-                cancellationToken).ConfigureAwait(false);
+            await EntityReloader.ReloadAsync(entries, TakesToken, cancellationToken).ConfigureAwait(false);
+        }
+
+        // The caller may have compared the token with the version that its user has edited.
+        bool TakesToken(IEntityType type)
+        {
+            ContextLog.KeepsToken(policy.Warnings, request.Name, type.ClrType.Name);
+            return false;
         }
     }
 
@@ -153,15 +151,14 @@ internal sealed class SecondaryContextEnlistment(
         if (!context.ChangeTracker.HasChanges() || IsJoinedByHand(context))
             return;
 
-        // Earlier releases allowed the save if only the context's interceptors kept it out of the transaction.
-        if (policy.Options.SharesTransaction && !IsOutsideForItsSetup(context))
+        // A context whose interceptors keep it out of the transaction can only be saved by its handler.
+        if (!IsOutsideForItsSetup(context))
             throw CreateRefusal(context);
 
         ContextLog.SavesOutside(policy.Warnings, request.Name, context.GetType().Name);
     }
 
-    private bool IsOutsideForItsSetup(DbContext context) =>
-        policy.Options.SharesTransaction && BorrowedConnection.CanBorrow(context, own);
+    private bool IsOutsideForItsSetup(DbContext context) => BorrowedConnection.CanBorrow(context, own);
 
     internal bool IsJoinedByHand(DbContext context) =>
         context.Database.IsRelational()
@@ -175,8 +172,5 @@ internal sealed class SecondaryContextEnlistment(
     private string FindRemedy(DbContext context) => IsOutsideForItsSetup(context)
         ? "It configures its connections differently, so the handler must save it itself. If that configuration does "
             + "not restrict privileges, set Catga:Database:SharesDespiteInterceptors to true."
-        : policy.Options.SharesTransaction
-        ? SharingRemedy
-        : "If both have the same connection string, set Catga:Database:SharesTransaction to true. Otherwise, run the "
-            + "handler without a transaction, and call SaveChangesAsync in it.";
+        : SharingRemedy;
 }

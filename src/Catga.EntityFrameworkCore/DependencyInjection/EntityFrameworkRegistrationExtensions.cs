@@ -1,7 +1,5 @@
 using Catga.Cluster;
-using Catga.Compatibility;
 using Catga.Dispatch;
-using Catga.EntityFrameworkCore.Compatibility;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Inboxes;
 using Catga.EntityFrameworkCore.Jobs;
@@ -31,12 +29,13 @@ public static class EntityFrameworkRegistrationExtensions
     /// the replies to forwarded commands in the same database.
     /// </summary>
     /// <remarks>
-    /// Call <see cref="ModelBuilderExtensions.AddCatgaTables"/> in the context's model. To publish outbox messages,
+    /// Call <see cref="ModelBuilderExtensions.UseCatga"/> in the context's model. To publish outbox messages,
     /// also call <see cref="AddOutboxRelay"/>, or <c>AddOutboxProcessor</c> in a cluster. To set up a complete service
     /// instead, call <c>WithDatabase</c> from the Catga.Service package.
     /// </remarks>
     /// <typeparam name="TDbContext">
-    /// The context that the handlers use. It can be registered with <c>AddDbContext</c> or <c>AddDbContextPool</c>.
+    /// The context that the handlers use. Register it and all other contexts before this call, with <c>AddDbContext</c>
+    /// or <c>AddDbContextPool</c>.
     /// </typeparam>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Configures the options.</param>
@@ -71,8 +70,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<IOutboxDeadLetters>(static provider => provider.GetRequiredService<DatabaseOutbox>());
         services.AddSingleton<IInboxStore, DatabaseInbox>();
         services.AddSingleton<IInboxKeys, DatabaseInboxKeyBuilder>();
-        services.AddSingleton<SchedulerCallEnlistment>();
-        services.AddSingleton<IJobStore, DatabaseJobStore>();
+        services.AddSingleton<IRunStore, DatabaseJobStore>();
         services.AddHostedService<ReplyCleaner>();
         services.AddSingleton<CrossProcessWakeUpNotifier>();
         services.AddHostedService(static provider => provider.GetRequiredService<CrossProcessWakeUpNotifier>());
@@ -135,14 +133,13 @@ public static class EntityFrameworkRegistrationExtensions
         ResolvedConflictBehavior.AddTo(RouteCatalog.Of(services));
         ForwardedRoutes.AddTo(services);
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
-        services.AddSingleton(static provider => provider.GetRequiredService<SelectedDefaultsVersion>().ForDatabase());
         services.AddSingleton<LostChangesPolicy>();
         services.AddSingleton<PrimaryDatabaseCheck>();
         services.AddSingleton<CommitFenceInterceptor>();
         services.AddSingleton<KeyedTaskCommitFence>();
         services.AddSingleton<IKeyFences>(static provider => provider.GetRequiredService<KeyedTaskCommitFence>());
         ContextCreationObserver.AddTo(services);
-        UnsavedChangesPolicy.AddTo(services);
+        UnsavedChangesBehavior.AddTo(services);
     }
 
     private static void AddOptions(IServiceCollection services, Action<EntityFrameworkOptions>? configure)

@@ -59,12 +59,6 @@ internal interface IBatchDialect
     /// <summary>Locks the named fence until the transaction ends, and inserts it if it is missing.</summary>
     string LockFence { get; }
 
-    /// <summary>Inserts a run only if it can delete the probe row, which has the ID $1 and no command.</summary>
-    /// <param name="table">The table of the probe row, and its two columns.</param>
-    /// <param name="into">The insertion up to its list of columns.</param>
-    /// <param name="values">The list of its values.</param>
-    string ReplaceProbe((string Name, string Id, string Message) table, string into, string values);
-
     /// <summary>SQL that sets a session up for prepared statements and returns 1; null or no row otherwise.</summary>
     string? BeginPreparing(DbConnection connection);
 

@@ -125,10 +125,6 @@ internal sealed class PostgresDialect : Dialect, INamedLockDialect, IBatchDialec
 
     public bool HasMissedRow(DbException error) => error.Message.Contains(MissedRow, StringComparison.Ordinal);
 
-    public string ReplaceProbe((string Name, string Id, string Message) table, string into, string values) =>
-        $"WITH probe AS (DELETE FROM {table.Name} WHERE {table.Id} = $1 AND {table.Message} = '' RETURNING 1) "
-        + $"{into} SELECT {values} FROM probe{SkipDuplicate}";
-
     // A plan that is made for an empty queue must also suit a long one, and one for a long queue must start no parallel
     // workers. A pooler may not know prepared statements, and a driver that prepares by itself must keep its own.
     public string? BeginPreparing(DbConnection connection) =>

@@ -76,7 +76,7 @@ internal sealed partial class SqlServerDialect : Dialect
         query.CommandText = FindLockingReads;
         if (await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is string name)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.LockingReads,
                 $"The database {name} has READ_COMMITTED_SNAPSHOT off, so a transaction that has enqueued or scheduled "
                 + "work can block the outbox, the scheduler and runs with keys until it ends. Run ALTER DATABASE "
@@ -85,7 +85,7 @@ internal sealed partial class SqlServerDialect : Dialect
 
         if (HasMars(connection.ConnectionString))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MultipleActiveResultSets,
                 "The connection enables MultipleActiveResultSets, which disables savepoints in Entity Framework. A "
                 + "nested command cannot fail on its own, and a handler cannot join its caller's transaction. Remove "

@@ -124,15 +124,17 @@ internal sealed class BulkInsertion(
         return false;
     }
 
-    // Calls with the same IDs must wait for a permanent row. Shared locks on a deleted probe row would deadlock.
+    // A rejected insert keeps a shared lock on MySQL, so calls with the same IDs first compete for one row.
     private async Task<JobRun[]> InsertFirstAsync(
-        DbContext context, JobChanges changes, JobRun[] probes, CancellationToken cancellationToken)
+        DbContext context, JobChanges changes, CancellationToken cancellationToken)
     {
-        if (probes.Length == 0 || !context.Dialect().SharesDuplicateLocks)
+        if (!context.Dialect().SharesDuplicateLocks
+            || changes.Runs.Where(run => run is { HasOwnId: true, HasDerivedId: false, Version: 0 })
+                .MinBy(run => run.Id) is not { } first)
+        {
             return [];
+        }
 
-        Guid lowest = probes.Min(run => run.Id);
-        JobRun first = changes.Runs.First(run => run.Id == lowest);
         if (await MySqlRunLocking.TryInsertAsync(context, JobChangeWriter.RowOf(first), cancellationToken)
             .ConfigureAwait(false))
             return [first];
@@ -140,37 +142,24 @@ internal sealed class BulkInsertion(
         if (current.Transaction is not null)
             await MySqlRunLocking.RevealAsync(context, changes.Runs.Select(JobChangeWriter.RowOf))
                 .ConfigureAwait(false);
-        throw new DbUpdateConcurrencyException($"A concurrent call has added the run {lowest}.");
+        throw new DbUpdateConcurrencyException($"A concurrent call has added the run {first.Id}.");
     }
 
-    // As for a single run, probe rows put the IDs into the scheduler's table for a moment.
     private async Task<bool> SaveAsync(DbContext context, JobChanges changes, CancellationToken cancellationToken)
     {
-        JobRun[] probes =
-        [
-            .. changes.Runs.Where(run => run is { HasOwnId: true, HasDerivedId: false, Version: 0 })
-                .ExceptBy(changes.RemovedRuns.Select(run => run.Id), run => run.Id).Select(RunInsertion.ProbeOf),
-        ];
-        JobRun[] stored = [.. probes.Select(probe => probe with { Version = 1 })];
         using AutoSavepointSettingScope savepoints = new(context, isEnabled: current.Transaction is not null);
-        JobRun[] first = await InsertFirstAsync(context, changes, probes, cancellationToken).ConfigureAwait(false);
-        JobRun[] written = [.. first.Select(run => run with { Version = 1 })];
+        JobRun[] first = await InsertFirstAsync(context, changes, cancellationToken).ConfigureAwait(false);
         try
         {
-            await WriteAsync(new() { Runs = probes }, cancellationToken).ConfigureAwait(false);
-            written = [.. written, .. stored];
-            JobChanges rest = changes with
-            {
-                Runs = [.. changes.Runs.Where(run => !first.Contains(run))],
-                RemovedRuns = [.. changes.RemovedRuns, .. stored],
-            };
-            await WriteAsync(rest, cancellationToken).ConfigureAwait(false);
+            await WriteAsync(changes with { Runs = [.. changes.Runs.Except(first)] }, cancellationToken)
+                .ConfigureAwait(false);
             return true;
         }
         catch (Exception) when (current.Transaction is not null)
         {
-            // The caller may catch the error and commit, so the rows written so far are removed.
-            await WriteAsync(new() { RemovedRuns = written }, CancellationToken.None)
+            // The caller may catch the error and commit, so the row that is already written is removed.
+            await WriteAsync(
+                new() { RemovedRuns = [.. first.Select(run => run with { Version = 1 })] }, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }

@@ -25,9 +25,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     private readonly RunInsertion _insertion;
     private readonly RunClaimer _claims;
     private readonly CrossProcessWakeUpNotifier _notifications;
-    private readonly SchedulerCallEnlistment _calls;
-    private readonly DatabaseDefaults _defaults;
-    private readonly System.Data.IsolationLevel? _isolation;
+    private readonly CallerTransactionTracker _callers;
 
     /// <summary>Checks the model of the context, but does not connect.</summary>
     /// <exception cref="InvalidOperationException">The model does not contain the tables.</exception>
@@ -37,8 +35,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         PrimaryDatabaseCheck primary,
         CrossProcessWakeUpNotifier notifications,
         ProcessHeartbeat heartbeat,
-        SchedulerCallEnlistment calls,
-        DatabaseDefaults defaults,
+        CallerTransactionTracker callers,
         IOptions<EntityFrameworkOptions> options,
         TimeProvider clock,
         ILogger<WorkLease> logger)
@@ -48,28 +45,20 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             new(database, heartbeat, options, clock, logger) { Resource = FenceName.Jobs, StopsIfRenewalFails = false };
         _lease.Register();
         (_database, _current, _primary, _notifications) = (database, current, primary, notifications);
-        (_calls, _defaults, _isolation) = (calls, defaults, options.Value.IsolationLevel);
+        _callers = callers;
         using AsyncServiceScope scope = database.Open(out DbContext context);
-        TableCreation.RequireJobs(context);
-        EnqueueAndClaimBatcher? batcher =
-            defaults.SharesRoundTrips && new BatchingCapabilities(context).CanShareSession ? new(database) : null;
+        TableCreation.RequireTables(context);
+        EnqueueAndClaimBatcher? batcher = new BatchingCapabilities(context).CanShareSession ? new(database) : null;
         _insertion = new(database, current, primary, batcher, _claims = new(database, current, batcher));
-        bool hasOneWriter = context.Dialect().HasOneWriter;
         Queues = new DatabaseQueueStore(database, current, _claims)
         {
             Dialect = context.Dialect(),
             Bulk = new(database, current, primary, _claims),
-            Heartbeats = hasOneWriter
+            Heartbeats = context.Dialect().HasOneWriter
                 ? null
-                : WorkerHeartbeatStore.Join(heartbeat, context, defaults, options.Value, clock),
+                : new WorkerHeartbeatStore(heartbeat, options.Value.RelayLease, clock),
         };
-        WhyNoQueues = context.Model.FindEntityType(typeof(WorkRow)) is not null
-            ? null
-            : $"The model of {context.GetType().Name} does not contain the queue tables. Call modelBuilder.UseCatga() "
-                + "in OnModelCreating, or AddCatgaWork() in addition to AddCatgaJobs(), and add a migration.";
     }
-
-    public string? WhyNoQueues { get; }
 
     public IHandlerDescriptorStore Handlers => new DatabaseHandlerRecordStore(_database);
 
@@ -104,65 +93,55 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public async ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
         IReadOnlyCollection<Guid> ids, CancellationToken cancellationToken = default)
     {
-        IReadOnlyList<JobRun> queued = await FindAllAsync<WorkRow, JobRun>(
-            WhyNoQueues is null ? ids : [], some => run => some.Contains(run.Id), run => run.ToRun(), cancellationToken)
-            .ConfigureAwait(false);
-        IReadOnlyList<JobRun> others = await FindAllAsync<JobRunRow, JobRun>(
+        // A run only moves into a queue, so this order cannot miss it.
+        IReadOnlyList<JobRun> unqueued = await FindAllAsync<JobRunRow, JobRun>(
             ids, some => run => some.Contains(run.Id), run => run.ToRun(), cancellationToken).ConfigureAwait(false);
-        return [.. queued, .. others];
+        IReadOnlyList<JobRun> queued = await FindAllAsync<WorkRow, JobRun>(
+            ids, some => run => some.Contains(run.Id), run => run.ToRun(), cancellationToken).ConfigureAwait(false);
+        return unqueued.Count == 0 ? queued : [.. queued.UnionBy(unqueued, run => run.Id)];
     }
 
-    public async ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
-        JobRunState state, int max, CancellationToken cancellationToken = default)
-    {
-        IEnumerable<JobRun> found = await FindInBothAsync(
-            (_, runs) => runs.Where(run => run.State == state).OrderBy(run => run.StartAt).Take(max),
-            [(_, runs) => runs.Where(run => run.State == (int)state).OrderBy(run => run.StartAt).Take(max)],
-            cancellationToken).ConfigureAwait(false);
-        return [.. found.OrderBy(run => run.StartAt).Take(max)];
-    }
+    public ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
+        JobRunState state, int max, CancellationToken cancellationToken = default) => FindQueuedAsync(
+            (_, runs) => runs.Where(run => run.State == (int)state).OrderBy(run => run.StartAt).Take(max),
+            cancellationToken);
 
-    public async ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(
+    public ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(
         string job, int max, DateTimeOffset? until = null, CancellationToken cancellationToken = default)
     {
         DateTime? last = until?.UtcDateTime;
-        IEnumerable<JobRun> found = await FindInBothAsync(
+        return FindQueuedAsync(
             (context, runs) => runs.Where(run => last == null || run.DueAt <= last)
-                .WhereExactly(context, nameof(JobRunRow.Job), job).OrderByDescending(run => run.DueAt).Take(max),
-            [
-                (context, runs) => runs.Where(run => last == null || run.DueAt <= last)
-                    .WhereExactly(context, nameof(WorkRow.Job), job).OrderByDescending(run => run.DueAt).Take(max),
-            ],
-            cancellationToken).ConfigureAwait(false);
-        return [.. found.OrderByDescending(run => run.DueAt).Take(max)];
+                .WhereExactly(context, nameof(WorkRow.Job), job).OrderByDescending(run => run.DueAt).Take(max),
+            cancellationToken);
     }
 
     public async ValueTask<IReadOnlyList<JobRun>> SearchAsync(RunSearch search, CancellationToken cancellationToken)
     {
-        int[] kinds = search switch
+        int[] kinds = search is { IsRetried: null, State: JobRunState.Waiting } ? [0, 1]
+            : [search.IsRetried == true ? 1 : 0];
+        List<JobRun> found = [];
+        foreach (int kind in kinds)
         {
-            { Queue: "" } => [],
-            { IsRetried: null, State: JobRunState.Waiting } => [0, 1],
-            _ => [search.IsRetried == true ? 1 : 0],
-        };
-        return search.Page(await FindInBothAsync(
-            string.IsNullOrEmpty(search.Queue) ? (_, runs) => RunQueries.Search(runs, search).Take(search.Reach) : null,
-            kinds.Select<int, Func<DbContext, IQueryable<WorkRow>, IQueryable<WorkRow>>>(
-                kind => (_, runs) => RunQueries.Search(runs, search, kind).Take(search.Reach)),
-            cancellationToken).ConfigureAwait(false));
+            found.AddRange(await FindQueuedAsync(
+                (_, runs) => RunQueries.Search(runs, search, kind).Take(search.Reach), cancellationToken)
+                .ConfigureAwait(false));
+        }
+
+        return search.Page(found);
     }
 
     public async ValueTask<IReadOnlyList<RunCount>> CountAsync(
-        DateTimeOffset now, CancellationToken cancellationToken) =>
-        await _database.RunAsync<IReadOnlyList<RunCount>>(
-            async (context, token) =>
-            [
-                .. await RunQueries.CountScheduledAsync(context, now.UtcDateTime, token).ConfigureAwait(false),
-                .. WhyNoQueues is null
-                    ? await RunQueries.CountQueuedAsync(context, now.UtcDateTime, token).ConfigureAwait(false)
-                    : [],
-            ],
-            cancellationToken).ConfigureAwait(false);
+        DateTimeOffset now, CancellationToken cancellationToken) => await _database.RunAsync(
+            (context, token) => RunQueries.CountAsync(context, now.UtcDateTime, token), cancellationToken)
+            .ConfigureAwait(false);
+
+    public ValueTask<IReadOnlyList<JobRun>> FindUnqueuedRunsAsync(
+        bool includesRunning, int max, CancellationToken cancellationToken) => FindAsync<JobRunRow, JobRun>(
+            (_, runs) => runs.Where(run => includesRunning || run.State != JobRunState.Running)
+                .OrderBy(run => run.Id).Take(max),
+            run => run.ToRun(),
+            cancellationToken);
 
     public void Announce(string queue) => AfterTransaction(() => _notifications.WakeWorkers(queue));
 
@@ -175,37 +154,25 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     }
 
     public ValueTask<T> RunForCallerAsync<T>(
-        IServiceProvider? scope, SchedulerCallKind kind, Func<ValueTask<T>> call,
-        CancellationToken cancellationToken) =>
-        scope is null ? call() : _calls.RunAsync(scope, kind, WhyNoQueues is null, call, cancellationToken);
+        IServiceProvider? scope, Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
+        scope is null ? call() : _callers.JoinAsync(scope, call, cancellationToken);
 
     public bool HasRefusedValue(Exception failure) => ((DatabaseQueueStore)Queues).Dialect.HasRefusedValue(failure);
-
-    // At Serializable, the updates of different runs would make their handlers conflict.
-    public bool CanEndInTransaction(JobRun run) => _isolation != System.Data.IsolationLevel.Serializable;
 
     public async ValueTask<IReadOnlyList<JobRun>> FindOpenRunsAsync(
         string[] jobs, CancellationToken cancellationToken) =>
     [
-        .. await FindInBothAsync(
+        .. await FindAsync<JobRunRow, JobRun>(
             (_, runs) => runs.Where(run => run.EndedAt == null && jobs.Contains(run.Job)),
-            [(_, runs) => runs.Where(run => run.EndedAt == null && jobs.Contains(run.Job!))],
+            run => run.ToRun(),
             cancellationToken).ConfigureAwait(false),
+        .. await FindQueuedAsync(
+            (_, runs) => runs.Where(run => run.EndedAt == null && jobs.Contains(run.Job!)), cancellationToken)
+            .ConfigureAwait(false),
     ];
 
-    public async ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken)
-    {
-        bool checksOtherTable = run is { HasOwnId: true, IsDelivery: false, SharesId: false } && WhyNoQueues is null;
-        if (run.Queue is null && _current.Transaction?.IsEnlisted != true && Transaction.Current is null)
-        {
-            if (!checksOtherTable)
-                return await SaveAsync(new() { Runs = [run] }, cancellationToken).ConfigureAwait(false);
-
-            await PrepareAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        return await _insertion.TryAddAsync(run, checksOtherTable, cancellationToken).ConfigureAwait(false);
-    }
+    public ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
+        _insertion.TryAddAsync(run, cancellationToken);
 
     public ValueTask<JobRun?> TryAddAndClaimAsync(JobRun run, IFreeSlot slot, CancellationToken cancellationToken) =>
         _insertion.TryAddAndClaimAsync(run, slot, cancellationToken);
@@ -216,7 +183,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         UnitOfWork? transaction = _current.Transaction;
         foreach (JobRun run in changes.Runs)
             transaction?.CheckForEmptyKeys($"the command {run.Message}", run.Content);
-        await PrepareAsync(cancellationToken).ConfigureAwait(false);
+        await _primary.RequireAsync(transaction?.UsesOtherDatabase, "its jobs and runs", cancellationToken)
+            .ConfigureAwait(false);
 
         try
         {
@@ -238,18 +206,6 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         }
     }
 
-    private async Task PrepareAsync(CancellationToken cancellationToken)
-    {
-        UnitOfWork? transaction = _current.Transaction;
-        await _primary.RequireAsync(transaction?.UsesOtherDatabase, "its delayed commands", cancellationToken)
-            .ConfigureAwait(false);
-
-        // An existing handler may rely on the IDs that this save generates for its entities.
-        if (!_defaults.SchedulerSavesOnlyRuns && transaction is { IsEnlisted: false, Context: var context }
-            && ScopeContexts.HasChanges(context))
-            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-    }
-
     private async Task<bool> ContainsNewRecordAsync(JobChanges changes, CancellationToken cancellationToken)
     {
         // The handler's transaction may have a snapshot older than the record. Leave applies only to this method.
@@ -263,18 +219,9 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
                     .Any(mark => mark.Name == name));
     }
 
-    private async Task<IEnumerable<JobRun>> FindInBothAsync(
-        Func<DbContext, IQueryable<JobRunRow>, IQueryable<JobRunRow>>? scheduled,
-        IEnumerable<Func<DbContext, IQueryable<WorkRow>, IQueryable<WorkRow>>> queued,
-        CancellationToken cancellationToken)
-    {
-        List<JobRun> found = [];
-        if (scheduled is not null)
-            found.AddRange(await FindAsync(scheduled, run => run.ToRun(), cancellationToken).ConfigureAwait(false));
-        foreach (Func<DbContext, IQueryable<WorkRow>, IQueryable<WorkRow>> query in WhyNoQueues is null ? queued : [])
-            found.AddRange(await FindAsync(query, run => run.ToRun(), cancellationToken).ConfigureAwait(false));
-        return found;
-    }
+    private ValueTask<IReadOnlyList<JobRun>> FindQueuedAsync(
+        Func<DbContext, IQueryable<WorkRow>, IQueryable<WorkRow>> query, CancellationToken cancellationToken) =>
+        FindAsync(query, run => run.ToRun(), cancellationToken);
 
     private async ValueTask<IReadOnlyList<T>> FindAllAsync<TRow, T>(
         IReadOnlyCollection<Guid> ids,

@@ -18,16 +18,13 @@ internal sealed class RunInsertion(
     // A large command would delay the other commands in its batch.
     private const int MaxBatchedLength = 16_384;
 
-    /// <summary>
-    /// Returns false if there is a run with this ID. <paramref name="checksOtherTable"/> says whether the ID can also
-    /// exist in the other of the two run tables.
-    /// </summary>
-    internal async ValueTask<bool> TryAddAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
+    /// <summary>Returns false if there is a run with this ID.</summary>
+    internal async ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken)
     {
         current.Transaction?.CheckForEmptyKeys($"the command {run.Message}", run.Content);
-        bool isAdded = await StoreAsync(run, checksOtherTable, cancellationToken).ConfigureAwait(false);
+        bool isAdded = await StoreAsync(run, cancellationToken).ConfigureAwait(false);
         claims.RecordStored(run);
-        if (checksOtherTable)
+        if (run is { HasOwnId: true, IsDelivery: false })
             current.Transaction?.RecordIdCheck(run.Message);
         return isAdded;
     }
@@ -51,7 +48,7 @@ internal sealed class RunInsertion(
         SessionSetupComparison.HasNoSetup(context)
         && !await primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false);
 
-    private async Task<bool> StoreAsync(JobRun run, bool checksOtherTable, CancellationToken cancellationToken)
+    private async Task<bool> StoreAsync(JobRun run, CancellationToken cancellationToken)
     {
         if (CanShare(run)
             && await database.RunAsync((context, token) => TryShareAsync(context, run, token), cancellationToken)
@@ -60,77 +57,28 @@ internal sealed class RunInsertion(
             return true;
         }
 
-        string what = run.Queue is null ? "its delayed commands" : "its enqueued commands";
-        await primary.RequireAsync(current.Transaction?.UsesOtherDatabase, what, cancellationToken)
+        await primary.RequireAsync(current.Transaction?.UsesOtherDatabase, "its enqueued commands", cancellationToken)
             .ConfigureAwait(false);
         return await (current.Transaction is { } transaction
             ? transaction.WriteAsync(context => ChooseAsync(context, cancellationToken), cancellationToken)
             : database.RunAsync(ChooseAsync, cancellationToken)).ConfigureAwait(false);
 
-        async Task<bool> ChooseAsync(DbContext context, CancellationToken cancellationToken)
-        {
-            Statement[]? batch = CreateBatch(context, run, checksOtherTable);
-            if (checksOtherTable && current.Transaction is null && Transaction.Current is null)
-            {
-                return await (batch is null
-                    ? database.RunInTransactionAsync(AddAsync, cancellationToken)
-                    : database.TryChangeAllAsync(context, batch, cancellationToken)).ConfigureAwait(false);
-            }
-
-            return batch is null
-                ? await AddAsync(context, cancellationToken).ConfigureAwait(false)
-                : await Statement.SendAsync(context, batch, read: null, cancellationToken).ConfigureAwait(false)
-                    is [.., not 0];
-        }
-
-        async Task<bool> AddAsync(DbContext context, CancellationToken cancellationToken) =>
-            await InsertAsync(context, run, cancellationToken).ConfigureAwait(false)
-            && (!checksOtherTable || await KeepIfUniqueAsync(context, run).ConfigureAwait(false));
+        async Task<bool> ChooseAsync(DbContext context, CancellationToken cancellationToken) =>
+            CreateBatch(context, run) is { } batch
+                ? await Statement.SendAsync(context, batch, read: null, cancellationToken).ConfigureAwait(false)
+                    is [.., not 0]
+                : await MySqlRunLocking.TryInsertAsync(context, WorkRow.Create(run), cancellationToken)
+                    .ConfigureAwait(false);
     }
 
     private async Task<bool> TryShareAsync(DbContext context, JobRun run, CancellationToken cancellationToken) =>
         await CanShareAsync(context, cancellationToken).ConfigureAwait(false)
-        && CreateBatch(context, run, checksOtherTable: false) is { } batch
+        && CreateBatch(context, run) is { } batch
         && await batcher!.TrySendAsync(batch, read: null, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Creates a batch whose last statement inserts the run; null if it cannot be batched.</summary>
-    private static Statement[]? CreateBatch(DbContext context, JobRun run, bool checksOtherTable)
-    {
-        (TableRow row, string? skip) = (JobChangeWriter.RowOf(run), context.Dialect().SkipDuplicate);
-        if (BatchTable.Find(context, row.GetType()) is not { IsUnmodified: true } table)
-            return null;
-        if (!checksOtherTable)
-            return [table.Insert(row, skip)];
-
-        // Both kinds of runs must write to the scheduler's table first. Otherwise, two with one id can deadlock.
-        if (run.Queue is null)
-            return null;
-
-        TableRow probe = JobChangeWriter.RowOf(ProbeOf(run) with { Message = "" });
-        return BatchTable.Find(context, probe.GetType()) is { IsUnmodified: true } other
-            ? [other.Insert(probe, skip), table.Insert(row, probed: other)]
+    /// <summary>Creates a batch that inserts the run; null if it cannot be batched.</summary>
+    private static Statement[]? CreateBatch(DbContext context, JobRun run) =>
+        BatchTable.Find(context, typeof(WorkRow)) is { IsUnmodified: true } table
+            ? [table.Insert(WorkRow.Create(run), context.Dialect().SkipDuplicate)]
             : null;
-    }
-
-    // Unlike a query, a primary key also sees what another transaction has not committed yet, and waits for it. So a
-    // probe row with the ID is inserted into the other table for a moment.
-    internal static JobRun ProbeOf(JobRun run) =>
-        run with { Queue = run.Queue is null ? "" : null, State = JobRunState.Cancelled, Content = "{}" };
-
-    // This cannot be canceled, because that could leave the probe row in its table.
-    private static async Task<bool> KeepIfUniqueAsync(DbContext context, JobRun run)
-    {
-        JobRun probe = ProbeOf(run);
-        bool isUnique = await InsertAsync(context, probe, CancellationToken.None).ConfigureAwait(false);
-        TableStatements table =
-            new(context, (isUnique ? probe : run).Queue is null ? typeof(JobRunRow) : typeof(WorkRow));
-        await context.RunQuietlyAsync(
-            () => table.Delete((nameof(WorkRow.Id), run.Id)),
-            static (command, token) => command.ExecuteNonQueryAsync(token),
-            CancellationToken.None).ConfigureAwait(false);
-        return isUnique;
-    }
-
-    private static Task<bool> InsertAsync(DbContext context, JobRun run, CancellationToken cancellationToken) =>
-        MySqlRunLocking.TryInsertAsync(context, JobChangeWriter.RowOf(run), cancellationToken);
 }

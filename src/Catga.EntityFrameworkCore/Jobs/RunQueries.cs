@@ -6,7 +6,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Jobs;
 
-/// <summary>Searches and counts the runs of both tables.</summary>
+/// <summary>Searches and counts the runs of the queues.</summary>
 [SuppressMessage("Globalization", "CA1304", Justification = InDatabase)]
 [SuppressMessage("Globalization", "CA1308", Justification = InDatabase)]
 [SuppressMessage("Globalization", "CA1311", Justification = InDatabase)]
@@ -15,33 +15,6 @@ namespace Catga.EntityFrameworkCore.Jobs;
 internal static class RunQueries
 {
     private const string InDatabase = "The database changes the case, and knows only these methods.";
-
-    internal static IQueryable<JobRunRow> Search(IQueryable<JobRunRow> runs, RunSearch search)
-    {
-        JobRunState state = search.State!.Value;
-        runs = runs.Where(run => run.State == state);
-        if (search.IsRetried is { } isRetried)
-            runs = runs.Where(run => (run.State == JobRunState.Waiting && run.Failures > 0) == isRetried);
-        if (search.Name is { } name)
-            runs = runs.Where(run => run.Message == name || run.Job == name);
-        if (search.IsOfJob is { } isOfJob)
-            runs = isOfJob ? runs.Where(run => run.Job != "") : runs.Where(run => run.Job == "");
-        if (search.Until is { UtcDateTime: var until })
-            runs = runs.Where(run => run.StartAt <= until);
-        if (search.Except is { Count: > 0 } except)
-            runs = runs.Where(run => !except.Contains(run.Message));
-        if (search.Text?.ToLowerInvariant() is { } text)
-        {
-            string[] forms = search.Escape();
-            (string escaped, string small, string capitals, string title) = (forms[0], forms[1], forms[2], forms[3]);
-            runs = runs.Where(run => run.Content.ToLower().Contains(escaped)
-                || (run.Message + " " + run.Job + " " + run.Error).ToLower().Contains(text)
-                || (text != escaped && (run.Content.ToLower().Contains(text) || run.Content.ToLower().Contains(small)
-                    || run.Content.ToLower().Contains(capitals) || run.Content.ToLower().Contains(title))));
-        }
-
-        return search.IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt);
-    }
 
     /// <summary>Searches either the retried runs or the others. The index orders each kind separately.</summary>
     internal static IQueryable<WorkRow> Search(IQueryable<WorkRow> runs, RunSearch search, int retried)
@@ -89,27 +62,8 @@ internal static class RunQueries
         row.GetInt64(2),
         row.GetString(3));
 
-    /// <summary>Counts the runs that are in no queue, in one statement.</summary>
-    internal static Task<IReadOnlyList<RunCount>> CountScheduledAsync(
-        DbContext context, DateTime now, CancellationToken cancellationToken) => context.ReadQuietlyAsync(
-            each => each.Set<JobRunRow>()
-                .Where(run => run.State == JobRunState.Waiting || run.State == JobRunState.Running
-                    || run.State == JobRunState.Failed)
-                .GroupBy(run => new
-                {
-                    // The application can store enums as texts, so do not cast the column.
-                    State = run.State == JobRunState.Waiting ? (int)JobRunState.Waiting
-                        : run.State == JobRunState.Running ? (int)JobRunState.Running : (int)JobRunState.Failed,
-                    Retried = run.State == JobRunState.Waiting && run.Failures > 0 ? 1 : 0,
-                    Due = run.StartAt <= now ? 1 : 0,
-                })
-                .Select(group => new { group.Key.State, group.Key.Retried, group.Key.Due, Count = group.LongCount() }),
-            static row => new RunCount(
-                "", (JobRunState)row.GetInt32(0), row.GetInt32(1) == 1, false, row.GetInt32(2) == 1, row.GetInt64(3)),
-            cancellationToken);
-
     /// <summary>Counts the runs of all queues, in one statement that an index covers.</summary>
-    internal static Task<IReadOnlyList<RunCount>> CountQueuedAsync(
+    internal static Task<IReadOnlyList<RunCount>> CountAsync(
         DbContext context, DateTime now, CancellationToken cancellationToken) => context.ReadQuietlyAsync(
             each => each.Set<WorkRow>()
                 .Where(run => run.State == (int)JobRunState.Waiting || run.State == (int)JobRunState.Running

@@ -14,16 +14,15 @@ internal static class TransactionalRunCompletion
     internal static async ValueTask<bool> TryEndAsync(
         UnitOfWork transaction, JobRun ended, NextRunClaimRequest? nextClaim)
     {
-        (Type type, (string, object?)[] values, (string, object?)[] where) =
-            ended.Queue is null ? EndScheduled(ended) : EndQueued(ended);
+        ((string, object?)[] values, (string, object?)[] where) = Describe(ended);
         if (transaction.Batch is not { } batch)
         {
-            return await new TableStatements(transaction.Context, type).Update(values, where)
+            return await new TableStatements(transaction.Context, typeof(WorkRow)).Update(values, where)
                 .RunAsync(CancellationToken.None).ConfigureAwait(false) == 1;
         }
 
         var dialect = (IBatchDialect)transaction.Context.Dialect();
-        BatchTable table = BatchTable.Find(transaction.Context, type)!;
+        BatchTable table = BatchTable.Find(transaction.Context, typeof(WorkRow))!;
         if (nextClaim is null || !CanHandOver(transaction))
         {
             Statement update = table.Update(values, where);
@@ -57,18 +56,7 @@ internal static class TransactionalRunCompletion
         && transaction.Context.Database.CurrentTransaction?.GetDbTransaction().IsolationLevel
             is IsolationLevel.ReadCommitted;
 
-    private static CompletionUpdate EndScheduled(JobRun ended) => new(
-        typeof(JobRunRow),
-        [
-            (nameof(JobRunRow.State), ended.State),
-            (nameof(JobRunRow.EndedAt), ended.EndedAt?.UtcDateTime),
-            (nameof(JobRunRow.Error), null),
-            (nameof(JobRunRow.Version), ended.Version + 1),
-        ],
-        [(nameof(JobRunRow.Id), ended.Id), (nameof(JobRunRow.Version), ended.Version)]);
-
-    private static CompletionUpdate EndQueued(JobRun ended) => new(
-        typeof(WorkRow),
+    private static CompletionUpdate Describe(JobRun ended) => new(
         [
             (nameof(WorkRow.State), (int)ended.State),
             (nameof(WorkRow.Stage), (int)ended.Stage),
@@ -88,5 +76,5 @@ internal static class TransactionalRunCompletion
             (nameof(WorkRow.Worker), ended.Worker),
         ]);
 
-    private sealed record CompletionUpdate(Type Table, (string, object?)[] Values, (string, object?)[] Where);
+    private sealed record CompletionUpdate((string, object?)[] Values, (string, object?)[] Where);
 }

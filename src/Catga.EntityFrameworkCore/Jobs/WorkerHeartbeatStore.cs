@@ -18,7 +18,7 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
     private volatile bool _needsConnection;
     private bool _isWanted;
 
-    private WorkerHeartbeatStore(ProcessHeartbeat heartbeat, TimeSpan? lease, TimeProvider clock)
+    internal WorkerHeartbeatStore(ProcessHeartbeat heartbeat, TimeSpan? lease, TimeProvider clock)
     {
         (_heartbeat, Lease, _clock) = (heartbeat, lease, clock);
         heartbeat.Worker = this;
@@ -32,16 +32,6 @@ internal sealed class WorkerHeartbeatStore : IHeartbeatStore, IHeartbeatParticip
 
     public IReadOnlyList<RunClaim>? RecentClaims =>
         _snapshot is { } snapshot && _clock.GetElapsedTime(snapshot.At) < Recent ? snapshot.Claims : null;
-
-    /// <summary>Adds the worker to the process's heartbeat. Returns null if the model has no queues.</summary>
-    internal static WorkerHeartbeatStore? Join(
-        ProcessHeartbeat heartbeat,
-        DbContext context,
-        DatabaseDefaults defaults,
-        EntityFrameworkOptions options,
-        TimeProvider clock) => context.Model.FindEntityType(typeof(WorkRow)) is null
-            ? null
-            : new(heartbeat, defaults.RescueWaitsForLease ? options.RelayLease : null, clock);
 
     public ValueTask PrepareAsync(CancellationToken cancellationToken) =>
         TryPrepare() ? default : new(_heartbeat.BeatNowAsync(_answered.Next, cancellationToken));

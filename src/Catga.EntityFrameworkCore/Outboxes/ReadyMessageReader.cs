@@ -7,8 +7,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>Reads messages without a transaction. The relay does this for almost every message with a key.</summary>
-internal sealed class ReadyMessageReader(
-    ApplicationDatabase database, PrimaryDatabaseCheck primary, DatabaseDefaults defaults)
+internal sealed class ReadyMessageReader(ApplicationDatabase database, PrimaryDatabaseCheck primary)
 {
     // The queues have their own session, so that a read of large messages blocks no enqueue.
     private readonly EnqueueAndClaimBatcher _batcher = new(database);
@@ -45,7 +44,7 @@ internal sealed class ReadyMessageReader(
         DbContext context, long token, int max, CancellationToken cancellationToken)
     {
         // The shared session has no ambient values, so it cannot serve a relay that the application runs for a tenant.
-        _hasSession ??= defaults.SharesRoundTrips && primary.HasRelay
+        _hasSession ??= primary.HasRelay
             && new BatchingCapabilities(context) is { CanShareSession: true, HasOtherInterceptors: false };
         if (_hasSession == false || BatchTable.Find(context, typeof(OutboxRow)) is not { IsUnmodified: true } messages
             || BatchTable.Find(context, typeof(FenceRow)) is not { IsUnmodified: true } fences

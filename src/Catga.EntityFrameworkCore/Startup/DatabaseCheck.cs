@@ -19,13 +19,10 @@ internal sealed class DatabaseCheck(
     RouteCatalog catalog,
     ServiceRecordStore records,
     IOptions<EntityFrameworkOptions> options,
-    DatabaseDefaults defaults,
     TimeProvider clock,
     ILogger<DatabaseCheck> logger,
     IServiceProvider services) : IStartupCheck
 {
-    // A program that can start without its database must not wait long for it.
-    private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     private string ServiceName => NameOf(database, options.Value);
@@ -61,7 +58,7 @@ internal sealed class DatabaseCheck(
             CheckContexts(scope.ServiceProvider, context, report);
             if (TransactionLimiter.FindPoolSize(context) is < TransactionLimiter.MinSpareConnections and var size)
             {
-                report.Warn(
+                report.Add(
                     WarningCode.SmallPool,
                     $"The connection pool has a maximum size of {size}, and Catga keeps up to three connections open, "
                     + "so requests can exhaust the pool. Raise Maximum Pool Size to 10 or more.");
@@ -71,12 +68,11 @@ internal sealed class DatabaseCheck(
             if (batching.IsSupported && (batching.HasOtherInterceptors || !batching.CanShareSession))
                 DatabaseStartupLog.BatchingIsLimited(logger, database.ContextType.Name);
 
-            TimeSpan longest = report.IsStrict ? options.Value.StartTimeout : ShortWait;
-            using TimeLimit limit = new(longest, clock, cancellationToken);
-            if (await ConnectAsync(context, repeats: report.IsStrict, limit.Token).ConfigureAwait(false) is { } problem)
+            using TimeLimit limit = new(options.Value.StartTimeout, clock, cancellationToken);
+            if (await ConnectAsync(context, limit.Token).ConfigureAwait(false) is { } problem)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                report.ErrorIfStrict(
+                report.Add(
                     WarningCode.DatabaseUnreachable,
                     $"The database of {database.ContextType.Name} cannot be reached, so its tables are not checked. "
                     + $"Check the connection string, and create the database before startup. {problem}");
@@ -91,7 +87,7 @@ internal sealed class DatabaseCheck(
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
-                report.ErrorIfStrict(
+                report.Add(
                     WarningCode.OwnerNotRecorded,
                     $"Catga cannot record which service uses its tables. {Failures.Describe(failure)}");
             }
@@ -132,7 +128,7 @@ internal sealed class DatabaseCheck(
         }
         catch (DbException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.DatabaseSettingsUnreadable,
                 $"Catga cannot read the database settings. {Failures.Describe(failure)}");
         }
@@ -142,18 +138,18 @@ internal sealed class DatabaseCheck(
         DbContext context, StartupReport report, CancellationToken cancellationToken)
     {
         ILookup<bool, MissingTable> missing =
-            (await new TableSchemaCheck(context).FindMissingAsync(report.IsStrict, cancellationToken)
+            (await new TableSchemaCheck(context).FindMissingAsync(cancellationToken)
             .ConfigureAwait(false)).ToLookup(table => table.IsOfCatga);
         if (missing[true].Where(table => table.IsDenied).ToArray() is [var first, ..] denied)
         {
-            report.ErrorIfStrict(
+            report.Add(
                 WarningCode.PermissionDenied,
                 $"Permission denied for these tables: {string.Join(", ", denied.Select(each => each.Name))} "
                 + $"({first.Reason}). Grant SELECT, INSERT, UPDATE and DELETE on them to the application's user.");
         }
         else if (missing[true].Any())
         {
-            report.ErrorIfStrict(
+            report.Add(
                 WarningCode.MissingCatgaTable,
                 $"{Describe(missing[true])} Add a migration and apply it before startup, or call "
                 + "CreateCatgaTablesAsync(). If a hosted service does this, register it before AddCatga(), and do it "
@@ -162,7 +158,7 @@ internal sealed class DatabaseCheck(
 
         // A new version of an application can start before its own migration has run, so only warn.
         if (missing[false].Any())
-            report.Warn(WarningCode.MissingTable, $"{Describe(missing[false])} Add a migration and apply it.");
+            report.Add(WarningCode.MissingTable, $"{Describe(missing[false])} Add a migration and apply it.");
 
         return !missing[true].Any();
     }
@@ -176,7 +172,7 @@ internal sealed class DatabaseCheck(
     {
         if (context.WhyUnusable() is { } reason)
         {
-            report.ErrorIfStrict(WarningCode.NonRelationalProvider, reason);
+            report.Add(WarningCode.NonRelationalProvider, reason);
             return false;
         }
 
@@ -186,8 +182,7 @@ internal sealed class DatabaseCheck(
             report.Add(
                 WarningCode.SharedConnection,
                 $"All instances of {database.ContextType.Name} share one connection, so requests fail whenever Catga "
-                + $"uses it in the background at the same time. {DatabaseProviderExtensions.RemedyForTests}",
-                isError: defaults.RefusesSharedConnection && report.IsStrict);
+                + $"uses it in the background at the same time. {DatabaseProviderExtensions.RemedyForTests}");
         }
 
         return true;
@@ -195,9 +190,6 @@ internal sealed class DatabaseCheck(
 
     private void CheckContexts(IServiceProvider scope, DbContext own, StartupReport report)
     {
-        if (!options.Value.SharesTransaction)
-            return;
-
         if (catalog.Services.LastOrDefault(service => service.ServiceType == database.ContextType)
             is { Lifetime: ServiceLifetime.Singleton })
         {
@@ -233,7 +225,7 @@ internal sealed class DatabaseCheck(
         ];
         if (keyed.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.KeyedContext,
                 "Catga does not save or roll back a context that is registered with a key: "
                 + $"{StartupReport.List(keyed)}. Register it as a separate class without a key.");
@@ -241,7 +233,7 @@ internal sealed class DatabaseCheck(
     }
 
     /// <summary>Opens the connection. Returns the reason if that is not possible in time.</summary>
-    private async Task<string?> ConnectAsync(DbContext context, bool repeats, CancellationToken cancellationToken)
+    private async Task<string?> ConnectAsync(DbContext context, CancellationToken cancellationToken)
     {
         string? problem = null;
         while (!cancellationToken.IsCancellationRequested)
@@ -257,7 +249,7 @@ internal sealed class DatabaseCheck(
             }
             catch (Exception failure)
             {
-                if (!repeats || failure is not DbException)
+                if (failure is not DbException)
                     return Failures.Describe(failure);
 
                 if (problem is null)
@@ -280,13 +272,13 @@ internal sealed class DatabaseCheck(
         records.AreChecked = owner is null;
         if (owner is not null)
         {
-            report.ErrorIfStrict(
+            report.Add(
                 WarningCode.TablesOfOtherService,
                 $"The Catga tables in this database belong to the service '{owner}', but this service is "
                 + $"'{ServiceName}'. They would process each other's messages and jobs. {RemedyFor(owner)}");
         }
 
-        if (report.Refusals.Count > 0)
+        if (report.HasErrors)
             return;
 
         // One service can consist of programs with different contexts, but only one of them handles each command.
@@ -300,8 +292,7 @@ internal sealed class DatabaseCheck(
                 report.Add(
                     WarningCode.CommandOfOtherService,
                     $"The service '{other}' also receives {message.Name}, and has the same tables as '{ServiceName}'. "
-                    + $"Each would treat the other's message as a duplicate. {RemedyFor(other)}",
-                    isError: defaults.NeedsOwnDatabase);
+                    + $"Each would treat the other's message as a duplicate. {RemedyFor(other)}");
                 return;
             }
         }

@@ -59,7 +59,7 @@ internal sealed class ForwardedEntityCheck(
         // The leader passes the sender's instance to the handler, so a single node never serializes these requests.
         foreach (IGrouping<WarningCode, string> found in forLeader.GroupBy(each => each.Code, each => each.Text))
         {
-            report.Warn(
+            report.Add(
                 found.Key,
                 $"These [ForwardToLeader] requests contain entities: {StartupReport.List(found)}. If a follower "
                 + $"forwards one, the {Consequence}");

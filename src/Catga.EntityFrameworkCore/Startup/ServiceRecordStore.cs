@@ -13,20 +13,18 @@ namespace Catga.EntityFrameworkCore.Startup;
 /// The rows are <c>bus/name/{purpose}</c> and <c>bus/{list}/{key}/{application}</c>. In place of a token, each has the
 /// digest of its value, and the row <c>bus/text/{digest}/{value}</c> has the value itself.
 /// </remarks>
-internal sealed class ServiceRecordStore(
-    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults)
+internal sealed class ServiceRecordStore(ApplicationDatabase database, IOptions<EntityFrameworkOptions> options)
     : ISharedServiceMetadataStore
 {
     /// <summary>Whether the startup check found that the tables exist and belong to this service.</summary>
     internal bool AreChecked { get; set; }
 
-    // With the individual calls and the old defaults, a program can use its broker while it has no database.
     public async Task<bool> AreSharedAsync(CancellationToken cancellationToken) =>
-        AreChecked || (defaults.NeedsOwnDatabase && await database.RunAsync(
+        AreChecked || await database.RunAsync(
             async (context, token) => context.WhyUnusable() is null
                 && await new TableOwnership(context, DatabaseCheck.NameOf(database, options.Value))
                     .ClaimTablesAsync(token).ConfigureAwait(false) is null,
-            cancellationToken).ConfigureAwait(false));
+            cancellationToken).ConfigureAwait(false);
 
     public async Task<string?> AgreeAsync(string purpose, string? proposal, CancellationToken cancellationToken)
     {

@@ -33,12 +33,9 @@ internal sealed class TransactionUsageCheck(
             CheckKeyOwners(report, own);
             if (scope.ServiceProvider.GetType().Assembly.GetName().Name != "Microsoft.Extensions.DependencyInjection")
                 CheckOtherContainer(report, parts, scope.ServiceProvider, own);
-            if (policy.Options.SharesTransaction && own.Database.IsRelational())
+            if (own.Database.IsRelational())
                 CheckOtherContexts(report, parts, scope.ServiceProvider, own);
         }
-
-        if (!report.IsStrict)
-            return;
 
         // The attribute shows that the author of a handler has thought of the transaction.
         Part[] unmarked = [.. parts.Where(part => AttributeReader.Find<TransactionalAttribute>(part.Type) is null)];
@@ -58,7 +55,7 @@ internal sealed class TransactionUsageCheck(
             : [];
         if (commands.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.OwnerBlocksSqlite,
                 "These [ForwardToOwner] commands hold SQLite's only write lock while they run: "
                 + $"{StartupReport.List(commands)}. If one waits several seconds, for example for a device, this node "
@@ -74,7 +71,7 @@ internal sealed class TransactionUsageCheck(
                 .FirstOrDefault(each => each.Name.EndsWith(":ValueGenerationStrategy", StringComparison.Ordinal))
                 ?.Value?.ToString() == "SequenceHiLo")
         {
-            report.Warn(
+            report.Add(
                 WarningCode.HiLoOutbox,
                 "UseHiLo() applies to the outbox, so messages from different processes can be published out of order. "
                 + "Call it on the keys of your own entities instead of on the model.");
@@ -87,7 +84,7 @@ internal sealed class TransactionUsageCheck(
             return;
 
         if (StartupReport.List(parts.Select(part => TypeNames.Of(part.Type))) is { Length: > 0 } names)
-            report.Warn(code, $"{problem}: {names}. {remedy}");
+            report.Add(code, $"{problem}: {names}. {remedy}");
     }
 
     private IEnumerable<Type> FindTransactional() => catalog.Routes.SelectMany(route => route switch
@@ -142,8 +139,7 @@ internal sealed class TransactionUsageCheck(
             $"Call Database.OpenConnectionAsync and CloseConnectionAsync instead. {Silence}");
         Warn(
             report,
-            parts.Where(part => policy.Options.SharesTransaction
-                && part.Reached.Where(service => service.IsSubclassOf(typeof(DbContext))).Skip(1).Any()
+            parts.Where(part => part.Reached.Where(service => service.IsSubclassOf(typeof(DbContext))).Skip(1).Any()
                 && Calls(part, "WhenAll", "AsAsyncEnumerable")),
             WarningCode.ConcurrentContexts,
             "These handlers can use two contexts at the same time, which fails if the contexts share a transaction",
@@ -211,7 +207,7 @@ internal sealed class TransactionUsageCheck(
         ];
         if (unseen.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ContextOfOtherContainer,
                 "Another container creates contexts that Catga neither saves nor rolls back, so changes that handlers "
                 + $"make in them are lost: {StartupReport.List(unseen)}. Register each context only with AddDbContext, "
@@ -248,9 +244,9 @@ internal sealed class TransactionUsageCheck(
             $"Register it with AddDbContext<{name}>(options => …), and pass these options to its base class.";
         string cause = $"The options of {name} are built by hand";
         if (policy.Options.DomainEvents.Count > 0)
-            report.ErrorIfStrict(WarningCode.DomainEventsLost, $"{cause}, so its domain events are lost. {remedy}");
+            report.Add(WarningCode.DomainEventsLost, $"{cause}, so its domain events are lost. {remedy}");
         else
-            report.Warn(WarningCode.UnguardedContext, $"{cause}, so Catga cannot guard its transactions. {remedy}");
+            report.Add(WarningCode.UnguardedContext, $"{cause}, so Catga cannot guard its transactions. {remedy}");
     }
 
     private void CheckOtherContexts(StartupReport report, Part[] parts, IServiceProvider scope, DbContext own)

@@ -82,8 +82,8 @@ internal sealed class ApplicationDatabase(
             cancellationToken);
 
     /// <summary>Tags a transaction, so that a heartbeat can end it if this process freezes or disconnects.</summary>
-    internal Task TagAsync(DbContext context, bool mayWait, CancellationToken cancellationToken) =>
-        sessionTag.TagAsync(context, limits: "", mayWait, cancellationToken);
+    internal Task TagAsync(DbContext context, CancellationToken cancellationToken) =>
+        sessionTag.TagAsync(context, limits: "", mayWait: true, cancellationToken);
 
     /// <summary>Sends a batch in a separate transaction, with one more round trip for the commit.</summary>
     /// <returns>False if a statement changed no row, in which case all are rolled back.</returns>
@@ -95,7 +95,7 @@ internal sealed class ApplicationDatabase(
                 IDbContextTransaction transaction =
                     await context.Database.BeginTransactionAsync(token).ConfigureAwait(false);
                 await using ConfiguredAsyncDisposable ending = transaction.ConfigureAwait(false);
-                await TagAsync(context, mayWait: true, token).ConfigureAwait(false);
+                await TagAsync(context, token).ConfigureAwait(false);
                 string[] limits =
                     context.Dialect().LimitIdleTime(context.Database.GetDbConnection(), options.Value.RelayLease);
                 using DbBatch batch =

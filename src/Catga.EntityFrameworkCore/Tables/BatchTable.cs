@@ -22,7 +22,7 @@ internal sealed partial class BatchTable
     private readonly ConcurrentDictionary<string, string> _texts = new(StringComparer.Ordinal);
 
     // Filled has a bit for each non-null column. Every parameter costs the server time, even a null one.
-    private readonly ConcurrentDictionary<(int Filled, string? End, BatchTable? Probed), string> _insertions = [];
+    private readonly ConcurrentDictionary<(int Filled, string? End), string> _insertions = [];
 
     private BatchTable(DbContext context, IEntityType table)
     {
@@ -56,8 +56,7 @@ internal sealed partial class BatchTable
     /// <summary>Inserts a row into a table that <see cref="IsUnmodified"/>.</summary>
     /// <param name="row">The row.</param>
     /// <param name="end">The SQL that follows the values.</param>
-    /// <param name="probed">The table for <see cref="IBatchDialect.ReplaceProbe"/>; null for a plain insertion.</param>
-    internal Statement Insert(TableRow row, string? end = null, BatchTable? probed = null)
+    internal Statement Insert(TableRow row, string? end = null)
     {
         List<(RelationalTypeMapping?, object?)> values = new(_columns.Length);
         int filled = 0;
@@ -71,10 +70,7 @@ internal sealed partial class BatchTable
         }
 
         return new(
-            _insertions.GetOrAdd(
-                (filled, end, probed),
-                static (key, self) => self.WriteInsertion(key.Filled, key.Probed) + key.End,
-                this),
+            _insertions.GetOrAdd((filled, end), static (key, self) => self.WriteInsertion(key.Filled) + key.End, this),
             [.. values]);
     }
 
@@ -135,17 +131,11 @@ internal sealed partial class BatchTable
 
     private RelationalTypeMapping TypeOf(string column) => _columns[_ordinals[column]].GetRelationalTypeMapping();
 
-    private string WriteInsertion(int filled, BatchTable? probed)
+    private string WriteInsertion(int filled)
     {
         IProperty[] written = [.. _columns.Where((_, index) => (filled & (1 << index)) != 0)];
         string values = string.Join(", ", written.Select((_, index) => $"${index + 1}"));
-        string into = $"INSERT INTO {Write("[]")} ({List(written)})";
-
-        // Entity Framework lists the key first.
-        return probed is null
-            ? $"{into} VALUES ({values})"
-            : _dialect.ReplaceProbe(
-                (probed.Write("[]"), probed.Write("[Id]"), probed.Write("[Message]")), into, values);
+        return $"INSERT INTO {Write("[]")} ({List(written)}) VALUES ({values})";
     }
 
     private string Write(string text) => Names.Replace(text, name => name.Value switch

@@ -4,7 +4,12 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>A run of a job, or a delayed command, in the database.</summary>
+/// <summary>
+/// A run without a queue, which an earlier release has stored. Catga moves it to <see cref="WorkRow"/>.
+/// </summary>
+/// <remarks>
+/// The table stays in the model, because a migration would otherwise drop it before its runs are moved.
+/// </remarks>
 public class JobRunRow : TableRow
 {
     private const int MaxNameLength = 200;

@@ -15,18 +15,13 @@ namespace Catga.EntityFrameworkCore.Tables;
 internal sealed class PrimaryDatabaseCheck(
     ApplicationDatabase database,
     IEnumerable<ProcessPart> parts,
-    IOptions<EntityFrameworkOptions> options,
-    DatabaseDefaults defaults,
-    IServiceProvider services,
-    ILogger<PrimaryDatabaseCheck> logger)
+    IOptions<EntityFrameworkOptions> options)
 {
     // The cache is bounded, because a rotating password produces ever new connection strings.
     private const int MaxCacheEntries = 10_000;
 
     private readonly ConcurrentDictionary<((string?, IModel) Place, bool AtCommit), bool> _knownDatabases = new();
     private readonly bool _hasJobs = parts.Any(part => part.Kind == ProcessPartKind.Jobs);
-    private readonly WarningFilter _warnings = new(services);
-    private volatile bool _hasWarned;
 
     /// <summary>Whether this process publishes messages. Otherwise, others can do it for each database.</summary>
     internal bool HasRelay { get; } = parts.Any(part => part.Kind == ProcessPartKind.Relay);
@@ -34,7 +29,7 @@ internal sealed class PrimaryDatabaseCheck(
     /// <summary>Whether this process has background work. Otherwise, it does not compare databases.</summary>
     internal bool IsEnabled => HasRelay || _hasJobs;
 
-    private bool Refuses => defaults.NeedsOwnDatabase && !options.Value.TenantsHaveWorkers;
+    private bool Refuses => !options.Value.TenantsHaveWorkers;
 
     /// <summary>Whether a context uses different tables than the background work does.</summary>
     internal ValueTask<bool> IsOtherDatabaseAsync(DbContext context, CancellationToken cancellationToken) =>
@@ -50,9 +45,9 @@ internal sealed class PrimaryDatabaseCheck(
         if (!IsEnabled)
             return false;
 
-        // A test without a host has no check at startup. With the individual calls, it may ignore transactions.
+        // A test without a host has no check at startup.
         if (context.WhyUnusable() is { } reason)
-            return defaults.NeedsOwnDatabase ? throw new InvalidOperationException(reason) : false;
+            throw new InvalidOperationException(reason);
 
         (string?, IModel) place = LocationOf(context);
         if (_knownDatabases.TryGetValue((place, false), out bool isElsewhere)
@@ -89,36 +84,23 @@ internal sealed class PrimaryDatabaseCheck(
         return _knownDatabases[(place, atCommit)] = isElsewhere;
     }
 
-    /// <summary>Throws an exception, or warns, if this process would never read what the caller stores.</summary>
+    /// <summary>Throws an exception if this process would never read what the caller stores.</summary>
     /// <param name="isElsewhere">What the running transaction has found; null if there is none.</param>
     /// <param name="what">What the caller wants to store.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     internal async ValueTask RequireAsync(bool? isElsewhere, string what, CancellationToken cancellationToken)
     {
-        if (!Refuses && !_warnings.Allows(WarningCode.TenantDatabase))
-            return;
-
-        if (options.Value.TenantsHaveWorkers || _hasWarned || !(isElsewhere ?? await database.RunAsync(
+        if (Refuses && (isElsewhere ?? await database.RunAsync(
             (context, token) => IsOtherDatabaseAsync(context, token).AsTask(), cancellationToken)
             .ConfigureAwait(false)))
         {
-            return;
-        }
-
-        const string Remedy = "Keep the Catga tables in one place for all tenants, or run processes for each tenant "
-            + "and set Catga:Database:TenantsHaveWorkers to true.";
-        string problem = $"This request's {database.ContextType.Name} uses a different database or schema than a "
-            + "context outside a request, and Catga reads only the latter.";
-        if (Refuses)
-        {
             throw new InvalidOperationException(WarningFilter.Format(
                 WarningCode.TenantDatabase,
-                $"{problem} Nothing was saved, because {what} would never be processed. {Remedy}"));
+                $"This request's {database.ContextType.Name} uses a different database or schema than a context "
+                + $"outside a request, and Catga reads only the latter. Nothing was saved, because {what} would never "
+                + "be processed. Keep the Catga tables in one place for all tenants, or run processes for each tenant "
+                + "and set Catga:Database:TenantsHaveWorkers to true."));
         }
-
-        _warnings.Warn(
-            logger, WarningCode.TenantDatabase, $"{problem} As a result, {what} wait for another process. {Remedy}");
-        _hasWarned = true;
     }
 
     private static (string?, IModel) LocationOf(DbContext context) =>

@@ -11,11 +11,11 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <summary>Creates the tables of Catga in a database that can already contain other tables.</summary>
 internal sealed class TableCreation(DbContext context)
 {
-    private static readonly Type[] Rows = [typeof(OutboxRow), typeof(ReplyRow), typeof(FenceRow)];
-
-    // The last tables are in the model only if the database elects the leader, or if the application has jobs.
-    private static readonly Type[] AllRows =
-        [.. Rows, typeof(LeaseRow), typeof(JobRow), typeof(JobRunRow), typeof(WorkRow), typeof(WorkMarkRow)];
+    private static readonly Type[] Rows =
+    [
+        typeof(OutboxRow), typeof(ReplyRow), typeof(FenceRow), typeof(LeaseRow), typeof(JobRow), typeof(JobRunRow),
+        typeof(WorkRow), typeof(WorkMarkRow),
+    ];
 
     /// <summary>Throws an exception if the model of a context does not contain the tables.</summary>
     internal static void RequireTables(DbContext context)
@@ -24,29 +24,14 @@ internal sealed class TableCreation(DbContext context)
         {
             throw new InvalidOperationException(
                 $"The model of {context.GetType().Name} does not contain Catga's tables. Call modelBuilder.UseCatga() "
-                + "in OnModelCreating, and add a migration. If you need only the outbox and the inbox, call "
-                + "modelBuilder.AddCatgaTables() instead.");
+                + "in OnModelCreating, and add a migration.");
         }
     }
-
-    /// <summary>Throws an exception if the model of a context does not contain the table of the leases.</summary>
-    internal static void RequireLeases(DbContext context) => Require(
-        context,
-        typeof(LeaseRow),
-        "the table CatgaLeases, which leader election needs",
-        nameof(ModelBuilderExtensions.AddCatgaLeases));
-
-    /// <summary>Throws an exception if the model of a context does not contain the tables of the jobs.</summary>
-    internal static void RequireJobs(DbContext context) => Require(
-        context,
-        typeof(JobRow),
-        "the tables CatgaJobs and CatgaJobRuns, which AddJobs needs",
-        nameof(ModelBuilderExtensions.AddCatgaJobs));
 
     internal string GenerateScript()
     {
         RequireTables(context);
-        return string.Join(Environment.NewLine, Generate(AllRows).Select(command => command.CommandText));
+        return string.Join(Environment.NewLine, Generate(Rows).Select(command => command.CommandText));
     }
 
     internal async Task CreateAsync(CancellationToken cancellationToken)
@@ -72,22 +57,11 @@ internal sealed class TableCreation(DbContext context)
         }
     }
 
-    private static void Require(DbContext context, Type row, string tables, string call)
-    {
-        RequireTables(context);
-        if (context.Model.FindEntityType(row) is null)
-        {
-            throw new InvalidOperationException(
-                $"The model of {context.GetType().Name} does not contain {tables}. Call modelBuilder.{call}() in "
-                + "OnModelCreating, and add a migration.");
-        }
-    }
-
-    // An earlier version has created fewer tables.
+    // A database of an earlier release can have some of the tables.
     private async Task<Type[]> FindMissingAsync(CancellationToken cancellationToken)
     {
         List<Type> missing = [];
-        foreach (Type row in AllRows.Where(row => context.Model.FindEntityType(row) is not null))
+        foreach (Type row in Rows)
         {
             if (!await ExistsAsync(row, cancellationToken).ConfigureAwait(false))
                 missing.Add(row);

@@ -17,17 +17,15 @@ internal sealed class TableSchemaCheck(DbContext context)
     internal static Task ConnectAsync(DbContext context, CancellationToken cancellationToken) =>
         context.GetService<IRelationalConnection>().OpenAsync(cancellationToken, errorsExpected: true);
 
-    /// <summary>Lists the tables that cannot be read with all columns, optionally the application's too.</summary>
-    internal async Task<IReadOnlyList<MissingTable>> FindMissingAsync(
-        bool isWholeModel, CancellationToken cancellationToken)
+    /// <summary>Lists the tables that cannot be read with all columns, including the application's.</summary>
+    internal async Task<IReadOnlyList<MissingTable>> FindMissingAsync(CancellationToken cancellationToken)
     {
         List<MissingTable> missing = [];
         foreach (ITable table in context.Model.GetRelationalModel().Tables)
         {
             bool isOfCatga =
                 table.EntityTypeMappings.Any(each => each.TypeBase.ClrType.IsAssignableTo(typeof(TableRow)));
-            if ((isOfCatga || isWholeModel)
-                && await FindProblemAsync(table, cancellationToken).ConfigureAwait(false) is { } problem)
+            if (await FindProblemAsync(table, cancellationToken).ConfigureAwait(false) is { } problem)
             {
                 bool isDenied = context.Dialect().Classify(problem) == DatabaseError.Denied;
                 missing.Add(new(table.SchemaQualifiedName, isOfCatga, problem.Message.Split('\n')[0].Trim(), isDenied));

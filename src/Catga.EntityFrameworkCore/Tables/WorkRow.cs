@@ -7,10 +7,6 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>A run in a queue, in the database.</summary>
-/// <remarks>
-/// These runs have a separate table because a process from an earlier release treats every running
-/// <see cref="JobRunRow"/> as interrupted.
-/// </remarks>
 public class WorkRow : TableRow
 {
     private const int MaxJobNameLength = 200;

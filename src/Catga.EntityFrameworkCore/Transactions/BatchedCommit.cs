@@ -35,8 +35,7 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
         }
         catch (DbException refusal) when (work.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
-            if (!work.ToleratesRollback())
-                throw CaughtError(refusal);
+            throw CaughtError(refusal);
         }
     }
 
@@ -59,9 +58,7 @@ internal sealed class BatchedCommit(UnitOfWork work, IReadOnlyList<TableRow> row
         }
         catch (DbException refusal) when (work.Context.Dialect().Classify(refusal) == DatabaseError.TransactionEnded)
         {
-            return rows.Count == 0 && Condition is null && work.ToleratesRollback()
-                ? default
-                : throw CaughtError(refusal);
+            throw CaughtError(refusal);
         }
         catch (DbException refusal) when (((IBatchDialect)context.Dialect()).HasMissedRow(refusal))
         {

@@ -14,7 +14,6 @@ namespace Catga.EntityFrameworkCore.Transactions;
 internal sealed class CallerTransactionTracker(CurrentTransaction current, ApplicationDatabase database)
 {
     private readonly ConditionalWeakTable<DbContext, PendingWakeUps> _wakeUps = [];
-    private readonly ConcurrentDictionary<Guid, Action> _rollbackActions = new();
 
     internal static bool ExistsIn(DbContext context) =>
         context.Database.CurrentTransaction is not null || Transaction.Current is not null;
@@ -84,23 +83,8 @@ internal sealed class CallerTransactionTracker(CurrentTransaction current, Appli
         _wakeUps.AddOrUpdate(context, pending);
     }
 
-    /// <summary>Calls a function if the transaction that a context has begun ends without a commit.</summary>
-    internal void CallAfterRollback(DbContext context, IServiceProvider scope, Action call)
+    internal void RecordCommit(DbContext? context)
     {
-        // No interceptor learns of a transaction that is only disposed.
-        if (context.Database.CurrentTransaction?.TransactionId is { } id && _rollbackActions.TryAdd(id, call))
-            WakeAfterEnd(context, scope, () => RecordRollback(id));
-    }
-
-    internal void RecordRollback(Guid transaction)
-    {
-        if (_rollbackActions.TryRemove(transaction, out Action? call))
-            call();
-    }
-
-    internal void RecordCommit(DbContext? context, Guid transaction)
-    {
-        _rollbackActions.TryRemove(transaction, out _);
         if (context is not null && _wakeUps.TryGetValue(context, out PendingWakeUps? pending))
             pending.Dispose();
     }

@@ -61,8 +61,8 @@ internal sealed class CommandAttempt<TResponse>(
         catch (InvalidOperationException failure) when (failure.Message == RelationalStrings.TransactionAlreadyStarted)
         {
             throw new InvalidOperationException(
-                $"{failure.Message} {Failures.HasTransaction(_request)} Remove your own transaction from the handler "
-                + $"of {_request} and from its behaviors, or give the handler [NotTransactional] and no "
+                $"{failure.Message} Catga begins a transaction for {_request.Name}. Remove your own transaction from "
+                + $"its handler and from its behaviors, or give the handler [NotTransactional] and no "
                 + "[Transactional].",
                 failure);
         }
@@ -103,8 +103,7 @@ internal sealed class CommandAttempt<TResponse>(
     /// <summary>Throws an exception if a retry would be unsafe because of effects that were not rolled back.</summary>
     internal void RequireRepeatable()
     {
-        if (shared.Defaults.RefusesUnsafeRepeats
-            && _request.GetProperties().Any(member => member.PropertyType.IsAssignableTo(typeof(Stream))))
+        if (_request.GetProperties().Any(member => member.PropertyType.IsAssignableTo(typeof(Stream))))
         {
             throw new InvalidOperationException(
                 $"{_request.Name} failed with a transient error and is not retried, because its handler may have read "
@@ -112,9 +111,7 @@ internal sealed class CommandAttempt<TResponse>(
                 _failure);
         }
 
-        // Earlier releases retried a handler that also uses the transaction, and existing handlers may rely on that.
-        if (work.WrittenOutside is { } other
-            && (shared.Defaults.RefusesUnsafeRepeats || shared.Inspector.BeginsLate(_request)))
+        if (work.WrittenOutside is { } other)
         {
             throw new InvalidOperationException(
                 $"{_request.Name} failed with a transient error and is not retried, because its handler saved a "

@@ -61,11 +61,10 @@ internal sealed class CommitPipeline(
                     return refusal;
             }
 
-            // A correct program can continue in these cases, so only the application can make them errors.
             if (work.KeptAttempt is { } kept)
-                shared.LostChanges.ReportKeptAttempt(kept);
+                throw LostChangesPolicy.DescribeKeptAttempt(kept);
             if (work.EventFailure is { } caught)
-                shared.LostChanges.ReportIgnoredEventFailure(work.Request, caught);
+                throw LostChangesPolicy.DescribeIgnoredEventFailure(work.Request, caught);
             return await CommitAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (grace.Token.IsCancellationRequested
@@ -92,15 +91,11 @@ internal sealed class CommitPipeline(
         {
             throw new InvalidOperationException(
                 $"The changes of {work.Request.Name} cannot be saved, because {failed.Name} has failed in the "
-                + $"same transaction. Return the error of {failed.Name}, or send it in a new service scope. "
-                + "With Catga:Defaults = 2 and savepoints, only the failed request is undone.");
+                + $"same transaction. Return the error of {failed.Name}, or send it in a new service scope.");
         }
 
-        work.NestedSaver.CheckBeforeCommit();
         await work.Boundary.RequireOpenAsync(work.Request).ConfigureAwait(false);
         _isBatched = !work.IsEnlisted && new BatchingCapabilities(_context).CanBatchCommit;
-        if (canRepeat || work.Replies.Count > 0 || work.IsEnlisted)
-            work.RecordWrite();
 
         // A batch itself detects an error that the handler has caught.
         if (!_isBatched)
@@ -186,8 +181,6 @@ internal sealed class CommitPipeline(
             return command!.Withdraw();
 
         // A correct program can continue in these cases, so none is rolled back.
-        if (work.UndoneWriter is { } undone)
-            shared.Undo?.WarnOfUndoneWrites(undone);
         if (work is { MayBeIncomplete: true, Secondaries.Saves.Count: > 0 })
             ContextLog.CommitsBrokenOffWork(shared.Warnings, work.Request.Name);
         if (work is { MayBeIncomplete: false, CanceledRequest: { } canceled })

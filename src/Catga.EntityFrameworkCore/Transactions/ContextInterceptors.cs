@@ -9,24 +9,18 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Gives the interceptors of Catga to each context that can take part in a handler's transaction.</summary>
 /// <typeparam name="TContext">The context type. The application may have given Catga its base class.</typeparam>
-internal sealed class ContextInterceptors<TContext>(
-    ApplicationDatabase database, IOptions<EntityFrameworkOptions> options, DatabaseDefaults defaults)
+internal sealed class ContextInterceptors<TContext>(ApplicationDatabase database)
     : IDbContextOptionsConfiguration<TContext>
     where TContext : DbContext
 {
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
     {
-        bool isOwn = typeof(TContext).IsAssignableTo(database.ContextType);
-        if (isOwn || options.Value.SharesTransaction)
-        {
-            optionsBuilder.AddInterceptors(
-                serviceProvider.GetRequiredService<StatementEnlistmentInterceptor>(),
-                serviceProvider.GetRequiredService<TransactionOwnershipInterceptor>(),
-                serviceProvider.GetRequiredService<DomainEventInterceptor>(),
-                serviceProvider.GetRequiredService<ConnectionLossInterceptor>());
-        }
-
-        if (!isOwn)
+        optionsBuilder.AddInterceptors(
+            serviceProvider.GetRequiredService<StatementEnlistmentInterceptor>(),
+            serviceProvider.GetRequiredService<TransactionOwnershipInterceptor>(),
+            serviceProvider.GetRequiredService<DomainEventInterceptor>(),
+            serviceProvider.GetRequiredService<ConnectionLossInterceptor>());
+        if (!typeof(TContext).IsAssignableTo(database.ContextType))
             return;
 
         optionsBuilder.AddInterceptors(
@@ -35,8 +29,7 @@ internal sealed class ContextInterceptors<TContext>(
             serviceProvider.GetRequiredService<CommitFenceInterceptor>());
 
         // Entity Framework rejects a logger factory if the application has set an internal service provider.
-        if (defaults.QuietsOwnStatements
-            && optionsBuilder.Options.GetExtension<CoreOptionsExtension>() is { InternalServiceProvider: null } core)
+        if (optionsBuilder.Options.GetExtension<CoreOptionsExtension>() is { InternalServiceProvider: null } core)
         {
             optionsBuilder.UseLoggerFactory(new QuietLoggerFactory(
                 core.LoggerFactory ?? serviceProvider.GetRequiredService<ILoggerFactory>(), database));

@@ -28,9 +28,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
 {
     private const int MaxRepeats = 2;
 
-    private readonly CallerEntitySnapshot _caller = new(
-        shared.Options.KeepsEntitiesOfCaller, requestType, services.GetRequiredService<ScopeContexts>(),
-        shared.LostChanges);
+    private readonly CallerEntitySnapshot _caller = new(requestType, services.GetRequiredService<ScopeContexts>());
 
     private CommandAttempt<TResponse>? _attempt;
     private (AggregateException Failure, Exception Cause)? _wrappedFailure;

@@ -93,7 +93,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
             {
                 sender.HasTransaction = shared.Callers.Find(scope) is not null;
                 if (!route.IsForOwner && !sender.HasTransaction && ReadsEntities)
-                    sender.Read(contexts.All.Where(IsRead), HasEvents);
+                    sender.Read(contexts.All.Where(route.SharesContext), HasEvents);
             });
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
@@ -102,11 +102,6 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         }
 
         return sender;
-
-        // An application that refuses such requests relies on the check for every context.
-        bool IsRead(DbContext context) => route.SharesContext(context)
-            || (!isAfterSend && shared.Options.InspectsAllContexts
-                && routes.Warnings.IsError(WarningCode.LeaderCommandWithUnsavedChanges));
     }
 
     private bool HasEvents(DbContext context) => shared.Options.DomainEvents.Exists(each => each.HasEvents(context));

@@ -13,13 +13,8 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// </remarks>
 internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, TransactionServices shared)
 {
-    private const int ManySaves = 100;
-
     private readonly List<EntityEntry> _leftovers = [];
-    private (Type Sender, EntityEntry? Entry)? _savedChange;
     private DbUpdateException? _refusal;
-    private int _saves;
-    private bool _hasUnfinished;
 
     /// <summary>Whether a command has left changes. Later commands then run one at a time, due to the save.</summary>
     internal bool HasChanges { get; private set; }
@@ -47,7 +42,6 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
             return;
 
         _leftovers.AddRange(changed);
-        _hasUnfinished = before.Length > 0;
         HasChanges = true;
         if (savesNow)
             await TrySaveAsync(hasOthers: before.Length > 0, cancellationToken).ConfigureAwait(false);
@@ -66,34 +60,11 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
            select entry,
     ];
 
-    /// <summary>Called after a save by the application that had nothing to write.</summary>
-    internal void RecordEmptySave()
-    {
-        if (_savedChange is var (sender, _) && sender == transaction.Request
-            && !transaction.Secondaries.Saves.IsAutomatic)
-        {
-            Warn(sender, "its own SaveChanges then returns 0");
-        }
-    }
-
-    /// <summary>Warns if the sender has dropped entities that were saved already.</summary>
-    internal void CheckBeforeCommit()
-    {
-        if (_savedChange is (var sender, { } entry) && ScopeContexts.IsAlive(entry.Context)
-            && entry.State != EntityState.Detached && new TrackedEntries(entry.Context).FindNewest(entry) is null)
-        {
-            Warn(sender, "ChangeTracker.Clear() does not discard them");
-        }
-    }
-
-    /// <summary>Called after a rollback, which replaces all entries and can undo the last save.</summary>
-    internal void Forget() => _savedChange = null;
-
     /// <summary>Returns an action that forgets a rolled-back attempt, so that it does not cause a later save.</summary>
     /// <param name="before">What <see cref="BeginAsync"/> has returned for the commands that are running.</param>
     internal Action CreateSavepoint(IEnumerable<EntryValueSnapshot> before)
     {
-        (EntityEntry[] left, bool hasUnfinished, bool exist) = ([.. _leftovers], _hasUnfinished, HasChanges);
+        (EntityEntry[] left, bool exist) = ([.. _leftovers], HasChanges);
         EntryValueSnapshot[][] contexts =
         [
             .. from each in before
@@ -104,7 +75,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         ];
         return () =>
         {
-            (_hasUnfinished, HasChanges) = (hasUnfinished, exist);
+            HasChanges = exist;
             _leftovers.Clear();
             _leftovers.AddRange(left);
             foreach (EntryValueSnapshot[] entries in contexts)
@@ -115,12 +86,6 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         };
 
         static Func<EntryValueSnapshot, bool> IsTrackedIn(TrackedEntries current) => each => each.IsTracked(current);
-    }
-
-    private void Warn(Type sender, string effect)
-    {
-        if (shared.Options.SavesNestedCommands is null)
-            ContextLog.SavesNestedCommands(shared.Warnings, sender.Name, effect);
     }
 
     private IEnumerable<DbContext> FindChanged() =>
@@ -150,12 +115,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
             using AutoSavepointSettingScope savepoints = new(transaction.Context, isEnabled: true);
             using CommitGracePeriod grace = shared.StartGracePeriod(wasCancelled: false, cancellationToken);
             await transaction.SaveChangesAsync(isLast: false, grace.Token).ConfigureAwait(false);
-            _savedChange = (transaction.Request, _leftovers.LastOrDefault());
             _leftovers.Clear();
-            if (_hasUnfinished)
-                Warn(transaction.Request, "that save also writes its unfinished entities, and publishes their events");
-            if (++_saves == ManySaves)
-                Warn(transaction.Request, $"it needs {ManySaves} saves or more instead of one");
             return true;
         }
         catch (DbUpdateException failure)

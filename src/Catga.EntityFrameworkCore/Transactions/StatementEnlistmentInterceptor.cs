@@ -48,8 +48,6 @@ internal sealed class StatementEnlistmentInterceptor(
             work.Messages.Savepoints--;
         }
 
-        if (result == 0)
-            Find(eventData)?.NestedSaver.RecordEmptySave();
         return RecordRows(eventData, result);
     }
 
@@ -118,11 +116,7 @@ internal sealed class StatementEnlistmentInterceptor(
             return rows;
         }
 
-        if (work.Contains(context) || work.Secondaries.IsJoinedByHand(context))
-        {
-            work.RecordWrite();
-        }
-        else if (!database.IsRunningOwnWork)
+        if (!work.Contains(context) && !work.Secondaries.IsJoinedByHand(context) && !database.IsRunningOwnWork)
         {
             work.RecordWriteOutside(context.GetType());
             ContextLog.SavesOutside(policy.Warnings, work.Request.Name, context.GetType().Name);

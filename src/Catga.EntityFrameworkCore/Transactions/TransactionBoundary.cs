@@ -157,13 +157,10 @@ internal sealed class OwnedBoundary(DbContext context, TransactionServices share
         _transaction = await Context.Database.BeginTransactionAsync(shared.Options.IsolationLevel, cancellationToken)
             .ConfigureAwait(false);
         HasBegun = true;
-
-        // With the version 1 defaults, the tag is sent now, so a dead connection fails before the handler runs.
-        await shared.Database.TagAsync(Context, mayWait: shared.Defaults.DefersMark, cancellationToken)
-            .ConfigureAwait(false);
+        await shared.Database.TagAsync(Context, cancellationToken).ConfigureAwait(false);
 
         // A savepoint ends with its transaction. Nothing else reveals a deadlock in a Dapper call on MariaDB.
-        if (shared.Defaults.NoticesLostTransactions && Context.Dialect().LosesTransactions)
+        if (Context.Dialect().LosesTransactions)
             _probe = await Savepoint.CreateAsync(Context, "catga_begin", cancellationToken).ConfigureAwait(false);
     }
 }

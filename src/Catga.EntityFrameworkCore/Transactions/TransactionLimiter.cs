@@ -31,12 +31,11 @@ internal sealed class TransactionLimiter
     internal static BackgroundConnections LimitBackground(IServiceProvider services) => new(() =>
     {
         int? chosen = services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value.BackgroundConnections;
-        if (chosen is not null || services.GetRequiredService<DatabaseDefaults>().BackgroundSixths is not { } sixths)
+        if (chosen is not null)
             return chosen;
 
-        // With the default pool size, two thirds fit the 64 events that the version 1 defaults handle at once.
         using AsyncServiceScope scope = services.GetRequiredService<ApplicationDatabase>().Open(out DbContext context);
-        return FindPoolSize(context) * sixths / 6;
+        return FindPoolSize(context) / 2;
     });
 
     /// <summary>Waits for a slot, which the caller releases. Returns null if the transaction needs none.</summary>

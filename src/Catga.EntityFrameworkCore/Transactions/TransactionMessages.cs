@@ -50,11 +50,11 @@ internal sealed class TransactionMessages
     }
 
     /// <summary>Prepares for a savepoint.</summary>
-    /// <param name="createMarker">Creates a row that expires by itself; null if no message is ever discarded.</param>
+    /// <param name="createMarker">Creates a row that expires by itself.</param>
     /// <returns>The row to insert before the savepoint; null if none is needed.</returns>
-    internal ReplyRow? Seal(Func<ReplyRow>? createMarker)
+    internal ReplyRow? Seal(Func<ReplyRow> createMarker)
     {
-        ReplyRow? marker = Savepoints > 0 && _idsSinceSavepoint.Count > 0 ? createMarker?.Invoke() : null;
+        ReplyRow? marker = Savepoints > 0 && _idsSinceSavepoint.Count > 0 ? createMarker() : null;
         if (marker is not null)
             _marked.Add(marker.Id, [.. _idsSinceSavepoint]);
         _idsSinceSavepoint.Clear();

@@ -9,7 +9,6 @@ internal sealed class TransactionOwnershipInterceptor(
     CurrentTransaction current,
     CallerTransactionTracker callers,
     AfterCommitActionRunner actions,
-    LostChangesPolicy policy,
     CommitFenceInterceptor fences) : DbTransactionInterceptor
 {
     public override InterceptionResult TransactionCommitting(
@@ -42,14 +41,13 @@ internal sealed class TransactionOwnershipInterceptor(
     public override async Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
     {
-        callers.RecordCommit(eventData.Context, eventData.TransactionId);
+        callers.RecordCommit(eventData.Context);
         await fences.ResetSessionAsync(eventData.Context).ConfigureAwait(false);
         await actions.RunWaitingAsync(eventData.Context).ConfigureAwait(false);
     }
 
     public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData)
     {
-        callers.RecordRollback(eventData.TransactionId);
         if (Find(eventData) is { } work)
         {
             work.Doom(new InvalidOperationException(
@@ -97,7 +95,7 @@ internal sealed class TransactionOwnershipInterceptor(
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
         Find(eventData)?.Secondaries.Saves.Forget();
-        if (Find(eventData) is { } work && work.Messages.MayLoseSome && policy.DiscardsAtSavepoint(work.Request))
+        if (Find(eventData) is { Messages.MayLoseSome: true } work)
             work.Messages.RollBack();
     }
 

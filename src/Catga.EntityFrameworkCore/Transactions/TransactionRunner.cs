@@ -26,9 +26,9 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
     private readonly ScopeContexts _contexts = services.GetRequiredService<ScopeContexts>();
     private int _joinedCount;
 
-    private bool HasSavepoints => shared.Defaults.NestsWithSavepoints && Savepoint.IsSupported(context);
+    private bool HasSavepoints => Savepoint.IsSupported(context);
 
-    private bool SavesNested => shared.Options.SavesNestedCommands != false;
+    private bool SavesNested => shared.Options.SavesNestedCommands;
 
     /// <summary>Whether no command without a savepoint runs beside this one and its senders.</summary>
     private bool IsAlone => Volatile.Read(ref _joinedCount) == _joinedAround.Value;
@@ -161,7 +161,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             before = IsAlone ? before : null;
             if (result.FindError(requestType) is not null)
             {
-                // A sender has always been able to go on after a failure in a result type, so only changes count.
+                // A sender can go on after a failure in a result type, unless the command has changed something.
                 hasFailed = !result.IsSuccess || (before is not null
                     && (outer.Secondaries.Saves.Count > saved
                         || outer.NestedSaver.FindChangedSince(before).Length > 0));

@@ -22,10 +22,8 @@ internal sealed record TransactionServices(
     SuccessAfterCancellationPolicy Cancellations,
     KeyedTaskCommitFence KeyFence,
     CommitFenceInterceptor Commits,
-    DatabaseDefaults Defaults,
     ITransactionFence? Fence = null,
-    RuntimeWarnings? RuntimeWarnings = null,
-    FailedAttemptUndoPolicy? Undo = null) : IRecordsReplies
+    RuntimeWarnings? RuntimeWarnings = null) : IRecordsReplies
 {
     internal TransactionLimiter Slots { get; } = new();
 

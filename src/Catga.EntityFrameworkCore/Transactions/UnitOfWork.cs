@@ -27,7 +27,6 @@ internal sealed class UnitOfWork(
     private Action<bool>? _onEnded;
     private Func<Task>? _onStarted;
     private Type? _runningAttempt;
-    private int _writes;
     private bool _hasEvents;
 
     internal UnitOfWorkState State => _state;
@@ -84,9 +83,6 @@ internal sealed class UnitOfWork(
     /// <summary>A request whose handler has failed where no savepoint could undo the attempt.</summary>
     internal Type? KeptAttempt { get; private set; }
 
-    /// <summary>A request whose handler has written rows that were undone, and has not run again since.</summary>
-    internal Type? UndoneWriter { get; private set; }
-
     /// <summary>The statements that are sent with the commit; null if Entity Framework commits alone.</summary>
     internal BatchedCommit? Batch { get; private set; }
 
@@ -102,10 +98,6 @@ internal sealed class UnitOfWork(
 
     /// <summary>Whether a context takes part in the transaction.</summary>
     internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Secondaries.Contains(other);
-
-    /// <summary>Whether the handler can succeed although the database has rolled its transaction back.</summary>
-    internal bool ToleratesRollback() => _writes == 0 && Messages.Count == 0 && !Context.ChangeTracker.HasChanges()
-        && shared.LostChanges.ToleratesRollback(Request);
 
     /// <summary>Begins the transaction if necessary, and makes sure that the next statement belongs to it.</summary>
     internal async Task RequireAsync(CancellationToken cancellationToken)
@@ -200,9 +192,6 @@ internal sealed class UnitOfWork(
             _lastDatabaseError = failure;
     }
 
-    /// <summary>Records that the transaction contains changes. Catga does not see those of Dapper.</summary>
-    internal void RecordWrite() => _writes++;
-
     internal void RecordWriteOutside(Type context) => WrittenOutside = context;
 
     internal void RecordIdCheck(string name) => shared.LostChanges.CheckIsolation(Context, name);
@@ -211,7 +200,6 @@ internal sealed class UnitOfWork(
     internal async Task<T> WriteAsync<T>(Func<DbContext, Task<T>> write, CancellationToken cancellationToken)
     {
         await RequireAsync(cancellationToken).ConfigureAwait(false);
-        RecordWrite();
         try
         {
             return await write(Context).ConfigureAwait(false);
@@ -249,23 +237,18 @@ internal sealed class UnitOfWork(
     {
         CheckpointState saved = new(
             Request, _runningAttempt, Messages.Count, Replies.Count, Actions.Count, EventFailure, FailedRequest,
-            KeptAttempt, UndoneWriter, _writes);
-        if (isAttempt && UndoneWriter == nested)
-            UndoneWriter = null;
+            KeptAttempt);
         (Request, _runningAttempt) = (nested, isAttempt ? nested : _runningAttempt);
         return saved;
     }
 
     /// <summary>Returns to the outer request. If the inner one is undone, forgets what it has added.</summary>
-    internal void Leave(CheckpointState saved, bool isUndone, bool isAttempt)
+    internal void Leave(CheckpointState saved, bool isUndone)
     {
-        if (isUndone)
-            UndoneWriter = isAttempt && _writes > saved.Writes ? Request : saved.UndoneWriter;
         (Request, _runningAttempt, _onStarted) = (saved.Request, saved.Attempt, null);
         if (!isUndone)
             return;
 
-        NestedSaver.Forget();
         Messages.DiscardAfter(saved.Messages);
         Replies.DiscardAfter(saved.Replies);
         Actions.RemoveRange(saved.Actions, Actions.Count - saved.Actions);
@@ -273,17 +256,12 @@ internal sealed class UnitOfWork(
     }
 
     internal CallerEntitySnapshot CreateSnapshot(Type nested, object? retried) =>
-        new(isKept: true, nested, Scope, shared.LostChanges)
-        {
-            IsInner = true,
-            Request = retried,
-        };
+        new(nested, Scope) { Request = retried };
 
     /// <summary>Protects the messages so far from a rollback to the savepoint that is created next.</summary>
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
     {
-        if (Messages.Seal(shared.Defaults.DiscardsAtSavepoint ? () => shared.Replies.CreateMarker(Request.Name) : null)
-            is { } marker)
+        if (Messages.Seal(() => shared.Replies.CreateMarker(Request.Name)) is { } marker)
         {
             // The savepoint can be that of a running save, so the context itself cannot be used.
             await new TableStatements(Context, typeof(ReplyRow)).Insert(ReplyStatements.ValuesOf(marker))
@@ -362,7 +340,5 @@ internal sealed class UnitOfWork(
         int Actions,
         Exception? EventFailure,
         Type? FailedRequest,
-        Type? Kept,
-        Type? UndoneWriter,
-        int Writes);
+        Type? Kept);
 }

@@ -72,7 +72,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
             Entities.Dispose();
             work.Secondaries.OnContextJoined -= Entities.Keep;
             bool isUndone = hasFailed && CanUndo();
-            work.Leave(saved, isUndone, IsAttempt);
+            work.Leave(saved, isUndone);
             if (isUndone)
                 await UndoAsync(failure).ConfigureAwait(false);
             work.SavepointNumbers.Return(_number);

@@ -78,7 +78,7 @@ internal sealed class AddMediatRConverter(
                 }),
             .. _behaviors,
         ];
-        return "AddCatga().WithRecommendedDefaults()" + (comments.Length > 0 ? file.NewLine : "")
+        return "AddCatga()" + (comments.Length > 0 ? file.NewLine : "")
             + string.Concat(lines.Select(line => file.Break(Name.SpanStart, 1) + line));
     }
 

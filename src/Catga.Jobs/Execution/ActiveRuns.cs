@@ -23,7 +23,7 @@ internal sealed class ActiveRuns
     public ActiveRuns(StalledWorkMonitor monitor, IOptions<JobOptions> options, TimeProvider clock)
     {
         _options = options.Value;
-        Worker = Guid.NewGuid().ToString("N") + (_options.DetachesTimerRuns ? DetachedTimerRuns.WorkerSuffix : "");
+        Worker = Guid.NewGuid().ToString("N") + DetachedTimerRuns.WorkerSuffix;
         _givenUpStreaks = new(TimeToForget, clock);
         monitor.ProblemSources.Enqueue(FindProblems);
     }
@@ -41,8 +41,7 @@ internal sealed class ActiveRuns
     internal void Add(ActiveRun active)
     {
         _all[active] = Interlocked.Increment(ref _addedCount);
-        if (active.Run.Queue is not null)
-            Volatile.Write(ref _hasUsedQueue, 1);
+        Volatile.Write(ref _hasUsedQueue, 1);
     }
 
     internal void Remove(ActiveRun active)
@@ -66,7 +65,7 @@ internal sealed class ActiveRuns
 
     /// <summary>Whether overlapping timer runs occupy all slots in the queue of a run that sets its timer.</summary>
     internal bool IsQueueFilledByTimers(ActiveRun firing) =>
-        _options.DetachesTimerRuns && TimerOverlapDetector.FillsQueue(firing, _all.Select(each => each.Key), _options);
+        TimerOverlapDetector.FillsQueue(firing, _all.Select(each => each.Key), _options);
 
     internal void Cancel(Func<JobRun, bool> isMeant)
     {

@@ -14,8 +14,6 @@ namespace Catga.Jobs.Execution;
 internal sealed class BackgroundHandlerRegistry(
     CommandTargets targets,
     RouteCatalog catalog,
-    IRunStore store,
-    JobDefaults defaults,
     IServiceProvider services,
     OnlyLeaderWrites? onlyLeaderWrites = null)
 {
@@ -38,7 +36,7 @@ internal sealed class BackgroundHandlerRegistry(
 
     // The event handlers are known when the mediator exists, and its creation needs this class.
     private Dictionary<string, BackgroundHandlerDescriptor> Events => field ??= Index(
-        services.GetRequiredService<EventTargetResolver>().All.Where(target => target.IsSeparate),
+        services.GetRequiredService<EventTargetResolver>().All,
         target => MessageNames.FormerOf(target.Type).Append(MessageNames.Of(target.Type))
             .SelectMany(_ => target.HandlerNames, (message, handler) => message + EventTarget.Separator + handler));
 
@@ -62,12 +60,18 @@ internal sealed class BackgroundHandlerRegistry(
     /// <summary>The attempts and backoff of a run in a queue. A leader can lack the handler of a newer node.</summary>
     internal BackgroundAttribute SettingsOf(JobRun run) => Find(run.Message)?.Settings ?? Defaults;
 
-    internal RedeliveryPolicy RedeliveryOf(JobRun run, CommandTarget target)
+    /// <summary>Puts the run of a job into its handler's queue, where it waits for the run before it.</summary>
+    internal JobRun EnqueueForJob(JobRun run) =>
+        run with { Queue = SettingsOf(run).Queue, Key = RunKeys.OfJob(SettingsOf(run).Queue, run.Job) };
+
+    internal static RedeliveryPolicy RedeliveryOf(JobRun run, CommandTarget target)
     {
-        RedeliveryPolicy queued = run.IsDelivery ? RedeliveryPolicy.QueuedMessage
+        RedeliveryPolicy policy = run.IsDelivery ? RedeliveryPolicy.QueuedMessage
             : target.NeedsOwner ? RedeliveryPolicy.QueueForOwner
             : RedeliveryPolicy.Queue;
-        return run.Queue is null ? queued.OutsideQueue(defaults.TreatsRunsAlike) : queued;
+
+        // Before it was moved into its queue, the run may have committed a reply without ending.
+        return RunIds.FindOriginal(run) is null ? policy : policy with { Success = SuccessRecordKind.RunAndReply };
     }
 
     /// <summary>Whether an operator may retry a failed run.</summary>
@@ -76,22 +80,17 @@ internal sealed class BackgroundHandlerRegistry(
     internal AttemptPolicy PolicyOf(JobRun run)
     {
         BackgroundAttribute settings = SettingsOf(run);
-        return run.Queue is null && !defaults.TreatsRunsAlike
-            ? JobPlanner.SchedulerPolicy
-            : AttemptPolicy.Exponential(
-                settings.MaxAttempts,
-                TimeSpan.FromSeconds(settings.FirstPauseSeconds),
-                TimeSpan.FromSeconds(settings.LongestPauseSeconds),
-                factor: 3) with { HasJitter = defaults.HasJitter };
+        return AttemptPolicy.Exponential(
+            settings.MaxAttempts,
+            TimeSpan.FromSeconds(settings.FirstPauseSeconds),
+            TimeSpan.FromSeconds(settings.LongestPauseSeconds),
+            factor: 3);
     }
 
     /// <summary>Creates a job. Unless its schedule specifies a number of attempts, its handler decides.</summary>
     internal JobRecord CreateJob(string name, string message, string content, JobSchedule schedule)
     {
-        int attempts = int.Clamp(
-            (Find(message)?.Settings ?? Defaults).MaxAttempts,
-            1,
-            defaults.TreatsRunsAlike ? int.MaxValue : JobSchedule.DefaultAttempts);
+        int attempts = int.Max((Find(message)?.Settings ?? Defaults).MaxAttempts, 1);
         return JobRecordFactory.Create(
             name, message, content, schedule with { MaxAttempts = schedule.ChosenAttempts ?? attempts });
     }
@@ -116,21 +115,15 @@ internal sealed class BackgroundHandlerRegistry(
         BackgroundAttribute? own = target is EventTarget { IsBackground: false }
             ? null
             : target.HandlerType.GetCustomAttribute<BackgroundAttribute>();
-
-        // The attribute on an event handler was once ignored, so its mistakes must not stop an existing application.
-        if (own is not null && target.IsEvent && !defaults.ChecksMarkedEvents
-            && (store.WhyNoQueues ?? FindMistake(own)) is not null)
-            own = null;
         return new(target, own ?? Defaults)
         {
             IsMarked = own is not null,
-            IsQueued = own is not null || defaults.QueuesAllRuns,
-            BeginsOnce = defaults.KeepsSingleAttempt && own?.MaxAttempts == 1 && !target.IsTransactional,
+            BeginsOnce = own?.MaxAttempts == 1 && !target.IsTransactional,
             NeedsLeader = target.NeedsLeader || (target.IsTransactional && onlyLeaderWrites is not null),
             Member = new(() => target switch
             {
                 _ when !target.HandlerType.IsDefined(typeof(OneAtATimeAttribute)) => null,
-                EventTarget { Subscriptions: [var only] } => LockKeyReader.Of(only.Handler!, only.NotificationType),
+                EventTarget { Subscription: var only } => LockKeyReader.Of(only.Handler!, only.NotificationType),
                 _ => LockKeyReader.OfRequest(catalog, target.Type),
             }),
         };
@@ -143,9 +136,6 @@ internal sealed record BackgroundHandlerDescriptor(CommandTarget Target, Backgro
     /// <summary>Whether the handler has the attribute.</summary>
     internal required bool IsMarked { get; init; }
 
-    /// <summary>Whether its jobs and delayed commands go through its queue too.</summary>
-    internal required bool IsQueued { get; init; }
-
     /// <summary>Whether even an interrupted attempt is not retried, because no rollback has undone it.</summary>
     internal required bool BeginsOnce { get; init; }
 
@@ -155,13 +145,10 @@ internal sealed record BackgroundHandlerDescriptor(CommandTarget Target, Backgro
     internal required Lazy<LockKeyReader?> Member { get; init; }
 
     /// <summary>Puts a new run into the queue of the command, with its key.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="command">The command; null for the run of a job, which waits for the one before it instead.</param>
-    internal JobRun Enqueue(JobRun run, object? command) => run with
+    internal JobRun Enqueue(JobRun run, object command) => run with
     {
         Queue = Settings.Queue,
-        Key = command is null ? RunKeys.OfJob(Settings.Queue, run.Job)
-            : Member.Value is { } member ? RunKeys.OfMember(Settings.Queue, member.Read(command))
+        Key = Member.Value is { } member ? RunKeys.OfMember(Settings.Queue, member.Read(command))
             : Settings.SkipsDuplicates ? RunKeys.OfContent(Settings.Queue, run)
             : null,
     };

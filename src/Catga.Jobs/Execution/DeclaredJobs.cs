@@ -19,7 +19,6 @@ internal sealed class DeclaredJobs
 
     /// <summary>Each job, as it was when this process last saw its own schedule in the store.</summary>
     private readonly ConcurrentDictionary<string, JobRecord> _lastSeenWithOwnSchedule = new(StringComparer.Ordinal);
-    private readonly JobDefaults _defaults;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
     private readonly WarningFilter _warnings;
@@ -29,7 +28,6 @@ internal sealed class DeclaredJobs
         CommandTargets commands,
         BackgroundHandlerRegistry handlers,
         LostMemberCheck lostMembers,
-        JobDefaults defaults,
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
         IOptions<MessageSerializerOptions> options,
@@ -37,7 +35,7 @@ internal sealed class DeclaredJobs
         TimeProvider clock,
         ILogger<DeclaredJobs> logger)
     {
-        (_defaults, _clock, _logger, _warnings) = (defaults, clock, logger, new(services));
+        (_clock, _logger, _warnings) = (clock, logger, new(services));
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
@@ -54,7 +52,7 @@ internal sealed class DeclaredJobs
             }
 
             string content = Encoding.UTF8.GetString(serializer.Serialize(schedule.Command));
-            lostMembers.CheckEnqueued(schedule.Command);
+            lostMembers.CheckCommand(schedule.Command);
             Add(handlers.CreateJob(schedule.Name ?? command.RecordedName, command.Name, content, schedule.Schedule));
         }
     }
@@ -118,11 +116,8 @@ internal sealed class DeclaredJobs
     // A run of this process's schedule may have been due while the schedule of another one was in force.
     private async Task<JobRecord> CatchUpAsync(IJobStore store, JobRecord job, CancellationToken cancellationToken)
     {
-        if (!_defaults.EachProcessPlans || job.IsPaused
-            || _lastSeenWithOwnSchedule.GetValueOrDefault(job.Name) is not { NextRun: { } due } before)
-        {
+        if (job.IsPaused || _lastSeenWithOwnSchedule.GetValueOrDefault(job.Name) is not { NextRun: { } due } before)
             return job;
-        }
 
         if (job.LastRunId is not { } id || id == before.LastRunId)
             return job with { NextRun = due };

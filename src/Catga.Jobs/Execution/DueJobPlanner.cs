@@ -10,56 +10,45 @@ internal sealed class DueJobPlanner(
     DeclaredJobs declared,
     BackgroundHandlerRegistry handlers,
     JobOverlapGuard overlap,
-    JobDefaults defaults,
     WorkLogger<DueJobPlanner> logger)
 {
-    internal const int MaxAtOnce = 20;
+    private const int MaxAtOnce = 100;
 
     /// <summary>How long before its time the scheduler stores a run, so that its command is sent on time.</summary>
     internal static readonly TimeSpan Lead = TimeSpan.FromMilliseconds(200);
-    internal static readonly TimeSpan Soon = TimeSpan.FromMinutes(1);
-    internal static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan Soon = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
 
     // Jobs that this node skips stay at the front of the store's order, so the query must read past them.
     private readonly HashSet<string> _jobsLeftAlone = new(StringComparer.Ordinal);
     private readonly HashSet<string> _jobsLogged = new(StringComparer.Ordinal);
 
-    /// <summary>When the next job is due whose runs are in no queue.</summary>
-    internal DateTimeOffset? NextInNoQueue { get; private set; }
-
     internal async Task PlanAsync(SchedulingPass pass, CancellationToken cancellationToken)
     {
-        int limit = pass.ConcurrencyLimit + MaxAtOnce + _jobsLeftAlone.Count;
+        int limit = MaxAtOnce + _jobsLeftAlone.Count;
         IReadOnlyList<JobRecord> stored = await store.FindNextJobsAsync(limit, cancellationToken).ConfigureAwait(false);
         JobRecord[] jobs = [.. pass.IsStandby ? stored.Where(IsOwn) : stored];
         ILookup<string, JobRun> open = await overlap.FindOpenAsync(
             from job in jobs where job.NextRun is not null && !pass.IsEarly(job, isBusy: false) select job.Name,
             cancellationToken).ConfigureAwait(false);
-        int before = pass.Changes.Count;
-        NextInNoQueue = null;
         foreach (JobRecord job in jobs)
         {
-            BackgroundHandlerDescriptor? queued = handlers.Find(job.Message) is { IsQueued: true } found ? found : null;
-            if (queued is null && !_jobsLeftAlone.Contains(job.Name))
-                NextInNoQueue ??= job.NextRun;
-            bool isBusy = pass.IsBusy(job.Name)
-                || open[job.Name].Any(run => queued is not null || run.Queue is not null);
+            bool isBusy = open[job.Name].Any();
             if (pass.IsEarly(job, isBusy))
                 pass.ExpectJob(job.NextRun);
             else if (ReadTiming(job, pass) is { } timing)
-                Plan(job, timing, queued, isBusy, pass);
+                Plan(job, timing, isBusy, pass);
         }
 
         // There can be more in the store than fits into the limit, so plan again at once.
-        if (stored.Count == limit && stored[^1].NextRun <= pass.Now && pass.Changes.Count > before)
+        if (stored.Count == limit && stored[^1].NextRun <= pass.Now && pass.Changes.Count > 0)
             pass.NextJob = pass.Now;
     }
 
-    private static void Plan(
-        JobRecord job, JobTiming timing, BackgroundHandlerDescriptor? queued, bool isBusy, SchedulingPass pass)
+    private void Plan(JobRecord job, JobTiming timing, bool isBusy, SchedulingPass pass)
     {
-        if (JobPlanner.Plan(job, timing, pass.Now, isBusy) is not { } plan
-            || (queued is null && !isBusy && !pass.HasFreeSlot(job.NextRun!.Value, reservedSlots: 0)))
+        if (JobPlanner.Plan(job, timing, pass.Now, isBusy) is not { } plan)
         {
             // This process is not notified when another one ends the previous run, so it polls.
             pass.JobHasToWait = true;
@@ -67,7 +56,7 @@ internal sealed class DueJobPlanner(
             return;
         }
 
-        pass.Add(queued is null ? plan : plan with { Runs = [.. plan.Runs.Select(run => queued.Enqueue(run, null))] });
+        pass.Changes.Add(plan with { Runs = [.. plan.Runs.Select(handlers.EnqueueForJob)] });
         pass.ExpectJob(plan.Jobs[0].NextRun);
     }
 
@@ -82,7 +71,7 @@ internal sealed class DueJobPlanner(
     {
         // A worker plans its own jobs, so a job is orphaned only if it stays overdue.
         string? reason = WhyNotOwn(job);
-        bool isUsual = reason is not null && defaults.EachProcessPlans && job.NextRun + Soon > pass.Now;
+        bool isUsual = reason is not null && job.NextRun + Soon > pass.Now;
         if (reason is null && JobTiming.TryRead(job.Schedule, job.TimeZone, pass.Now, out var timing, out reason))
             return timing;
 

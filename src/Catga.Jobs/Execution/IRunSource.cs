@@ -4,15 +4,12 @@ using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Execution;
 
-/// <summary>Supplies a loop with runs and stores their outcomes. It is either a queue or the scheduler.</summary>
+/// <summary>Supplies a loop with runs and stores their outcomes.</summary>
 internal interface IRunSource
 {
     JobSignal Signal { get; }
 
     StallTracker Progress { get; }
-
-    /// <summary>How long handlers can go on after the loop was told to end.</summary>
-    TimeSpan TimeToFinish { get; }
 
     /// <summary>Stores outcomes and claims runs. After an exception, the outcomes are retried one by one.</summary>
     /// <param name="ended">The attempts that have ended.</param>

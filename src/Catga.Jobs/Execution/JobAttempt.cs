@@ -10,8 +10,8 @@ namespace Catga.Jobs.Execution;
 
 /// <summary>The steps of one attempt of a run, in order.</summary>
 /// <remarks>
-/// Before step 1, <see cref="RunLoop"/> has claimed the run. After step 9, <see cref="RunCompleter"/> stores the
-/// outcome, unless the handler's transaction has done so in step 6.
+/// Before step 1, <see cref="RunLoop"/> has claimed the run. After step 8, <see cref="RunCompleter"/> stores the
+/// outcome, unless the handler's transaction has done so in step 5.
 /// </remarks>
 internal sealed class JobAttempt(
     BackgroundHandlerRegistry handlers,
@@ -54,10 +54,7 @@ internal sealed class JobAttempt(
             await Task.Delay(isSuspect ? TimeToIsolate : TimeSpan.Zero, clock.Real(), active.CancelToken)
                 .ConfigureAwait(false);
 
-            // 3. Wait until the run is due.
-            await WaitForTimeAsync(run, active.CancelToken).ConfigureAwait(false);
-
-            // 4. Wait for the replica's concurrency limit, a database connection, and the queue's rate limit.
+            // 3. Wait for the replica's concurrency limit, a database connection, and the queue's rate limit.
             string origin = $"runs {run.Queue}";
             using IDisposable? slot = await _replica.EnterAsync(origin, active.CancelToken).ConfigureAwait(false);
             using IDisposable? connection = handler.Target.IsTransactional && connections is not null
@@ -86,7 +83,7 @@ internal sealed class JobAttempt(
     private async Task<AttemptOutcome> ExecuteAsync(
         ActiveRun active, BackgroundHandlerDescriptor handler, LeadershipTerm? leadership)
     {
-        // 5. Start the metrics and the trace.
+        // 4. Start the metrics and the trace.
         JobRun run = active.Run;
         long start = clock.GetTimestamp();
         RunMetrics.RecordStart(run, clock.GetUtcNow());
@@ -94,7 +91,7 @@ internal sealed class JobAttempt(
         AttemptOutcome outcome;
         try
         {
-            // 6. Send the command through the mediator. The handler's transaction completes the run.
+            // 5. Send the command through the mediator. The handler's transaction completes the run.
             outcome = await sender.SendAsync(active, handler, leadership).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
@@ -102,11 +99,11 @@ internal sealed class JobAttempt(
             outcome = new(run, AttemptOutcomeKind.Interrupted);
         }
 
-        // 7. Fail an interrupted run whose handler has started, and must not start again.
+        // 6. Fail an interrupted run whose handler has started, and must not start again.
         if (handler.BeginsOnce && outcome.End == AttemptOutcomeKind.Interrupted && active.HandlerToken is not null)
             outcome = new(run, AttemptOutcomeKind.PermanentFailure, NotRepeatedMessage);
 
-        // 8. Hold the queue if the handler has requested that.
+        // 7. Hold the queue if the handler has requested that.
         if (active.Hold is { } hold)
         {
             // The run goes behind those that wait, or one that is always rejected would block its queue forever.
@@ -115,27 +112,13 @@ internal sealed class JobAttempt(
                 outcome = new(run, AttemptOutcomeKind.Postponed) { Delay = hold };
         }
 
-        // 9. Record the outcome in the metrics and the trace.
+        // 8. Record the outcome in the metrics and the trace.
         RunMetrics.RecordEnd(outcome, clock.GetElapsedTime(start));
         if (outcome.Error is not { } error)
             return outcome;
 
         activity?.SetStatus(ActivityStatusCode.Error, error);
         return outcome with { Error = TextTruncation.Cut(error, MaxErrorLength), TraceParent = activity?.Id };
-    }
-
-    // A run of the scheduler is stored as running shortly before its time, and a timer can fire a little too early.
-    private async Task WaitForTimeAsync(JobRun run, CancellationToken cancellationToken)
-    {
-        while (run.Queue is null && run.StartAt - clock.GetUtcNow() is { Ticks: > 0 } remaining)
-        {
-            Task timer = Task.Delay(
-                TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)), clock, cancellationToken);
-
-            // The clock of an application's test can pass the time before the timer exists, and then stop.
-            if (clock.GetUtcNow() < run.StartAt)
-                await timer.ConfigureAwait(false);
-        }
     }
 
     private static Activity? StartActivity(JobRun run)

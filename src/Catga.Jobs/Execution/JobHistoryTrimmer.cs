@@ -66,39 +66,15 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
         }
     }
 
-    /// <summary>Trims the commands of a queue, or the delayed commands of the scheduler if the name is empty.</summary>
+    /// <summary>Trims the commands of a queue.</summary>
     internal async Task TrimQueueAsync(string queue, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        int kept = options.Value.KeptDelayedCommands;
-        if (queue.Length > 0)
-        {
-            DateTimeOffset until = await FindExpiryAsync(now, cancellationToken).ConfigureAwait(false);
-            RunQuery forgotten = new(queue, RunStage.Remembered, int.MaxValue) { Until = until };
-            await store.Queues.RemoveAsync(forgotten, kept: 0, cancellationToken).ConfigureAwait(false);
-            await store.Queues.RemoveAsync(new(queue, RunStage.History, int.MaxValue), kept, cancellationToken)
-                .ConfigureAwait(false);
-            return;
-        }
-
-        foreach (JobRunState state in (JobRunState[])[JobRunState.Succeeded, JobRunState.Cancelled])
-        {
-            RunSearch search =
-                new() { State = state, Queue = "", IsOfJob = false, Skip = kept, Max = int.Max(kept, 1_000) };
-            if (await store.SearchAsync(search with { Max = 1 }, cancellationToken).ConfigureAwait(false)
-                is not [var newest])
-            {
-                continue;
-            }
-
-            // Runs still in the ID window lie between those that just exceeded the count limit and the expired ones.
-            DateTimeOffset expired = now - options.Value.IdWindow;
-            await TrimDelayedAsync(search, expired, cancellationToken).ConfigureAwait(false);
-            if (expired < newest.StartAt)
-            {
-                await TrimDelayedAsync(search with { Skip = 0, Until = expired }, expired, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-        }
+        DateTimeOffset until = await FindExpiryAsync(now, cancellationToken).ConfigureAwait(false);
+        RunQuery forgotten = new(queue, RunStage.Remembered, int.MaxValue) { Until = until };
+        await store.Queues.RemoveAsync(forgotten, kept: 0, cancellationToken).ConfigureAwait(false);
+        await store.Queues.RemoveAsync(
+            new(queue, RunStage.History, int.MaxValue), options.Value.KeptDelayedCommands, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     // An item is kept beyond the ID window until its batch has counted it.
@@ -108,19 +84,6 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
         RunQuery oldest = BatchRuns.Open with { Max = 1, Except = [BatchRuns.PageMessage] };
         return (await store.Queues.FindAsync(oldest, cancellationToken).ConfigureAwait(false)).Where(BatchRuns.IsBatch)
             .Select(batch => BatchRuns.SweptAt(batch) - SweepTolerance).Append(expired).Min();
-    }
-
-    private async Task TrimDelayedAsync(RunSearch search, DateTimeOffset expired, CancellationToken cancellationToken)
-    {
-        for (bool hasMore = true; hasMore;)
-        {
-            IReadOnlyList<JobRun> old = await store.SearchAsync(search, cancellationToken).ConfigureAwait(false);
-            int removed = await RemoveAsync(
-                [.. old.Where(run => RunIds.IsGenerated(run.Id) || run.EndedAt <= expired)], cancellationToken)
-                .ConfigureAwait(false);
-            hasMore = old.Count == search.Max && removed > 0;
-            search = search with { Skip = search.Skip + old.Count - removed };
-        }
     }
 
     private async Task TrimJobAsync(string job, DateTimeOffset now, CancellationToken cancellationToken)
@@ -135,15 +98,9 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
             .ConfigureAwait(false);
     }
 
-    private async Task<int> RemoveAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
+    private async Task RemoveAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
     {
-        int removed = 0;
         foreach (JobRun[] some in runs.Chunk(MaxRemovedAtOnce))
-        {
-            if (await store.SaveAsync(new() { RemovedRuns = some }, cancellationToken).ConfigureAwait(false))
-                removed += some.Length;
-        }
-
-        return removed;
+            await store.SaveAsync(new() { RemovedRuns = some }, cancellationToken).ConfigureAwait(false);
     }
 }

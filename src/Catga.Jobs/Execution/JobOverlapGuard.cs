@@ -3,17 +3,16 @@ using Catga.Jobs.Planning;
 
 namespace Catga.Jobs.Execution;
 
-/// <summary>Prevents overlapping runs of a job after a deployment has moved it into or out of a queue.</summary>
+/// <summary>Prevents overlapping runs of a job after a deployment has moved it to another queue.</summary>
 internal sealed class JobOverlapGuard(IRunStore store, RunCompleter completer)
 {
-    /// <summary>Finds the runs that wait or run, by their jobs. Without queues, the scheduler knows enough.</summary>
+    /// <summary>Finds the runs that wait or run, by their jobs.</summary>
     internal async Task<ILookup<string, JobRun>> FindOpenAsync(
         IEnumerable<string> jobs, CancellationToken cancellationToken)
     {
         string[] names = [.. jobs.Where(job => job.Length > 0).Distinct(StringComparer.Ordinal)];
-        IReadOnlyList<JobRun> open = names.Length == 0 || store.WhyNoQueues is not null
-            ? []
-            : await store.FindOpenRunsAsync(names, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<JobRun> open =
+            names.Length == 0 ? [] : await store.FindOpenRunsAsync(names, cancellationToken).ConfigureAwait(false);
         return open.ToLookup(run => run.Job, StringComparer.Ordinal);
     }
 

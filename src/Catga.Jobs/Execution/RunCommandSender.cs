@@ -11,12 +11,12 @@ namespace Catga.Jobs.Execution;
 
 /// <summary>Sends the command of a run to its handler, and converts the result to an outcome.</summary>
 /// <remarks>
-/// The transaction of a handler ends its run, so that both are committed or neither. For a run of the scheduler and for
-/// a message, it also stores the reply, by which earlier releases and other deliveries detect a duplicate.
+/// The transaction of a handler ends its run, so that both are committed or neither. For a message, it also stores
+/// the reply, by which other deliveries detect a duplicate.
 /// </remarks>
 internal sealed class RunCommandSender(
-    BackgroundHandlerRegistry handlers, StoredCommandReader commands, CommandExecutor executor, IRunStore store,
-    RunResultSerializer results, NextRunClaimPolicy claimPolicy, HungHandlers hung, JobDefaults defaults,
+    StoredCommandReader commands, CommandExecutor executor, IRunStore store,
+    RunResultSerializer results, NextRunClaimPolicy claimPolicy, HungHandlers hung,
     TimeProvider clock, WorkLogger<RunCommandSender> logger)
 {
     internal const int MaxErrorLength = 2_000;
@@ -27,7 +27,7 @@ internal sealed class RunCommandSender(
     {
         (JobRun run, CommandTarget target) = (active.Run, handler.Target);
         byte[] content = Encoding.UTF8.GetBytes(run.Content);
-        RedeliveryPolicy policy = handlers.RedeliveryOf(run, target);
+        RedeliveryPolicy policy = BackgroundHandlerRegistry.RedeliveryOf(run, target);
         (CatgaResult<object?>? answer, object? command) = (null, null);
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
             new(target, commands.Describe(run, handler, policy, content), content)
@@ -37,9 +37,7 @@ internal sealed class RunCommandSender(
                 History = run.IsDelivery ? ReplyLookupRange.Retained : new ReplyLookupRange(run.CommitIndex),
                 MayHaveRun = !run.IsDelivery && run.Starts - run.Failures > 1,
                 Run = active,
-                EndRun = run.Queue is not null || store.CanEndInTransaction(run)
-                    ? response => EndAsync(active, handler, response)
-                    : null,
+                EndRun = response => EndAsync(active, handler, response),
             },
             async (services, token) =>
             {
@@ -49,7 +47,7 @@ internal sealed class RunCommandSender(
                 CatgaResult<object?> result = await target.SendAsync(services, command, token).ConfigureAwait(false);
                 answer = result;
                 if (!active.IsCommitting)
-                    RequireFinished(active, target, isCommitting: false);
+                    RequireFinished(active, target);
                 return result;
             },
             active.CancelToken).ConfigureAwait(false);
@@ -64,13 +62,11 @@ internal sealed class RunCommandSender(
             return active.IsCommitting && outcome.IsCertain
                 ? new(run, AttemptOutcomeKind.Committed) { Successor = active.NextClaim?.Successor }
                 : new(run, AttemptOutcomeKind.Succeeded)
-                    { Result = results.Write(run, handler, answer ?? outcome.Result) };
+                { Result = results.Write(run, handler, answer ?? outcome.Result) };
         }
 
-        bool isWithdrawn = outcome.End == CommandOutcomeKind.NothingDone
-            && (run.Queue is not null || active.IsCommitting || leadership?.Ending.IsCancellationRequested == true);
         active.IsCommitting = false;
-        return isWithdrawn || active.CancelToken.IsCancellationRequested
+        return outcome.End == CommandOutcomeKind.NothingDone || active.CancelToken.IsCancellationRequested
             || leadership?.Lost.IsCancellationRequested == true
             ? new(run, AttemptOutcomeKind.Interrupted)
             : isHeld && !outcome.IsCertain ? new(run, AttemptOutcomeKind.Failed)
@@ -82,22 +78,13 @@ internal sealed class RunCommandSender(
     }
 
     // A handler can leave its loop when it is cancelled, and return a success for half of its work.
-    private void RequireFinished(ActiveRun active, CommandTarget target, bool isCommitting)
-    {
-        // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
-        bool isStopped = active.CancelToken.IsCancellationRequested;
-        CancellationToken token = isStopped ? active.CancelToken : active.HandlerToken!.Value;
-        LateSuccess success = new(target.IsTransactional, isCommitting, isStopped);
-        if (token.IsCancellationRequested && CancellationTokenUsage.MayRead(target)
-            && !handlers.RedeliveryOf(active.Run, target).Accepts(success, defaults.RefusesLateSuccesses))
-        {
-            throw new OperationCanceledException(token);
-        }
-    }
+    // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
+    private static void RequireFinished(ActiveRun active, CommandTarget target) => CommandExecutor.RefuseLateSuccess(
+        target, active.CancelToken.IsCancellationRequested ? active.CancelToken : active.HandlerToken!.Value);
 
     private AttemptOutcome Describe(JobRun run, CommandTarget target, CommandOutcome<object?> outcome, CatgaError error)
     {
-        RedeliveryPolicy policy = handlers.RedeliveryOf(run, target);
+        RedeliveryPolicy policy = BackgroundHandlerRegistry.RedeliveryOf(run, target);
         if (outcome.Exception is { } failure)
         {
             AttemptOutcomeKind thrown =
@@ -121,12 +108,12 @@ internal sealed class RunCommandSender(
             _ => target.NeedsOwner ? AttemptOutcomeKind.Failed : AttemptOutcomeKind.Unknown,
         };
         return new(run, end, error.ToString())
-            { ReturnedError = RunResultSerializer.Shorten(error, MaxStackTraceLength) };
+        { ReturnedError = RunResultSerializer.Shorten(error, MaxStackTraceLength) };
     }
 
     private ValueTask<bool> EndAsync(ActiveRun active, BackgroundHandlerDescriptor handler, object? response)
     {
-        RequireFinished(active, handler.Target, isCommitting: true);
+        RequireFinished(active, handler.Target);
         string? result = results.Write(active.Run, handler, CatgaResult<object?>.Success(response));
         (active.IsCommitting, active.NextClaim) = (true, claimPolicy.Offer(active, handler));
         return store.Queues.TryEndAsync(JobPlanner.Succeed(active.Run, clock.GetUtcNow(), result), active.NextClaim);

@@ -54,7 +54,7 @@ internal sealed class RunCompleter(
 
     // A request to stop is the only change that leaves a run with its worker.
     internal static bool IsSameAttempt(JobRun begun, JobRun stored) =>
-        stored.Identity == begun.Identity && stored.State == JobRunState.Running && stored.Worker == begun.Worker
+        stored.Id == begun.Id && stored.State == JobRunState.Running && stored.Worker == begun.Worker
         && (stored.Version == begun.Version || (stored.IsStopping && stored.Version == begun.Version + 1));
 
     private async Task<AttemptOutcome[]> ReadAgainAsync(

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Execution;
 
-/// <summary>Starts the runs of one source, and reports their outcomes to it. All kinds of runs use this loop.</summary>
+/// <summary>Starts the runs of one queue, and reports their outcomes to it.</summary>
 /// <remarks>
 /// A run is stored as running before its command is sent. If the process ends in the middle, another one therefore
 /// finds the run and repeats it. The loop makes many changes together, and goes on after a failure of the store.
@@ -28,16 +28,13 @@ internal sealed class RunLoop(
     /// <summary>Runs until it is cancelled. It throws after a failure of the store if it has no runs.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenSource handlers = new(Timeout.InfiniteTimeSpan, clock.Real());
-        CancellationTokenRegistration ending =
-            cancellationToken.Register(() => handlers.CancelAfter(source.TimeToFinish));
         try
         {
             for (int failures = 0; ;)
             {
                 try
                 {
-                    await RunIterationAsync(handlers, cancellationToken).ConfigureAwait(false);
+                    await RunIterationAsync(cancellationToken).ConfigureAwait(false);
                     failures = 0;
                 }
                 catch (Exception failure) when (_activeRuns.Count + _unsavedOutcomes.Count + _retryQueue.Count > 0
@@ -57,28 +54,26 @@ internal sealed class RunLoop(
         finally
         {
             await WaitForHandlersAsync().ConfigureAwait(false);
-            await ending.DisposeAsync().ConfigureAwait(false);
             await SaveLastEndsAsync().ConfigureAwait(false);
         }
     }
 
-    private async Task RunIterationAsync(CancellationTokenSource handlers, CancellationToken cancellationToken)
+    private async Task RunIterationAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         source.Progress.Begin();
-        await _retryQueue.SaveDueAsync(handlers.Token).ConfigureAwait(false);
+        await _retryQueue.SaveDueAsync(cancellationToken).ConfigureAwait(false);
         Task change = source.Signal.Changed.Next;
-        CancellationToken ofHandlers = handlers.Token;
-        AttemptOutcome[] ended = TakeEnded(successor => Start(successor, ofHandlers));
+        AttemptOutcome[] ended = TakeEnded(successor => Start(successor, cancellationToken));
         JobRun[] others = [.. _activeRuns.Select(each => each.Run), .. _retryQueue.Runs];
         TakenRuns taken = new([], clock.GetUtcNow() + MaxBackoff);
         if (activeRuns.IsStopping)
-            await source.EndAsync(ended, handlers.Token).ConfigureAwait(false);
+            await source.EndAsync(ended, cancellationToken).ConfigureAwait(false);
         else
-            taken = await source.ExchangeAsync(ended, others, handlers.Token).ConfigureAwait(false);
+            taken = await source.ExchangeAsync(ended, others, cancellationToken).ConfigureAwait(false);
 
         foreach (JobRun run in taken.Runs)
-            Start(run, ofHandlers);
+            Start(run, cancellationToken);
 
         ForgetSaved();
         _retryQueue.Report();
@@ -87,14 +82,8 @@ internal sealed class RunLoop(
         else if (ended.Length > 0)
             source.Progress.RecordProgress();
 
-        // Timers count whole milliseconds. Rounding up prevents a wake-up just before the time.
         DateTimeOffset next = taken.Next < _retryQueue.RetryAt ? taken.Next : _retryQueue.RetryAt;
-        double pause = Math.Ceiling((next - clock.GetUtcNow()).TotalMilliseconds);
-        if (pause > 0)
-        {
-            await change.WaitAsync(TimeSpan.FromMilliseconds(pause), clock, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        await change.WaitUntilAsync(next, clock, cancellationToken).ConfigureAwait(false);
 
         await GatherAsync().ConfigureAwait(false);
     }
@@ -163,10 +152,10 @@ internal sealed class RunLoop(
         _unsavedOutcomes.Clear();
     }
 
-    // A hung handler must not keep this process from becoming the scheduler again. The next call still tracks it.
+    // A hung handler must not keep this process from restarting the loop. The next call still tracks it.
     private async Task WaitForHandlersAsync()
     {
-        TimeSpan longest = activeRuns.IsStopping ? Timeout.InfiniteTimeSpan : source.TimeToFinish + TimeToCancel;
+        TimeSpan longest = activeRuns.IsStopping ? Timeout.InfiniteTimeSpan : TimeToCancel;
         await Task.WhenAll(_activeRuns.Select(active => active.Execution)).WaitAsync(longest, clock.Real())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (ActiveRun hung in _activeRuns.Where(active => !active.Execution.IsCompleted))

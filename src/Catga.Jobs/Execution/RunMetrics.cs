@@ -23,7 +23,7 @@ internal static class RunMetrics
         CatgaTelemetry.RunGivenUp, "{run}", "Runs that have failed permanently, or were skipped or missed.");
 
     internal static KeyValuePair<string, object?> QueueTag(string? queue) =>
-        new(CatgaTelemetry.QueueName, string.IsNullOrEmpty(queue) ? "(scheduler)" : queue);
+        new(CatgaTelemetry.QueueName, queue);
 
     internal static WorkLogScope LogScopeOf(JobRun run) =>
         WorkLogScope.OfRun(run.Id, run.Message, (string)QueueTag(run.Queue).Value!, run.Starts);

@@ -3,7 +3,7 @@ namespace Catga.Jobs.Execution;
 /// <summary>One planner pass over the jobs: the runs that it inserts, and the time of the next pass.</summary>
 /// <param name="now">The current time.</param>
 /// <param name="lead">How long before its time a run is inserted. It is negative if another process goes first.</param>
-internal class SchedulingPass(DateTimeOffset now, TimeSpan lead)
+internal sealed class SchedulingPass(DateTimeOffset now, TimeSpan lead)
 {
     internal DateTimeOffset Now => now;
 
@@ -17,22 +17,14 @@ internal class SchedulingPass(DateTimeOffset now, TimeSpan lead)
 
     internal bool JobHasToWait { get; set; }
 
-    /// <summary>How many due jobs the pass expects. These members differ only for runs that are in no queue.</summary>
-    internal virtual int ConcurrencyLimit => 80;
-
-    internal virtual bool IsBusy(string job) => false;
-
-    internal virtual bool HasFreeSlot(DateTimeOffset due, int reservedSlots) => true;
-
-    internal virtual void Add(JobChanges change) => Changes.Add(change);
-
     // The previous run of a busy job can still end in time.
     internal bool IsEarly(JobRecord job, bool isBusy) => job.NextRun > now + lead || (isBusy && job.NextRun > now);
 
-    internal void ExpectJob(DateTimeOffset? time) =>
-        (NextJob, JobHasToWait) = (Earlier(NextJob, time), JobHasToWait || time <= now);
-
-    /// <summary>Returns the time of the next pass, given one more due time.</summary>
-    internal DateTimeOffset? Earlier(DateTimeOffset? known, DateTimeOffset? time) =>
-        (time - lead > now ? time - lead : time) is var pass && pass > now && !(known <= pass) ? pass : known;
+    /// <summary>Moves the next pass forward for one more due time.</summary>
+    internal void ExpectJob(DateTimeOffset? time)
+    {
+        JobHasToWait |= time <= now;
+        if ((time - lead > now ? time - lead : time) is var pass && pass > now && !(NextJob <= pass))
+            NextJob = pass;
+    }
 }

@@ -19,7 +19,6 @@ internal sealed class StoredCommandReader(
     MessageSerializer serializer,
     IOptions<MessageSerializerOptions> options,
     IOptions<JobOptions> jobOptions,
-    JobDefaults defaults,
     IMessageRegistry registry,
     MessageReader reader,
     ContextHeaders headers,
@@ -43,13 +42,14 @@ internal sealed class StoredCommandReader(
             {
                 { IsDelivery: true } => MessageRunConverter.OriginOf(run),
                 { Job: not "" } => $"job {run.Job}",
-                _ => run.Queue is null ? "delayed command" : "enqueued command",
+                _ => "enqueued command",
             },
             Caller = run.Caller,
             Envelope = envelope,
             Attempt = run.Failures + 1,
             Headers = envelope is not null ? headers.Choose(envelope)
-                : run.WithResult(null).Headers is { } own ? ContextHeaders.Join(own)
+                : run.WithResult(null).WithHeader(JobRun.MovedHeader, null).Headers is { } own
+                    ? ContextHeaders.Join(own)
                 : null,
         };
     }
@@ -69,7 +69,7 @@ internal sealed class StoredCommandReader(
             if (RunEventNames.FindCommand(target.Type) is { } failed)
             {
                 JsonElement original = JsonElement.Parse(content).GetProperty(RunEventNames.Command);
-                _ = Deserialize(MessageNames.Of(failed), failed, Encoding.UTF8.GetBytes(original.GetRawText()));
+                _ = Deserialize(failed, Encoding.UTF8.GetBytes(original.GetRawText()));
             }
 
             return busReader is null || MessageRunConverter.OriginOf(run) == CommandContext.OutboxOrigin
@@ -77,32 +77,21 @@ internal sealed class StoredCommandReader(
                 : busReader.Read(envelope);
         }
 
-        object command = Deserialize(target.Name, target.Type, content);
+        object command = Deserialize(target.Type, content);
         return run.Job.Length > 0 && target.IsHandledOnce
             ? WithOwnId(run, command, options.Value.Json.GetTypeInfo(target.Type))
             : command;
     }
 
-    private object Deserialize(string name, Type type, byte[] content)
+    private object Deserialize(Type type, byte[] content)
     {
         object command = serializer.Deserialize(content, type);
         JsonTypeInfo contract = options.Value.Json.GetTypeInfo(type);
         byte[] again = "{}"u8.SequenceEqual(content) ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
-        if (jobOptions.Value.RefusesRenamedMembers != false && !again.AsSpan().SequenceEqual(content)
-            && RenamedMemberDetector.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed)
-        {
-            if (jobOptions.Value.RefusesRenamedMembers
-                ?? (defaults.RefusesRenamedMembers
-                    || RenamedMemberDetector.LacksRequired(JsonElement.Parse(content), contract)))
-            {
-                throw new JsonException(renamed);
-            }
-
-            if (_warnings.IsNew($"{name} {renamed}"))
-                JobLog.MayBeRenamed(logger, name, renamed);
-        }
-
-        return command;
+        return jobOptions.Value.RefusesRenamedMembers && !again.AsSpan().SequenceEqual(content)
+            && RenamedMemberDetector.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed
+                ? throw new JsonException(renamed)
+                : command;
     }
 
     // All runs of a job have the same content, so the inbox would treat all but the first as duplicates.

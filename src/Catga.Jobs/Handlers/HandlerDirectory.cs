@@ -13,8 +13,7 @@ namespace Catga.Jobs.Handlers;
 /// A delivery can use a list that is a second old. So a process that changes the list waits for a second before it
 /// relies on the change, unless no process has ever delivered anything.
 /// </remarks>
-internal sealed class HandlerDirectory(
-    IRunStore store, StoreAccessRouter access, IOptions<EventOptions> options, JobDefaults defaults, TimeProvider clock)
+internal sealed class HandlerDirectory(IRunStore store, StoreAccessRouter access, TimeProvider clock)
     : IRequestHandler<ExchangeHandlers, IReadOnlyList<string>>
 {
     private const string HasReaders = "read";
@@ -26,8 +25,7 @@ internal sealed class HandlerDirectory(
     private readonly TimeProvider _real = clock.Real();
     private (Task<HandlerList> List, long Began)? _currentRead;
 
-    internal bool IsUsed { get; } = store.Handlers is not null
-        && (options.Value.RecordsHandlers ?? defaults.RecordsHandlers);
+    internal bool IsUsed { get; } = store.Handlers is not null;
 
     /// <summary>The list that was read last, however old it is.</summary>
     internal HandlerList LastList { get; private set; } = new([]);

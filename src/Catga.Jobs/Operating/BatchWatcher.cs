@@ -44,7 +44,7 @@ internal sealed class BatchWatcher(
         {
             Task woken = _signal.Changed.Next;
             _hasOpenBatches = (_signal.TakeStoreChanged() || _hasOpenBatches)
-                && store.WhyNoQueues is null && access.IsHere;
+                && access.IsHere;
             if (_hasOpenBatches)
                 _hasOpenBatches = await CheckAsync(cancellationToken).ConfigureAwait(false);
             _progress.MarkIdle();

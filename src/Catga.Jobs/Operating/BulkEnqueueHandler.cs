@@ -38,11 +38,11 @@ internal sealed class BulkEnqueueHandler(IRunStore store, DuplicateRunIdPolicy d
         (List<JobRun> added, List<JobRun> removed) = ([], []);
         foreach (JobRun run in runs)
         {
-            if (duplicates.FindOwnerOfId([.. found[run.Id]], run) is not { } stored)
+            if (found[run.Id].FirstOrDefault() is not { } stored)
             {
                 added.Add(run);
             }
-            else if (stored.State == JobRunState.Cancelled && duplicates.ReplacesCancelled(run))
+            else if (DuplicateRunIdPolicy.Replaces(stored, run))
             {
                 JobChanges replacement =
                     await duplicates.ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);

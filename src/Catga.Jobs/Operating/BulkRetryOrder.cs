@@ -6,14 +6,14 @@ internal sealed class BulkRetryOrder
 {
     private const int PageSize = 500;
 
-    private readonly Dictionary<(Guid, bool), DateTimeOffset> _starts;
+    private readonly Dictionary<Guid, DateTimeOffset> _starts;
 
     // The runs of a key end in their order, which decides between those that were enqueued at the same time.
     internal BulkRetryOrder(IEnumerable<JobRun> failed, DateTimeOffset now)
     {
         Runs = [.. failed.OrderBy(run => run.DueAt).ThenBy(run => run.EndedAt).ThenBy(run => run.StartAt)];
         _starts = Runs.Where(run => run.Key is not null).Reverse().Index()
-            .ToDictionary(each => each.Item.Identity, each => now - TimeSpan.FromMicroseconds(each.Index));
+            .ToDictionary(each => each.Item.Id, each => now - TimeSpan.FromMicroseconds(each.Index));
     }
 
     /// <summary>The runs without their content, which may not fit in memory.</summary>
@@ -32,13 +32,13 @@ internal sealed class BulkRetryOrder
     internal static async Task<IEnumerable<JobRun>> FindAsync(
         IRunStore store, RunSearch search, Func<JobRun, bool> mayRetry, CancellationToken cancellationToken)
     {
-        Dictionary<(Guid, bool), JobRun> all = [];
+        Dictionary<Guid, JobRun> all = [];
         for (search = search with { Skip = 0, Max = PageSize }; ;)
         {
             IReadOnlyList<JobRun> page =
                 await RunReader.FindAsync(store, search, cancellationToken).ConfigureAwait(false);
             foreach (JobRun run in page.Where(mayRetry))
-                all[run.Identity] = run with { Content = "", Headers = null, Error = null, StackTrace = null };
+                all[run.Id] = run with { Content = "", Headers = null, Error = null, StackTrace = null };
             if (page.Count < search.Max)
                 return all.Values;
 
@@ -56,7 +56,7 @@ internal sealed class BulkRetryOrder
         return
         [
             .. from run in runs
-               join current in stored on run.Identity equals current.Identity
+               join current in stored on run.Id equals current.Id
                where current.State == JobRunState.Failed
                select current,
         ];
@@ -64,5 +64,5 @@ internal sealed class BulkRetryOrder
 
     /// <summary>Returns the start time of a run; null if it has no key.</summary>
     internal DateTimeOffset? StartOf(JobRun run) =>
-        _starts.TryGetValue(run.Identity, out DateTimeOffset start) ? start : null;
+        _starts.TryGetValue(run.Id, out DateTimeOffset start) ? start : null;
 }

@@ -14,7 +14,7 @@ namespace Catga.Jobs.Operating;
 /// <summary>Turns deliveries into runs.</summary>
 /// <remarks>
 /// The transaction of such a run records the same reply as a direct delivery. So the handler takes effect once, even if
-/// one process enqueues a run, and another one, or an earlier release, calls the handler for the same message.
+/// one process enqueues a run, and another one calls the handler for the same message.
 /// </remarks>
 internal sealed class DeliveryEnqueuer(
     IRunStore store,
@@ -24,7 +24,6 @@ internal sealed class DeliveryEnqueuer(
     RunFactory newRuns,
     EventTargetResolver events,
     EventOrderCheck order,
-    JobDefaults defaults,
     IOptions<EventOptions> options,
     TimeProvider clock,
     IBusQueueIdentity? bus = null) : IDeliveryQueue
@@ -32,7 +31,7 @@ internal sealed class DeliveryEnqueuer(
     public async ValueTask<RecordedHandler[]> FindAbsentAsync(
         MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken)
     {
-        HandlerList list = await ReadAsync(origin, cancellationToken).ConfigureAwait(false);
+        HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
         return await FindAbsentAsync(list, envelope, origin, content, cancellationToken).ConfigureAwait(false);
     }
 
@@ -65,26 +64,22 @@ internal sealed class DeliveryEnqueuer(
         return [.. absent];
     }
 
-    public async ValueTask<bool> TryEnqueueAsync(
-        ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken)
+    public async Task EnqueueAsync(ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken)
     {
-        if (store.WhyNoQueues is not null)
-            return false;
-
         string? line =
             await FindLineAsync(arrived, handler.Name, handler.Queue, cancellationToken).ConfigureAwait(false);
         JobRun run = Create(arrived, handler.Name, handler.IsTransactional) with
         {
-            Queue = line ?? handler.Queue, Starts = MayBePoison(arrived) && handler.IsTransactional ? 1 : 0,
+            Queue = line ?? handler.Queue,
+            Starts = MayBePoison(arrived) && handler.IsTransactional ? 1 : 0,
         };
         await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
-        return true;
     }
 
     public async ValueTask<bool> TryEnqueueAsync(
         ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken)
     {
-        if (store.WhyNoQueues is not null || handlers.Find(target.Name) is not { } handler)
+        if (handlers.Find(target.Name) is not { } handler)
             return false;
 
         string? usual = handler.IsMarked || MayBePoison(arrived) ? handler.Settings.Queue : null;
@@ -118,7 +113,7 @@ internal sealed class DeliveryEnqueuer(
 
     // The outbox does not count crashes, but runs do. In a queue, only the handler that kills its process fails.
     private bool MayBePoison(ArrivedEvent arrived) =>
-        defaults.IsolatesPoisonEvents && arrived.Envelope is OutboxMessage { IsInherited: true }
+        arrived.Envelope is OutboxMessage { IsInherited: true }
         && (arrived.Envelope.Key is null || options.Value.IsolatesKeyedEvents);
 
     // Without a transaction, only the run ID shows that the message is a duplicate.
@@ -126,7 +121,8 @@ internal sealed class DeliveryEnqueuer(
     {
         DateTimeOffset now = clock.GetUtcNow();
         return MessageRunConverter.Write(arrived, handler, now)
-            with { StartAt = newRuns.NextStart(now), HasOwnId = !isTransactional };
+            with
+        { StartAt = newRuns.NextStart(now), HasOwnId = !isTransactional };
     }
 
     /// <summary>Finds another queue than the usual one, in which an earlier message with the same key waits.</summary>
@@ -136,7 +132,7 @@ internal sealed class DeliveryEnqueuer(
         if (arrived.Envelope.Key is not { } key || !access.IsHere)
             return null;
 
-        HandlerList list = await ReadAsync(arrived.Delivery.Origin, cancellationToken).ConfigureAwait(false);
+        HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
         foreach (string queue in list.OrderedQueuesOf(handler).Where(queue => queue != usual))
         {
             RunQuery query =
@@ -154,7 +150,7 @@ internal sealed class DeliveryEnqueuer(
         {
             run = run with { Key = RunKeys.OfOrder(run.Queue!, run.Message, key) };
             string flag = HandlerList.OrderFlag(run.Message, run.Queue!);
-            HandlerList list = await ReadAsync(arrived.Delivery.Origin, cancellationToken).ConfigureAwait(false);
+            HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
             if (directory.IsUsed && !list.Has(flag))
                 await directory.ChangeAsync([flag], [], cancellationToken).ConfigureAwait(false);
         }
@@ -165,19 +161,6 @@ internal sealed class DeliveryEnqueuer(
             store.Announce(run.Queue!);
     }
 
-    private async ValueTask<HandlerList> ReadAsync(string origin, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return directory.IsUsed
-                ? await directory.ReadAsync(cancellationToken).ConfigureAwait(false)
-                : directory.LastList;
-        }
-        catch (Exception) when (!defaults.NeedsRecordsOfHandlers && origin != CommandContext.OutboxOrigin
-            && !cancellationToken.IsCancellationRequested)
-        {
-            // With the version 1 defaults, an application can handle broker messages while its database is down.
-            return directory.LastList;
-        }
-    }
+    private async ValueTask<HandlerList> ReadAsync(CancellationToken cancellationToken) =>
+        directory.IsUsed ? await directory.ReadAsync(cancellationToken).ConfigureAwait(false) : directory.LastList;
 }

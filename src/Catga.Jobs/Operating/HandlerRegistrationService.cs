@@ -20,8 +20,6 @@ internal sealed class HandlerRegistrationService(
     IRunStore store,
     DeclaredJobs jobs,
     StoreAccessRouter access,
-    IHandlerRetirement retirement,
-    JobDefaults defaults,
     TimeProvider clock,
     ILogger<HandlerRegistrationService> logger,
     IHostEnvironment? environment = null,
@@ -32,7 +30,6 @@ internal sealed class HandlerRegistrationService(
     private static readonly TimeSpan TimeToLeave = TimeSpan.FromSeconds(3);
 
     private readonly string _application = environment?.ApplicationName ?? "";
-    private readonly IHandlerRetirement? _retirement = defaults.KeepsRecordsOfHandlers ? null : retirement;
 
     internal bool IsComplete { get; private set; }
 
@@ -70,23 +67,20 @@ internal sealed class HandlerRegistrationService(
         if (!IsComplete)
             await RecordAsync(cancellationToken).ConfigureAwait(false);
 
-        while (processes.IsUsed
-            ? OwnHandlers.Length + jobs.Names.Count > 0 || _retirement?.IsPending == true
-            : _retirement is null && OwnHandlers.Length > 0)
+        while (OwnHandlers.Length + (processes.IsUsed ? jobs.Names.Count : 0) > 0)
         {
             TimeSpan pause = processes.IsUsed ? RunningProcessRegistry.RenewalInterval : CheckInterval;
             await Task.Delay(pause, clock.Real(), cancellationToken).ConfigureAwait(false);
             HandlerList list =
                 await processes.RenewAsync(OwnHandlers, jobs.Names, cancellationToken).ConfigureAwait(false);
-            await (_retirement?.RetireAsync(list, cancellationToken) ?? RestoreAsync(list, cancellationToken))
-                .ConfigureAwait(false);
+            await RestoreAsync(list, cancellationToken).ConfigureAwait(false);
         }
     }
 
     // A stopped process may have left another schedule, and an operator may have retired this process's handlers.
     private async Task RestoreAsync(HandlerList list, CancellationToken cancellationToken)
     {
-        if (defaults.EachProcessPlans)
+        if (store is ISharedJobStore)
         {
             await jobs.SaveAsync(store, processes.ExceptThoseOfLater(list, jobs.Names), cancellationToken)
                 .ConfigureAwait(false);
@@ -103,14 +97,12 @@ internal sealed class HandlerRegistrationService(
         RecordedHandler[] before =
             [.. list.Handlers.Select(each => each.Handler).Where(each => each.Application == _application)];
         RecordedHandler[] gone = Array.FindAll(before, old => !OwnHandlers.Any(old.IsSameAs));
-        if (_retirement is null && gone.Length > 0)
+        if (gone.Length > 0)
             JobLog.HandlersAreGone(logger, StartupReport.List(gone.Select(handler => handler.Name)));
 
-        (RecordedHandler[] own, IEnumerable<RecordedHandler> kept) =
-            _retirement?.Begin(list, OwnHandlers, before, gone) ?? (OwnHandlers, gone);
-        string[] current = Array.ConvertAll(own, HandlerList.Write);
+        string[] current = Array.ConvertAll(OwnHandlers, HandlerList.Write);
         IEnumerable<string> outdated = list.Handlers
-            .Where(each => before.Contains(each.Handler) && !kept.Contains(each.Handler)).Select(each => each.Entry);
+            .Where(each => before.Contains(each.Handler) && !gone.Contains(each.Handler)).Select(each => each.Entry);
         await directory.ChangeAsync([.. current.Except(list.Entries)], [.. outdated.Except(current)], cancellationToken)
             .ConfigureAwait(false);
         IsComplete = true;
@@ -131,16 +123,4 @@ internal sealed class HandlerRegistrationService(
             busQueue,
             descriptor.Target.IsTransactional);
     }
-}
-
-/// <summary>Removes the records of handlers that an application no longer has. Version 1 defaults only.</summary>
-internal interface IHandlerRetirement
-{
-    bool IsPending { get; }
-
-    /// <summary>Returns the records to write at startup, and those of former handlers that stay for now.</summary>
-    (RecordedHandler[] Own, IEnumerable<RecordedHandler> Kept) Begin(
-        HandlerList list, RecordedHandler[] own, RecordedHandler[] before, RecordedHandler[] gone);
-
-    Task RetireAsync(HandlerList list, CancellationToken cancellationToken);
 }

@@ -10,7 +10,6 @@ internal sealed class JobChangeHandler(
     DeclaredJobs declared,
     RunningProcessRegistry processes,
     BackgroundHandlerRegistry handlers,
-    JobDefaults defaults,
     TimeProvider clock)
     : IRequestHandler<ChangeJob, Unit>
 {
@@ -28,7 +27,7 @@ internal sealed class JobChangeHandler(
             IReadOnlyList<JobRecord> found =
                 await store.FindJobsAsync([request.Name], cancellationToken).ConfigureAwait(false);
             JobRecord? job = found.Count == 0 ? null : found[0];
-            if (defaults.ProtectsDeclaredJobs && job is { IsCreatedAtRunTime: false }
+            if (job is { IsCreatedAtRunTime: false }
                 && !declared.Names.Contains(job.Name) && request.Action is JobAction.Save or JobAction.Remove
                 && await processes.HaveJobAsync(job.Name, cancellationToken).ConfigureAwait(false))
             {
@@ -76,9 +75,7 @@ internal sealed class JobChangeHandler(
 
         if (request.Action == JobAction.RunNow)
         {
-            JobRun run = JobPlanner.Create(job, now) with { Id = Guid.CreateVersion7(now) };
-            if (handlers.Find(job.Message) is { IsQueued: true } handler)
-                run = handler.Enqueue(run, command: null);
+            JobRun run = handlers.EnqueueForJob(JobPlanner.Create(job, now) with { Id = Guid.CreateVersion7(now) });
             return new JobChanges { Jobs = [job with { LastRunId = run.Id }], Runs = [run] };
         }
 

@@ -52,7 +52,7 @@ internal enum JobAction
     RunNow,
 }
 
-/// <summary>Stores a delayed command.</summary>
+/// <summary>Stores a delayed command without a queue. Only followers of Preview 9 send it.</summary>
 [MessageName("catga.jobs.add_run")]
 internal sealed record AddRun(JobRun Run) : IRequest;
 

@@ -204,7 +204,6 @@ internal sealed class JobScheduler(
     public ValueTask<CatgaResult<Unit>> DiscardRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.Discard), cancellationToken);
 
-    // This reuses RetryNow, because a leader on an earlier release would not know a new action.
     public ValueTask<CatgaResult<Unit>> StartRunAsync(Guid id, CancellationToken cancellationToken = default) =>
         SendAsync<ChangeRun, Unit>(runs, new(id, RunAction.RetryNow), cancellationToken);
 
@@ -228,8 +227,10 @@ internal sealed class JobScheduler(
             reader, new(after, int.Clamp(max, 1, MaxRecords)), cancellationToken);
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(
-        string job, int max = 50, CancellationToken cancellationToken = default) =>
-        SendAsync<ReadRuns, IReadOnlyList<JobRun>>(reader, new(job, int.Clamp(max, 1, MaxRecords)), cancellationToken);
+        string job, int max = 50, CancellationToken cancellationToken = default) => job is ""
+        ? new(CatgaError.Invalid("The name of the job is empty. To list other runs, call FindRunsAsync."))
+        : SendAsync<ReadRuns, IReadOnlyList<JobRun>>(
+            reader, new(job, int.Clamp(max, 1, MaxRecords)), cancellationToken);
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadFailedRunsAsync(
         int max = 50, CancellationToken cancellationToken = default) =>
@@ -308,7 +309,6 @@ internal sealed class JobScheduler(
     // An enqueued command also joins a transaction that the application has begun.
     private ValueTask<bool> IsInTransactionAsync(CancellationToken cancellationToken) => store.RunForCallerAsync(
         newRuns.ScopeOf(services),
-        SchedulerCallKind.Add,
         () => new ValueTask<bool>(store.IsInTransaction || Transaction.Current is not null),
         cancellationToken);
 
@@ -318,10 +318,7 @@ internal sealed class JobScheduler(
         if (!newRuns.Create(command, time, id, services).TryGetValue(out JobRun? run, out CatgaError? refusal))
             return Report(command, refusal);
 
-        // A leader on an earlier release must reject a queued run. With AddRun, it would drop the queue and headers.
-        CatgaError? error = run.Queue is null
-            ? await AddOnceAsync(runs, new AddRun(run), cancellationToken).ConfigureAwait(false)
-            : await AddOnceAsync(runs, new EnqueueRun(run), cancellationToken).ConfigureAwait(false);
+        CatgaError? error = await AddOnceAsync(runs, new EnqueueRun(run), cancellationToken).ConfigureAwait(false);
         return error is null ? run.Id : Report(command, error);
     }
 
@@ -350,10 +347,6 @@ internal sealed class JobScheduler(
         IsDirect
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
-                handler is RunReader ? SchedulerCallKind.Read
-                    : request is AddRun or EnqueueRun or EnqueueRuns or EnqueueBatch or ChangeTimer or TryCancelTimer
-                        ? SchedulerCallKind.Add
-                    : SchedulerCallKind.Change,
                 () =>
                 {
                     // Checked only once: change detection takes time per entity, and a loop may enqueue for each.
@@ -364,7 +357,7 @@ internal sealed class JobScheduler(
 
                     // A transaction is checked against the leader's fence when it commits.
                     return formerLeaders is { IsInLeaderTerm: true } && !store.IsInTransaction
-                        && (added ?? (request as AddRun)?.Run ?? (request as ChangeTimer)?.Run) is { } run
+                        && (added ?? (request as ChangeTimer)?.Run) is { } run
                         ? CheckTermAndHandleAsync(handler, request, run, cancellationToken)
                         : handler.HandleAsync(request, cancellationToken);
                 },

@@ -11,12 +11,12 @@ internal sealed class PostponedCommandCheck(CommandScope commands, RuntimeWarnin
     internal void Run(object command, CommandTarget target)
     {
         if (target.IsHandledOnce && command is IIdentified scheduled
-            && runtimeWarnings.IsEnabled(WarningCode.PostponedWithOwnId) && IsBeingHandled(scheduled))
+            && IsBeingHandled(scheduled))
         {
             runtimeWarnings.Warn(
                 WarningCode.PostponedWithOwnId,
-                $"The handler of {target.Name} schedules its command again with the same MessageId. If it succeeds, "
-                + "that run counts as a duplicate and does not reach the handler. Give it a new ID, such as request "
+                $"The handler of {target.Name} schedules its command again with the same MessageId. That run would "
+                + "count as a duplicate, and not reach the handler. Give it a new ID, such as request "
                 + "with { MessageId = Guid.CreateVersion7() }.");
         }
     }

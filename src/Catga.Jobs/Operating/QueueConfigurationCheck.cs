@@ -30,7 +30,7 @@ internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStar
 
             if (handler is { Settings: { KeepsResult: true, SkipsDuplicates: true }, Target.IsEvent: false })
             {
-                report.Warn(
+                report.Add(
                     WarningCode.SkippedRunHasNoResult,
                     $"{TypeNames.Of(handler.Target.HandlerType)} has both KeepsResult and SkipsDuplicates. A skipped "
                     + $"command has no result, so its caller gets {RunErrorCodes.Stopped}, or the state \"canceled\" "
@@ -38,39 +38,16 @@ internal sealed class QueueConfigurationCheck(IServiceProvider services) : IStar
             }
         }
 
-        if (marked.Length > 0 && services.GetRequiredService<IRunStore>().WhyNoQueues is { } reason)
-            report.Refuse($"{marked[0].Target.HandlerType.Name} has [Background]. {reason}");
-
-        CheckEvents(report, handlers);
         JobOptions options = services.GetRequiredService<IOptions<JobOptions>>().Value;
         foreach (string unused in options.QueueLimits.Keys.Concat(options.TotalQueueLimits.Keys)
             .Concat(options.QueueRatesPerHour.Keys).Except(handlers.Queues, StringComparer.OrdinalIgnoreCase))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.UnusedQueueLimit,
                 $"The queue {unused} has a limit, but no handler has [Background(Queue = \"{unused}\")]. The handlers "
                 + $"use these queues: {StartupReport.List(handlers.Queues)}.");
         }
 
         return default;
-    }
-
-    private void CheckEvents(StartupReport report, BackgroundHandlerRegistry handlers)
-    {
-        string[] ignored =
-        [
-            .. from target in services.GetRequiredService<EventTargetResolver>().All
-               where handlers.Find(target.Name) is not { IsMarked: true }
-               from subscription in target.Subscriptions
-               where subscription.Handler?.Find<BackgroundAttribute>() is not null
-               select TypeNames.Of(subscription.Handler!.Type),
-        ];
-        if (ignored.Length > 0)
-        {
-            report.Warn(
-                WarningCode.BackgroundIgnored,
-                $"[Background] does not apply to the events of these handlers: {StartupReport.List(ignored)}. "
-                + (services.GetRequiredService<IRunStore>().WhyNoQueues ?? "To apply it, set Catga:Defaults to 2."));
-        }
     }
 }

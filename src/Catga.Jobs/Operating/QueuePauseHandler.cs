@@ -15,8 +15,6 @@ internal sealed class QueuePauseHandler(
     public async ValueTask<CatgaResult<Unit>> HandleAsync(PauseQueue request, CancellationToken cancellationToken)
     {
         (string queue, bool pauses, _) = request;
-        if (store.WhyNoQueues is { } reason)
-            return CatgaError.NotFound($"There is no queue {queue}. {reason}");
         if (!BackgroundHandlerRegistry.IsQueueName(queue))
             return UnknownQueue(queue);
 

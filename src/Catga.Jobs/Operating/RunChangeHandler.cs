@@ -1,5 +1,6 @@
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
+using Catga.Jobs.Migration;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Startup;
@@ -21,7 +22,7 @@ internal sealed class RunChangeHandler(
     QueueHolds holds,
     BatchUnpacker batches,
     RuntimeWarnings warnings,
-    IOptions<JobOptions> options,
+    UnqueuedRunMover mover,
     TimeProvider clock,
     WorkLogger<RunChangeHandler> logger)
     : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
@@ -30,7 +31,7 @@ internal sealed class RunChangeHandler(
     private const int MaxChangedAtOnce = 500;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(AddRun request, CancellationToken cancellationToken) =>
-        AddAsync(request.Run, cancellationToken);
+        AddAsync(request.Run with { Queue = handlers.SettingsOf(request.Run).Queue }, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueRun request, CancellationToken cancellationToken) =>
         AddAsync(request.Run, cancellationToken);
@@ -40,23 +41,21 @@ internal sealed class RunChangeHandler(
     {
         for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts; attempt++)
         {
-            IReadOnlyList<JobRun> found = attempt > 0 || run is { HasOwnId: true, Queue: not null }
-                ? await store.FindRunsAsync([run.Id], cancellationToken).ConfigureAwait(false)
-                : [];
-            JobRun? stored = duplicates.FindOwnerOfId(found, run);
-            if (stored is not null && (stored.State != JobRunState.Cancelled || !duplicates.ReplacesCancelled(run)))
+            JobRun? stored = attempt > 0 || run.HasOwnId
+                ? (await store.FindRunsAsync([run.Id], cancellationToken).ConfigureAwait(false)).SingleOrDefault()
+                : null;
+            if (stored is not null && !DuplicateRunIdPolicy.Replaces(stored, run))
                 return duplicates.RefuseFailed(stored, run) ?? duplicates.ResolveDuplicate(stored, run);
 
-            if (found.Count == 0 && await TryAddAndClaimAsync(run, cancellationToken).ConfigureAwait(false))
+            if (stored is null && await TryAddAndClaimAsync(run, cancellationToken).ConfigureAwait(false))
                 return Unit.Value;
 
             bool isAdded = stored is null
-                ? await store.TryAddAsync(run with { SharesId = found.Count > 0 }, cancellationToken)
-                    .ConfigureAwait(false)
+                ? await store.TryAddAsync(run, cancellationToken).ConfigureAwait(false)
                 : await ReplaceAsync(stored, run, cancellationToken).ConfigureAwait(false);
             if (isAdded)
             {
-                store.Announce(run.Queue ?? "");
+                store.Announce(run.Queue!);
                 return Unit.Value;
             }
         }
@@ -93,14 +92,10 @@ internal sealed class RunChangeHandler(
     {
         for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts; attempt++)
         {
-            IReadOnlyList<JobRun> runs =
-                await store.FindRunsAsync([request.Id], cancellationToken).ConfigureAwait(false);
-            if (runs.Count == 0)
+            if (await store.FindRunsAsync([request.Id], cancellationToken).ConfigureAwait(false) is not [var run])
                 return CatgaError.NotFound($"There is no run or delayed command with the ID {request.Id}.");
 
-            // If two runs have the same ID, the first one to which the action applies is chosen.
-            CatgaResult<JobChanges> plan = runs.Select(run => Plan(run, request.Action)).MaxBy(ChangesSomething);
-            if (!plan.TryGetValue(out JobChanges? changes, out CatgaError? error))
+            if (!Plan(run, request.Action).TryGetValue(out JobChanges? changes, out CatgaError? error))
                 return error;
 
             changes = await writer.AddEventsAsync(changes, cancellationToken).ConfigureAwait(false);
@@ -116,10 +111,13 @@ internal sealed class RunChangeHandler(
 
     public async ValueTask<CatgaResult<int>> HandleAsync(ChangeRuns request, CancellationToken cancellationToken)
     {
+        // A search does not find the runs that a replica of Preview 9 has just stored without a queue.
+        if (!store.IsInTransaction)
+            await mover.MoveAsync(includesRunning: false, cancellationToken).ConfigureAwait(false);
         if (request.Action == RunAction.Stop)
             return await StopAsync(request, cancellationToken).ConfigureAwait(false);
 
-        (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
+        (HashSet<Guid> seen, int changed) = ([], 0);
         foreach (RunSearch part in PartsOf(request))
         {
             if (request.Action is RunAction.Retry or RunAction.RetryNow && part.State == JobRunState.Failed)
@@ -128,7 +126,7 @@ internal sealed class RunChangeHandler(
                     await BulkRetryOrder.FindAsync(store, part, handlers.MayRetry, cancellationToken)
                         .ConfigureAwait(false),
                     JobPlanner.Round(clock.GetUtcNow()));
-                seen.UnionWith(order.Runs.Select(run => run.Identity));
+                seen.UnionWith(order.Runs.Select(run => run.Id));
                 changed += await RetryAsync(order, cancellationToken).ConfigureAwait(false);
             }
             else
@@ -161,9 +159,8 @@ internal sealed class RunChangeHandler(
     private async Task<int> StopAsync(ChangeRuns request, CancellationToken cancellationToken)
     {
         await batches.UnpackAllAsync(cancellationToken).ConfigureAwait(false);
-        (HashSet<(Guid, bool)> seen, int changed) = ([], 0);
-        BulkStopHolds held =
-            new(store, holds, warnings, clock, logger) { IsEnabled = options.Value.HoldsQueuesDuringStop };
+        (HashSet<Guid> seen, int changed) = ([], 0);
+        BulkStopHolds held = new(store, holds, warnings, clock, logger);
         await using (held.ConfigureAwait(false))
         {
             foreach (RunSearch part in PartsOf(request))
@@ -178,17 +175,17 @@ internal sealed class RunChangeHandler(
 
     // A changed run can match the search again, so each one is changed only once.
     private async Task<int> ChangeMatchesAsync(
-        ChangeRuns request, HashSet<(Guid, bool)> seen, BulkStopHolds? held, CancellationToken cancellationToken)
+        ChangeRuns request, HashSet<Guid> seen, BulkStopHolds? held, CancellationToken cancellationToken)
     {
         for ((int max, int changed) = (MaxChangedAtOnce, 0); ;)
         {
             IReadOnlyList<JobRun> found = await RunReader
                 .FindAsync(store, request.Search with { Skip = 0, Max = max }, cancellationToken).ConfigureAwait(false);
-            JobRun[] fresh = [.. found.Where(run => !seen.Contains(run.Identity) && !IsSpared(run, request))];
+            JobRun[] fresh = [.. found.Where(run => !seen.Contains(run.Id) && !IsSpared(run, request))];
             if (held is not null && await held.CoverAsync(fresh, cancellationToken).ConfigureAwait(false))
                 continue;
 
-            seen.UnionWith(fresh.Select(run => run.Identity));
+            seen.UnionWith(fresh.Select(run => run.Id));
             foreach (JobRun[] some in fresh.Chunk(MaxChangedAtOnce))
                 changed += await ChangeAsync(some, request.Action, cancellationToken).ConfigureAwait(false);
             if (found.Count < max)
@@ -229,15 +226,15 @@ internal sealed class RunChangeHandler(
 
     private async Task<int> RetryAsync(BulkRetryOrder order, CancellationToken cancellationToken)
     {
-        HashSet<(Guid, bool)> retried = [];
+        HashSet<Guid> retried = [];
         foreach ((JobRun holder, JobRun first) in order.Holders)
         {
             if (await TryRetryWithKeyAsync(order, first, holder, cancellationToken).ConfigureAwait(false))
-                retried.Add(first.Identity);
+                retried.Add(first.Id);
         }
 
         int changed = retried.Count;
-        foreach (JobRun[] some in order.Runs.ExceptBy(retried, run => run.Identity).Chunk(MaxChangedAtOnce))
+        foreach (JobRun[] some in order.Runs.ExceptBy(retried, run => run.Id).Chunk(MaxChangedAtOnce))
         {
             JobRun[] runs = await BulkRetryOrder.LoadAsync(store, some, cancellationToken).ConfigureAwait(false);
             changed += await ChangeAsync(runs, RunAction.Retry, order, cancellationToken).ConfigureAwait(false);
@@ -280,16 +277,14 @@ internal sealed class RunChangeHandler(
             Announce(changes);
 
             // A worker can have taken a run in the meantime.
-            (Guid Id, bool)[] others =
+            Guid[] others =
             [
-                .. changes.Select(change => change.Runs.Concat(change.RemovedRuns).Single().Identity)
-                    .Except(saved.Select(run => run.Identity)),
+                .. changes.Select(change => change.Runs.Concat(change.RemovedRuns).Single().Id)
+                    .Except(saved.Select(run => run.Id)),
             ];
-            IReadOnlyList<JobRun> stored =
-                await store.FindRunsAsync([.. others.Select(run => run.Id)], cancellationToken).ConfigureAwait(false);
-            runs = [.. stored.IntersectBy(others, run => run.Identity)];
+            runs = [.. await store.FindRunsAsync(others, cancellationToken).ConfigureAwait(false)];
             changed += saved.Count + changes.SelectMany(change => change.RemovedRuns)
-                .ExceptBy(stored.Select(run => run.Identity), run => run.Identity).Count();
+                .ExceptBy(runs.Select(run => run.Id), run => run.Id).Count();
         }
 
         return changed;
@@ -346,7 +341,7 @@ internal sealed class RunChangeHandler(
         {
             // A transaction can still roll back. The heartbeat finds the stop request after the commit.
             if (run.IsStopping && !store.IsInTransaction)
-                activeRuns.Cancel(active => active.Identity == run.Identity && active.Version == run.Version);
+                activeRuns.Cancel(active => active.Id == run.Id && active.Version == run.Version);
             else if (run.EndedAt is not null)
                 history.RecordGrowth(run);
         }

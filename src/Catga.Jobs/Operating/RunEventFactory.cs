@@ -17,7 +17,7 @@ namespace Catga.Jobs.Operating;
 /// recovers the runs of a crashed worker. It therefore writes the JSON itself, and also uses the recorded handlers.
 /// </remarks>
 internal sealed class RunEventFactory(
-    IRunStore store, BackgroundHandlerRegistry handlers, IOptions<MessageSerializerOptions> options,
+    BackgroundHandlerRegistry handlers, IOptions<MessageSerializerOptions> options,
     TimeProvider clock, IServiceProvider services) : IRunEventFactory
 {
     // These services need the mediator, whose handlers need this class, so resolve them lazily.
@@ -60,22 +60,15 @@ internal sealed class RunEventFactory(
             runs.AddRange(await CreateAsync(discarded, now, recorded, cancellationToken).ConfigureAwait(false));
         }
 
-        // A custom store can compare a removed run with the stored one.
-        return change with
-        {
-            Runs = runs, RemovedRuns = [.. change.RemovedRuns.Select(run => run with { NeedsStopEvent = false })],
-        };
+        return change with { Runs = runs };
     }
 
     private async ValueTask<JobRun[]> CreateAsync(
         JobRun ended, DateTimeOffset now, HandlerList? recorded, CancellationToken cancellationToken)
     {
         // No handler could read the event of an unreadable command, and its run must stay retryable after a fix.
-        if (ended is { IsDelivery: true } or { Content: "" } or { Cause.IsUnreadable: true }
-            || store.WhyNoQueues is not null)
-        {
+        if (ended is { IsDelivery: true } or { Content: "" } or { Cause.IsUnreadable: true })
             return [];
-        }
 
         MessageEnvelope envelope = new()
         {

@@ -39,17 +39,9 @@ internal sealed class RunEventHandlerCheck(IServiceProvider services) : IStartup
         }
 
         MessageSerializerOptions messages = services.GetRequiredService<IOptions<MessageSerializerOptions>>().Value;
-        if (!messages.Json.TryGetTypeInfo(runEvent, out _))
-        {
-            return "The JSON options do not contain the event. Add it to a JsonSerializerContext in "
+        return messages.Json.TryGetTypeInfo(runEvent, out _)
+            ? null
+            : "The JSON options do not contain the event. Add it to a JsonSerializerContext in "
                 + "MessageSerializerOptions.Json.TypeInfoResolverChain.";
-        }
-
-        // The table of runs outside queues has no column for the flag that prevents a manual retry.
-        return services.GetRequiredService<IRunStore>().WhyNoQueues
-            ?? (services.GetRequiredService<BackgroundHandlerRegistry>().Find(MessageNames.Of(command))
-                is { IsQueued: false } unqueued
-                ? $"Add [Background] to {TypeNames.Of(unqueued.Target.HandlerType)}, or set Catga:Defaults to 2."
-                : null);
     }
 }

@@ -25,7 +25,6 @@ internal sealed class RunFactory(
     PostponedCommandCheck postponed,
     IServiceProvider root,
     IOptions<JobOptions> options,
-    JobDefaults defaults,
     RuntimeWarnings runtimeWarnings,
     TimeProvider clock,
     ILogger<RunFactory> logger)
@@ -37,7 +36,6 @@ internal sealed class RunFactory(
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MinStep = TimeSpan.FromMicroseconds(1);
 
-    private readonly WarningDeduplicator _warnings = new();
     private readonly ConcurrentDictionary<Type, bool> _checkedTypes = new();
     private readonly Lock _lock = new();
     private DateTimeOffset _lastStart;
@@ -48,11 +46,11 @@ internal sealed class RunFactory(
     internal (BackgroundHandlerDescriptor Handler, string Content) Write(object command)
     {
         (BackgroundHandlerDescriptor handler, byte[] content) = (FindHandler(command), serializer.Serialize(command));
-        lostMembers.CheckEnqueued(command);
+        lostMembers.CheckCommand(command);
         return (handler, Encoding.UTF8.GetString(content));
     }
 
-    // If the warning is an error, the type stays unchecked, so each call fails.
+    // After an error, the type stays unchecked, so each call fails.
     private bool CheckMembers(Type command)
     {
         if (UnserializedMemberDetector.DescribeLost(command) is { } lost)
@@ -82,9 +80,8 @@ internal sealed class RunFactory(
     {
         BackgroundHandlerDescriptor handler = FindHandler(command);
         postponed.Run(command, handler.Target);
-        bool isQueued = time is null || handler.IsQueued;
         int limit = options.Value.MaxCommandBytes;
-        if ((isQueued ? serializer.SerializeWithin(command, limit) : serializer.Serialize(command)) is not { } content)
+        if (serializer.SerializeWithin(command, limit) is not { } content)
         {
             return new CatgaError(
                 ClusterErrorCodes.TooLarge,
@@ -93,27 +90,17 @@ internal sealed class RunFactory(
                 + "elsewhere, and put their ID in the command.");
         }
 
-        lostMembers.CheckEnqueued(command);
+        lostMembers.CheckCommand(command);
         DateTimeOffset now = clock.GetUtcNow();
         JobRun run = new()
         {
-            Id = id ?? (defaults.QueuesAllRuns ? store.Queues.CreateId(now) : Guid.CreateVersion7(now)),
+            Id = id ?? store.Queues.CreateId(now),
             Job = "",
             Message = handler.Target.Name,
             Content = Encoding.UTF8.GetString(content),
             DueAt = time?.ToUniversalTime() ?? now,
             StartAt = time?.ToUniversalTime() ?? NextStart(now),
         };
-        if (!isQueued)
-        {
-            bool hasHeaders = RunKeys.ContextOf(run with { Headers = commands.Headers }).Length > 0;
-            if (hasHeaders && _warnings.IsNew(run.Message))
-                JobLog.LosesHeaders(logger, run.Message);
-            return run with { Id = id ?? RunIds.Generate(now), HasOwnId = id is not null };
-        }
-
-        if (store.WhyNoQueues is { } reason)
-            throw new InvalidOperationException($"{run.Message} cannot be enqueued. {reason}");
         if (id == Guid.Empty)
             return CatgaError.Invalid("The run ID must not be empty. Pass null to generate one.");
         return handler.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
@@ -155,8 +142,7 @@ internal sealed class RunFactory(
     {
         try
         {
-            if (defaults.NamesUnsavedChanges && !store.IsInTransaction
-                && ScopeOf(services)?.GetService<IUnsavedChanges>() is { Exist: true })
+            if (!store.IsInTransaction && ScopeOf(services)?.GetService<IUnsavedChanges>() is { Exist: true })
             {
                 runtimeWarnings.Warn(
                     WarningCode.EnqueuedBeforeSave,

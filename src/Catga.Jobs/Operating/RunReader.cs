@@ -76,7 +76,7 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
         }
 
         // A run may have changed its state between two reads, so keep its newest version.
-        return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Identity));
+        return search.Page(found.OrderByDescending(run => run.Version).DistinctBy(run => run.Id));
     }
 
     private static IReadOnlyList<JobRun> WithoutResults(IReadOnlyList<JobRun> runs) =>
@@ -86,9 +86,7 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
     {
         Dictionary<Guid, RunProgress> progress = [];
         IReadOnlyList<CoordinationRecord> records =
-            store.WhyNoQueues is null
-                ? await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false)
-                : [];
+            await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false);
         foreach ((Guid id, RunProgress reported) in records.SelectMany(CoordinationRecordExtensions.ReadProgress))
             progress[id] = reported;
         foreach (ActiveRun own in activeRuns.All.Where(each => each.Progress is not null))

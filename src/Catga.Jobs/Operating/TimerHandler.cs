@@ -74,16 +74,14 @@ internal sealed class TimerHandler(
             runtimeWarnings.Warn(
                 WarningCode.DetachedTimerRuns,
                 $"Timer runs of {firing.Run.Message} pile up: overlapping runs occupy all slots in the queue "
-                + $"{firing.Run.Queue}. Set the next timer as the handler's last step, or set "
-                + "Catga:Jobs:DetachesTimerRuns to false.");
+                + $"{firing.Run.Queue}. Set the next timer as the handler's last step.");
         }
     }
 
     internal void WarnOfDetachedRetry(JobRun run) => runtimeWarnings.Warn(
         WarningCode.DetachedTimerRuns,
         $"A run of {run.Message} is retried although later runs have taken over its timer. CancelTimerAsync does not "
-        + "stop such retries, but StopRunsAsync does. To prevent them, set the next timer as the handler's last step, "
-        + "or set Catga:Jobs:DetachesTimerRuns to false.");
+        + "stop such retries, but StopRunsAsync does. To prevent them, set the next timer as the handler's last step.");
 
     // Without a transaction, a handler outlives the change that canceled or moved its timer, and must not undo it.
     private static bool HasReplacedCaller(JobRun stored, ChangeTimer request) =>
@@ -122,10 +120,10 @@ internal sealed class TimerHandler(
         return JobChangeHandler.KeepsChanging;
     }
 
-    // TryAddAsync logs no error if it races with another insert. No run outside the queues has a timer's ID.
+    // TryAddAsync logs no error if it races with another insert.
     private ValueTask<bool> SaveAsync(JobRun[] changes, CancellationToken cancellationToken) =>
         changes is [{ Version: 0 } added]
-            ? store.TryAddAsync(added with { SharesId = true }, cancellationToken)
+            ? store.TryAddAsync(added, cancellationToken)
             : store.SaveAsync(new() { Runs = changes }, cancellationToken);
 
     private JobRun[] Plan(ChangeTimer request, IReadOnlyList<JobRun> stored, JobRun[] open, Guid? own)

@@ -9,10 +9,6 @@ internal static class JobPlanner
 
     internal const string EndedInTheMiddle = "The process ended while the command ran.";
 
-    /// <summary>The attempts of the runs that are in no queue, with the version 1 defaults.</summary>
-    internal static readonly AttemptPolicy SchedulerPolicy = AttemptPolicy.Exponential(
-        JobSchedule.DefaultAttempts, TimeSpan.FromSeconds(10), TimeSpan.FromDays(365), factor: 6);
-
     /// <summary>Decides what to do with a job whose next run is due.</summary>
     /// <param name="job">The job. It has a next run, and this time has come.</param>
     /// <param name="timing">The schedule of the job.</param>
@@ -86,14 +82,12 @@ internal static class JobPlanner
         };
     }
 
-    /// <summary>
-    /// Completes a run. In a queue, StartAt (the history's order) becomes now, so a long run is not trimmed first.
-    /// </summary>
+    /// <summary>Completes a run. StartAt orders the history, so it changes, or a long run would go first.</summary>
     internal static JobRun Succeed(JobRun run, DateTimeOffset now, string? result = null) => run.WithResult(result) with
     {
         State = JobRunState.Succeeded,
         HasOwnId = run.HasOwnId || result is not null,
-        StartAt = run.Queue is null ? run.StartAt : now,
+        StartAt = now,
         EndedAt = now,
         Error = null,
         StackTrace = null,
@@ -110,12 +104,10 @@ internal static class JobPlanner
     /// <returns>The run, which has ended, or waits for an attempt with the same id.</returns>
     internal static JobRun Repeat(JobRun run, string reason, DateTimeOffset now)
     {
-        JobRun next = End(new(run, AttemptOutcomeKind.Unknown, reason), job: null, SchedulerPolicy, now);
+        JobRun next = End(new(run, AttemptOutcomeKind.Unknown, reason), job: null, AttemptPolicy.Of([]), now);
 
-        // A run is stored as running slightly early, so it may not be due yet. In a queue, it keeps its position.
-        return next.State != JobRunState.Waiting
-            ? next
-            : next with { StartAt = now <= run.StartAt || run.Queue is not null ? run.StartAt : now };
+        // The run keeps its position in its queue.
+        return next.State == JobRunState.Waiting ? next with { StartAt = run.StartAt } : next;
     }
 
     private static JobChanges PlanNextMissed(JobRecord job, JobTiming timing, DateTimeOffset now)

@@ -33,21 +33,6 @@ internal static class RenamedMemberDetector
                 .FirstOrDefault(found => found is not null);
     }
 
-    /// <summary>Whether the stored command lacks a parameter that has no default value and cannot be null.</summary>
-    internal static bool LacksRequired(JsonElement stored, JsonTypeInfo contract)
-    {
-        if (stored.ValueKind == JsonValueKind.Array && contract.ElementType is { } element)
-            return stored.EnumerateArray().Any(item => LacksRequired(item, contract.Options.GetTypeInfo(element)));
-        if (stored.ValueKind != JsonValueKind.Object)
-            return false;
-
-        Dictionary<string, JsonElement> members = MembersOf(stored);
-        return contract.Properties.Any(member => members.TryGetValue(member.Name, out JsonElement value)
-            ? member.CustomConverter is null && LacksRequired(value, contract.Options.GetTypeInfo(member.PropertyType))
-            : member.Get is not null && member.AssociatedParameter
-                is { HasDefaultValue: false, IsNullable: false, IsMemberInitializer: false });
-    }
-
     private static Dictionary<string, JsonElement> MembersOf(JsonElement value)
     {
         Dictionary<string, JsonElement> members = new(StringComparer.OrdinalIgnoreCase);

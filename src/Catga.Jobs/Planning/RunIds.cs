@@ -7,10 +7,8 @@ namespace Catga.Jobs.Planning;
 /// <summary>Calculates IDs. Those derived from a job or a run are the same on every node.</summary>
 internal static class RunIds
 {
-    /// <summary>Creates the id of a delayed command that is in no queue.</summary>
-    internal static Guid Generate(DateTimeOffset now) => RunIdSuffix.Generated.WriteTo(Guid.CreateVersion7(now));
-
-    internal static bool IsGenerated(Guid id) => RunIdSuffix.Generated.Matches(id);
+    /// <summary>How much the due times of a repeated call can differ, because a caller calculates them again.</summary>
+    internal static readonly TimeSpan TimeOfRetry = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns the IDs of a timer. It needs two, because its handler can set it again while it runs.</summary>
     internal static Guid[] OfTimer(string owner, string name) =>
@@ -25,7 +23,21 @@ internal static class RunIds
     /// <summary>Returns the ID that detects duplicate work. A timer reuses its run IDs for new work.</summary>
     internal static Guid OfWork(JobRun run) => IsOfTimer(run.Id)
         ? Digest(string.Create(CultureInfo.InvariantCulture, $"{run.Id} {run.DueAt.UtcTicks} {run.Content}"))
-        : run.Id;
+        : FindOriginal(run) ?? run.Id;
+
+    /// <summary>Returns the ID for one of two runs that had the same ID before one was moved into a queue.</summary>
+    internal static Guid OfMoved(JobRun run) =>
+        Digest(string.Create(CultureInfo.InvariantCulture, $"moved {run.Id} {run.DueAt.UtcTicks}"));
+
+    /// <summary>Records the ID under which a run has started before it was moved into a queue.</summary>
+    internal static JobRun WithOriginal(JobRun run, Guid id) => run.WithHeader(JobRun.MovedHeader, $"{run.Id} {id}");
+
+    /// <summary>Returns that ID, or null. A run that has inherited the header from another one has none.</summary>
+    internal static Guid? FindOriginal(JobRun run) =>
+        run.Headers?.GetValueOrDefault(JobRun.MovedHeader)?.Split(' ') is [var own, var original]
+        && Guid.TryParse(own, out Guid id) && id == run.Id
+            ? Guid.Parse(original)
+            : null;
 
     /// <summary>Returns the id of the run that is due at this time.</summary>
     internal static Guid Of(string job, DateTimeOffset due) =>

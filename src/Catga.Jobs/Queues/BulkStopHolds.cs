@@ -15,9 +15,6 @@ internal sealed class BulkStopHolds(
 
     private readonly Dictionary<string, QueuePause?> _held = new(StringComparer.Ordinal);
 
-    /// <summary>If false, the call holds no queue, and only warns about a large number of runs.</summary>
-    public bool IsEnabled { get; init; } = true;
-
     /// <summary>Holds the queues of the runs that could start now, and renews the holds that are due.</summary>
     /// <returns>Whether a queue is newly held, so that the runs may be outdated.</returns>
     public async Task<bool> CoverAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
@@ -25,7 +22,7 @@ internal sealed class BulkStopHolds(
         DateTimeOffset now = clock.GetUtcNow();
         IEnumerable<string> due = runs.Where(run => run.State == JobRunState.Waiting && run.StartAt <= now)
             .Select(run => run.Queue).OfType<string>();
-        if (store.IsInTransaction || !IsEnabled)
+        if (store.IsInTransaction)
         {
             await WarnAsync(due, cancellationToken).ConfigureAwait(false);
             return false;
@@ -64,8 +61,7 @@ internal sealed class BulkStopHolds(
                 warnings.Warn(
                     WarningCode.BulkStopWithoutHold,
                     $"One call stops more than {MaxRunsWithoutHold} due runs of the queue {queue}, so workers can "
-                    + "start some of them first. Pause the queue before the call, or set "
-                    + "Catga:Jobs:HoldsQueuesDuringStop and call it outside a transaction.");
+                    + "start some of them first. Pause the queue before the call, or call it outside a transaction.");
             }
         }
     }

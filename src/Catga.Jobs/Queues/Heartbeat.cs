@@ -19,7 +19,7 @@ internal sealed class Heartbeat(
     // Together with the interval, this is shorter than the timeout after which the runs are rescued.
     private TimeSpan MaxFailureDuration => RunRescue.FindHeartbeatTimeout(Connection) - TimeSpan.FromSeconds(4.5);
 
-    private IHeartbeatStore? Connection => store.WhyNoQueues is null ? store.Queues.Heartbeats : null;
+    private IHeartbeatStore? Connection => store.Queues.Heartbeats;
 
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -31,8 +31,7 @@ internal sealed class Heartbeat(
                 await access.PauseAsync(Interval, clock, cancellationToken).ConfigureAwait(false);
                 ActiveRun[] active = [.. activeRuns.All];
                 bool hasProgress = Array.Exists(active, each => each.Progress is not null);
-                bool beats = store.WhyNoQueues is null && (activeRuns.TakeHasUsedQueue() || hasProgress || hadProgress
-                    || Array.Exists(active, each => each.Run.Queue is not null));
+                bool beats = activeRuns.TakeHasUsedQueue() || hadProgress || active.Length > 0;
                 if (beats && !store.Queues.WaitsForHandlers)
                     silence ??= clock.CreateTimer(_ => GiveUp(), state: null, MaxFailureDuration, MaxFailureDuration);
                 try
@@ -44,7 +43,6 @@ internal sealed class Heartbeat(
                         await idle.RestAsync().ConfigureAwait(false);
                     silence?.Dispose();
                     (silence, hadProgress, hasFailed) = (null, hasProgress, false);
-                    await FindStoppedAsync(active, limit.Token).ConfigureAwait(false);
                 }
                 catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
                 {
@@ -74,24 +72,10 @@ internal sealed class Heartbeat(
 
         // A request to stop raises the version of a run, as a rescue does.
         HashSet<(Guid, long)> own = [.. claims.Select(claim => (claim.Id, claim.Version))];
-        foreach (ActiveRun lost in active.Where(each => each is { Run.Queue: not null, IsCommitting: false }
+        foreach (ActiveRun lost in active.Where(each => !each.IsCommitting
             && !DetachedTimerRuns.FormsOf(each.Run).Any(run => own.Contains((run.Id, run.Version)))))
         {
             lost.Cancel();
-        }
-    }
-
-    // The runs of the scheduler have no worker in the store.
-    private async Task FindStoppedAsync(ActiveRun[] active, CancellationToken cancellationToken)
-    {
-        Guid[] ids = [.. active.Where(each => each.Run.Queue is null).Select(each => each.Run.Id)];
-        if (ids.Length == 0 || !access.IsHere)
-            return;
-
-        foreach (JobRun stored in await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false))
-        {
-            if (stored.IsStopping)
-                activeRuns.Cancel(run => run.Identity == stored.Identity && run.Version < stored.Version);
         }
     }
 
@@ -102,7 +86,7 @@ internal sealed class Heartbeat(
         bool waitsForPooler = Connection is { WaitsForPooler: true };
         ActiveRun[] runs =
         [
-            .. activeRuns.All.Where(each => each.Run.Queue is not null && !each.CancelToken.IsCancellationRequested
+            .. activeRuns.All.Where(each => !each.CancelToken.IsCancellationRequested
                 && !(waitsForPooler && handlers.Find(each.Run.Message) is { Target.IsTransactional: true })),
         ];
         if (runs.Length > 0)

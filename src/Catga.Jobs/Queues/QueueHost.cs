@@ -22,7 +22,7 @@ internal sealed class QueueHost(
     StandbyJobPlanner jobs,
     IServiceProvider services,
     IOptions<JobOptions> options,
-    JobDefaults defaults,
+    IOptions<HostOptions> host,
     TimeProvider clock,
     WorkLogger<QueueHost> logger) : BackgroundService, IHostedLifecycleService
 {
@@ -42,11 +42,10 @@ internal sealed class QueueHost(
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         // The other services also need part of the host's shutdown timeout.
-        TimeSpan ofHost = options.Value.ShutdownTimeout is { Ticks: >= 0, TotalDays: < 1 } limit
+        TimeSpan ofHost = host.Value.ShutdownTimeout is { Ticks: >= 0, TotalDays: < 1 } limit
             ? limit * 2 / 3
             : TimeSpan.FromDays(1);
-        TimeSpan undisturbed =
-            options.Value.ChosenStop ?? (defaults.StopsWithHost ? ofHost : options.Value.StopTimeout);
+        TimeSpan undisturbed = options.Value.ChosenStop ?? ofHost;
         await DrainAsync(undisturbed, cancellationToken).ConfigureAwait(false);
         activeRuns.Cancel(static _ => true);
 
@@ -64,16 +63,16 @@ internal sealed class QueueHost(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        foreach (string queue in store.WhyNoQueues is null ? handlers.Queues : [])
+        foreach (string queue in handlers.Queues)
             StartLoop(queue, JobOptions.DefaultConcurrencyLimit, stoppingToken);
 
         RestartingTaskRunner runner = CreateRunner(JobLog.UpkeepFailed, progress: null);
         Task all = Task.WhenAll(
             heartbeat.RunAsync(stoppingToken),
-            defaults.EachProcessPlans ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
+            store is ISharedJobStore ? runner.RunAsync(jobs.RunAsync, stoppingToken) : Task.CompletedTask,
             runner.RunAsync(
                 token => MaintainAsync(queue => ServeUndeclaredQueue(queue, stoppingToken), token), stoppingToken),
-            store.WhyNoQueues is null ? runner.RunAsync(RescueAsync, stoppingToken) : Task.CompletedTask);
+            runner.RunAsync(RescueAsync, stoppingToken));
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(_loops.Values).ConfigureAwait(false);
     }
@@ -116,11 +115,8 @@ internal sealed class QueueHost(
             else if (await maintainer.RunAsync(clock.GetUtcNow(), cancellationToken).ConfigureAwait(false) is { } all)
             {
                 Volatile.Write(ref _mayRemoveWorkers, 1);
-                foreach (QueueStatus left in all.Where(queue => queue is { Due: > 0, Name.Length: > 0 }))
-                {
-                    if (!left.IsForOthers)
-                        serve(left.Name);
-                }
+                foreach (QueueStatus left in all.Where(queue => queue is { Due: > 0, IsForOthers: false }))
+                    serve(left.Name);
             }
         }
     }
@@ -129,7 +125,7 @@ internal sealed class QueueHost(
     // time.
     private void ServeUndeclaredQueue(string queue, CancellationToken cancellationToken)
     {
-        bool takesNoRuns = defaults.IdleReplicaTakesNoRuns && !options.Value.QueueLimits.ContainsKey(queue)
+        bool takesNoRuns = !options.Value.QueueLimits.ContainsKey(queue)
             && handlers.Queues.All(own => options.Value.QueueLimits.TryGetValue(own, out int limit) && limit == 0);
         if (takesNoRuns || _loops.ContainsKey(queue))
             return;

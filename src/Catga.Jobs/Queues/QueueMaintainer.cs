@@ -47,7 +47,7 @@ internal sealed class QueueMaintainer(
         }
 
         // This queue is counted only while a batch is open.
-        if (trims && queues.Any(queue => queue.Name.Length > 0))
+        if (trims)
             await history.TrimQueueAsync(BatchRuns.Queue, now, cancellationToken).ConfigureAwait(false);
         return queues;
     }

@@ -53,8 +53,6 @@ internal sealed class QueueRunSource(
 
     public StallTracker Progress { get; } = monitor.Watch($"queue {queue}");
 
-    public TimeSpan TimeToFinish => TimeSpan.Zero;
-
     /// <summary>The commands that this process leaves to the leader at the moment.</summary>
     private string[] ForLeader => access.Leadership is null ? _leaderOnly : [];
 
@@ -239,5 +237,6 @@ internal sealed class QueueRunSource(
             request with
             {
                 Ended = [.. request.Ended.Select(
-                    each => each with { Run = each.Run with { Content = "", Headers = null } })], }, cancellationToken);
+                    each => each with { Run = each.Run with { Content = "", Headers = null } })],
+            }, cancellationToken);
 }

@@ -10,10 +10,6 @@ internal sealed class QueueStatusReader(
 
     private static readonly TimeSpan StallThreshold = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan StallThresholdWhileRunning = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan IgnoredPauseWindow = TimeSpan.FromMinutes(2);
-
-    // A claim can be in flight when the queue is paused, and the clocks of the replicas can differ.
-    private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(5);
 
     // The first status read can precede the loops of this process, which are about to claim the overdue runs.
     private readonly DateTimeOffset _startedAt = clock.GetUtcNow();
@@ -23,18 +19,15 @@ internal sealed class QueueStatusReader(
         DateTimeOffset now = clock.GetUtcNow();
         ILookup<string, RunCount> counts = (await store.CountAsync(now, cancellationToken).ConfigureAwait(false))
             .ToLookup(count => count.Queue, StringComparer.Ordinal);
-        Dictionary<string, QueuePause> pauses = store.WhyNoQueues is null
-            ? QueuePause.ReadAll(
-                await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false))
-            : [];
+        Dictionary<string, QueuePause> pauses = QueuePause.ReadAll(
+            await store.Queues.ReadCoordinationRecordsAsync(cancellationToken).ConfigureAwait(false));
 
         // The process that has held a queue may be gone, so record the hold here too.
         foreach ((string name, QueuePause pause) in pauses)
             holds.RecordHold(name, pause.Until);
         List<QueueStatus> all = [];
-        foreach (string name in counts.Select(queue => queue.Key).Append("").Concat(pauses.Keys)
-            .Union(store.WhyNoQueues is null ? handlers.Queues : [], StringComparer.Ordinal)
-            .Order(StringComparer.Ordinal))
+        foreach (string name in counts.Select(queue => queue.Key).Concat(pauses.Keys)
+            .Union(handlers.Queues, StringComparer.Ordinal).Order(StringComparer.Ordinal))
         {
             long Sum(JobRunState state, Func<RunCount, bool>? only = null) =>
                 counts[name].Where(each => each.State == state && only?.Invoke(each) != false).Sum(each => each.Count);
@@ -51,56 +44,25 @@ internal sealed class QueueStatusReader(
                 PausedAt = pauses.GetValueOrDefault(name)?.Since,
                 HeldUntil = pauses.GetValueOrDefault(name)?.Until,
             };
-            all.Add(queue.IsPaused ? await CheckPauseAsync(queue, now, cancellationToken).ConfigureAwait(false)
-                : queue.Due > 0 ? await ExplainAsync(queue, now, cancellationToken).ConfigureAwait(false)
+            all.Add(queue is { IsPaused: false, Due: > 0 }
+                ? await ExplainAsync(queue, now, cancellationToken).ConfigureAwait(false)
                 : queue);
         }
 
         return all;
     }
 
-    // Replicas do not report their release, so only a started run shows that one of them ignores pauses.
-    private async Task<QueueStatus> CheckPauseAsync(
-        QueueStatus queue, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        RunSearch[] searches =
-        [
-            new() { State = JobRunState.Running },
-            new() { State = JobRunState.Succeeded },
-            new() { State = JobRunState.Failed },
-            new() { State = JobRunState.Waiting, IsRetried = true },
-        ];
-        foreach (RunSearch search in searches)
-        {
-            IReadOnlyList<JobRun> runs =
-                await store.SearchAsync(search with { Queue = queue.Name }, cancellationToken).ConfigureAwait(false);
-            if (runs.FirstOrDefault(IsDespitePause) is { } late)
-            {
-                return queue with
-                {
-                    Problem = $"The queue {queue.Name} is paused, but {late.Node} has started runs from it since then. "
-                        + "Older Catga releases ignore a pause. Update or stop the replicas that run an older release.",
-                };
-            }
-        }
-
-        return queue;
-
-        bool IsDespitePause(JobRun run) => run.BeganAt > queue.PausedAt + ClockTolerance
-            && (run.State == JobRunState.Running || now - (run.EndedAt ?? run.BeganAt) < IgnoredPauseWindow);
-    }
-
     private async Task<QueueStatus> ExplainAsync(
         QueueStatus queue, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        string subject = queue.Name.Length == 0 ? "the scheduler" : $"the queue {queue.Name}";
+        string subject = $"the queue {queue.Name}";
         (List<string> unknown, List<string> problems) = ([], []);
         JobRun? next = await FindNextAsync(queue.Name, [], now, cancellationToken).ConfigureAwait(false);
         queue = queue with { OldestDue = next is null ? null : RunMetrics.DueSince(next) };
         while (next is not null && handlers.Find(next.Message) is null && unknown.Count < MaxUnknownCommands)
         {
             // A web process normally lacks the handlers for a worker's events and jobs. Only a stall is a problem.
-            bool isUsual = next.IsDelivery || next is { Job: not "", Queue: not null };
+            bool isUsual = next.IsDelivery || next.Job.Length > 0;
             if (!isUsual || await IsStalledAsync(next.Message, StallThreshold).ConfigureAwait(false))
                 problems.Add(DescribeUnknown(next, subject));
             unknown.Add(next.Message);
@@ -126,7 +88,8 @@ internal sealed class QueueStatusReader(
 
         return queue with
         {
-            Problem = problems.Count == 0 ? null : string.Join(' ', problems), IsForOthers = next is null,
+            Problem = problems.Count == 0 ? null : string.Join(' ', problems),
+            IsForOthers = next is null,
         };
 
         async Task<bool> IsStalledAsync(string? name, TimeSpan threshold) =>
@@ -143,12 +106,6 @@ internal sealed class QueueStatusReader(
     private async Task<JobRun?> FindNextAsync(
         string queue, string[] except, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        if (queue.Length == 0)
-        {
-            RunSearch search = new() { State = JobRunState.Waiting, Queue = "", Until = now, Except = except, Max = 1 };
-            return await store.SearchAsync(search, cancellationToken).ConfigureAwait(false) is [var run] ? run : null;
-        }
-
         List<JobRun> first = [];
         foreach (RunStage stage in (RunStage[])[RunStage.Ready, RunStage.AsksForKey])
         {

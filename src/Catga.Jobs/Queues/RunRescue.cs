@@ -96,7 +96,7 @@ internal sealed class RunRescue(IRunStore store, JobWriter writer, ActiveRuns ac
     {
         IReadOnlyList<JobRun> runs =
             await store.FindRunsAsync([.. claims.Select(claim => claim.Id)], cancellationToken).ConfigureAwait(false);
-        IEnumerable<JobRun> repeated = runs.Where(run => run.Queue is not null)
+        IEnumerable<JobRun> repeated = runs
             .IntersectBy(claims.Select(claim => (claim.Id, claim.Version)), run => (run.Id, run.Version))
             .Select(run => JobPlanner.Repeat(run, JobPlanner.EndedInTheMiddle, now));
         IReadOnlyList<JobRun> saved = await writer

@@ -26,7 +26,7 @@ internal sealed class StoreAccessRouter(IRunStore store, IServiceProvider servic
     internal async Task PauseAsync(TimeSpan time, TimeProvider clock, CancellationToken cancellationToken)
     {
         await Task.Delay(time, clock, cancellationToken).ConfigureAwait(false);
-        if (store.WhyNoQueues is null && store.Queues.WaitsForHandlers)
+        if (store.Queues.WaitsForHandlers)
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
     }
 

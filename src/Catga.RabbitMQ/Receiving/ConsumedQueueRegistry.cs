@@ -43,7 +43,8 @@ internal sealed class ConsumedQueueRegistry(
                 || messages[true].Any(message => messages[false].Any(other => other.Name == message.Name));
             byName[queue] = new(queue, options.Value, _sharedSlots)
             {
-                Messages = [.. messages[true]], Order = isApart ? new() : sharedOrder,
+                Messages = [.. messages[true]],
+                Order = isApart ? new() : sharedOrder,
             };
         }
 
@@ -59,7 +60,7 @@ internal sealed class UnusedQueueOptionsCheck(
     {
         foreach (string queue in options.Value.Queues.Keys.Where(queue => queues.Find(queue) is null))
         {
-            report.ErrorIfStrict(
+            report.Add(
                 WarningCode.UnreadQueue,
                 $"ForQueue(\"{queue}\") has no effect, because this process reads only the queues "
                 + $"{StartupReport.List(queues.All.Select(each => each.Queue))}. Use the queue name from [FromBus].");

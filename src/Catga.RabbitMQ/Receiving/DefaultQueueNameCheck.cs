@@ -14,7 +14,7 @@ internal sealed class DefaultQueueNameCheck(
     {
         if (options.Value.Queue is null && receiver.Messages.Count > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.DefaultQueueName,
                 "The RabbitMQ queue has no name in the settings. If another service is also named "
                 + $"{environment.ApplicationName}, the two share a queue, and each gets only some of the messages. Set "

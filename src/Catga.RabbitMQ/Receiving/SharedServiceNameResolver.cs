@@ -27,7 +27,6 @@ internal sealed class SharedServiceNameResolver(
     IHostEnvironment environment,
     IServiceProvider services,
     ILogger<SharedServiceNameResolver> logger,
-    CoreDefaults? defaults = null,
     ISharedServiceMetadataStore? records = null)
 {
     private readonly string _application = environment.ApplicationName;
@@ -37,7 +36,7 @@ internal sealed class SharedServiceNameResolver(
     internal string Sender { get; private set; } = environment.ApplicationName;
 
     /// <summary>Whether the queue can have a name other than that of this application.</summary>
-    internal bool MayShareQueue => records is not null && defaults is { MayShareQueue: true }
+    internal bool MayShareQueue => records is not null
         && options.Value is { Queue: null, DeclaresTopology: true }
         && !options.Value.Queues.ContainsKey(_application)
         && receiver.Messages.All(message => message.Queue != _application);
@@ -63,11 +62,8 @@ internal sealed class SharedServiceNameResolver(
             // Only now is it certain that the application which has named the queue has recorded its handlers.
             classes = await CompareClassesAsync().ConfigureAwait(false);
 
-            // The old defaults share the queue only if a handler would otherwise get each message twice. The decision
-            // is recorded, so that it outlives an update of the handlers.
-            bool joins = defaults!.AlwaysSharesQueue
-                || (classes.Length > 0 && !Array.Exists(classes, entry => entry.Differs));
-            queues.Queue = await shared.AgreeAsync($"queue of {_application}", joins ? queue : null, cancellationToken)
+            // An application whose own name is on record keeps that queue.
+            queues.Queue = await shared.AgreeAsync($"queue of {_application}", queue, cancellationToken)
                 .ConfigureAwait(false) ?? _application;
             consumed.Arrange();
         }
@@ -100,7 +96,7 @@ internal sealed class SharedServiceNameResolver(
 
     // A renamed handler is identified by its former class name.
     private static string ClassOf(CommandTarget target) =>
-        (target is EventTarget { Subscriptions: [_], HandlerNames: [var former, _, ..] }
+        (target is EventTarget { HandlerNames: [var former, _, ..] }
             ? former
             : MessageNames.FullName(target.HandlerType)) + $" in {target.HandlerType.Assembly.GetName().Name}";
 

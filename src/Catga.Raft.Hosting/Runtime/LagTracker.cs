@@ -33,9 +33,9 @@ internal sealed class LagTracker(NodeServices services)
         EntriesBehind = _behindSince is { } since && services.Now - since >= Threshold
             ? Math.Max(1, _leaderCommit.Value - status.LastIndex.Value)
             : 0;
-        if (before == 0 && EntriesBehind > 0 && services.Options.WarnsOfLag)
+        if (before == 0 && EntriesBehind > 0)
             HostLog.IsLagging(services.Logger, EntriesBehind, Threshold);
-        else if (before > 0 && EntriesBehind == 0 && services.Options.WarnsOfLag)
+        else if (before > 0 && EntriesBehind == 0)
             HostLog.HasCaughtUp(services.Logger);
     }
 }

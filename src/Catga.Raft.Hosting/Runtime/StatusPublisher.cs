@@ -52,7 +52,7 @@ internal sealed class StatusPublisher(
             return;
         }
 
-        if (!IsCalledByOtherCluster && services.Options.WarnsOfOtherCluster)
+        if (!IsCalledByOtherCluster)
             HostLog.CalledByOtherCluster(services.Logger, peer.Endpoint);
         _lastCallOfOtherCluster = services.Now;
     }

@@ -15,7 +15,7 @@ internal static class HelloCodec
         writer.Flag(hello.Founding is not null);
         if (hello.Founding is { } founding)
             writer.Founding(founding);
-        writer.Flag(true); // Without it, nodes of the first release would start the log of a new cluster at zero.
+        writer.Flag(true); // No node uses this flag, but the format has it.
         writer.Flag(hello.JoinsExisting);
         writer.Flag(hello.AsksToJoin);
         writer.Flag(hello.IsStandby);

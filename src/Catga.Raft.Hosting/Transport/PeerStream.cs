@@ -192,7 +192,7 @@ internal sealed class PeerStream
             // The first frame contains the time, so that a node that receives a vote also knows the clock of the voter.
             await WritePingIfDueAsync().ConfigureAwait(false);
 
-            // A frame without messages offers a heartbeat connection. Earlier releases ignore it.
+            // A frame without messages offers a heartbeat connection.
             if (_options.HeartbeatFallbackAfter is not null)
                 await _stream.Writer.WriteAsync(FrameKind.Messages, default, _dead.Token).ConfigureAwait(false);
             while (await _queue.WaitAsync(_dead.Token).ConfigureAwait(false))

@@ -18,7 +18,7 @@ internal sealed class UnsavedDbContextCheck(RouteCatalog catalog) : IStartupChec
         ];
         if (handlers.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ContextWithReplicatedStore,
                 "The replicated store does not save or roll back the DbContext changes of these handlers: "
                 + $"{StartupReport.List(handlers)}. If they change the context, call WithDatabase<TContext>() "

@@ -1,7 +1,6 @@
 using Catga.AspNetCore;
 using Catga.Behaviors;
 using Catga.Dispatch;
-using Catga.Startup;
 
 namespace Catga.Service.Web;
 
@@ -11,23 +10,8 @@ internal sealed class EnqueueValidation<TCommand, TResponse>
 {
     private readonly BehaviorPart[] _behaviors;
 
-    /// <summary>Finds the behaviors, and warns if the application has not chosen whether they run.</summary>
-    internal EnqueueValidation(HandlerRoute route, IServiceProvider services)
-    {
-        BehaviorPart[] behaviors =
-            Array.FindAll(services.GetRequiredService<RouteCatalog>().BehaviorsOf(route), IsValidation);
-        bool? chosen = services.GetRequiredService<IOptions<CatgaHttpOptions>>().Value.ValidatesBeforeEnqueue;
-        _behaviors = chosen == true ? behaviors : [];
-        if (chosen is null && new WarningFilter(services).Allows(WarningCode.EnqueuedWithoutValidation)
-            && Array.Exists(behaviors, part => HasRules(part, services)))
-        {
-            services.GetRequiredService<RuntimeWarnings>().Warn(
-                WarningCode.EnqueuedWithoutValidation,
-                $"MapBackground accepts an invalid {TypeNames.Of(typeof(TCommand))} with 202, and its run is then "
-                + "dead-lettered. To reject it with 400, set Catga:Http:ValidatesBeforeEnqueue to true. To validate it "
-                + "only when it runs, set the option to false.");
-        }
-    }
+    internal EnqueueValidation(HandlerRoute route, IServiceProvider services) =>
+        _behaviors = Array.FindAll(services.GetRequiredService<RouteCatalog>().BehaviorsOf(route), IsValidation);
 
     /// <summary>Returns the response of <c>MapPost</c> for an invalid command; null if it can be enqueued.</summary>
     internal async ValueTask<IResult?> FindRejectionAsync(TCommand command, HttpContext context)
@@ -50,14 +34,6 @@ internal sealed class EnqueueValidation<TCommand, TResponse>
     // This package does not reference Catga.FluentValidation.
     private static bool IsFluent(BehaviorPart part) =>
         part.Type is { Namespace: "Catga.FluentValidation", Name: "FluentValidationBehavior`2" };
-
-    // The built-in behaviors are usually in the chain of every command. The one for FluentValidation needs a list of
-    // validators.
-    private static bool HasRules(BehaviorPart part, IServiceProvider services) =>
-        part.Is(typeof(ValidationBehavior<,>))
-            ? new ValidationAttributeScanner().AreIn(typeof(TCommand))
-            : !IsFluent(part) || part.Needs.SelectMany(list => list.GenericTypeArguments)
-                .Any(validator => services.GetService<IServiceProviderIsService>()?.IsService(validator) != false);
 
     /// <summary>Takes the place of the handler. It returns an error, because it has no response to return.</summary>
     private sealed class ChainEnd : IRequestHandler<TCommand, TResponse>

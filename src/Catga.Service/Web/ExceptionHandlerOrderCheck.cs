@@ -21,7 +21,7 @@ internal sealed class ExceptionHandlerOrderCheck(RouteCatalog catalog, OneCallSe
         // An application that has registered the handler of Catga itself has chosen the order.
         if (handlers.Count(IsOfCatga) == 1 && handlers[(Array.FindIndex(handlers, IsOfCatga) + 1)..] is [_, ..] later)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ExceptionHandlerOrder,
                 "Catga handles each CatgaException and each unreadable request before these exception handlers: "
                 + $"{StartupReport.List(later.Select(TypeNames.Of))}. To keep their responses, register them before "

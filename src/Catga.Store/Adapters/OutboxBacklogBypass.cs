@@ -9,8 +9,8 @@ namespace Catga.Store.Adapters;
 
 /// <summary>Finds the messages behind a backlog of saturated keys, and records which a relay has taken.</summary>
 /// <remarks>
-/// Nodes of earlier releases have no command that claims such messages. So the leader reads them, and writes their ids
-/// into an ordinary entry, from which the next relay learns that they may have been published.
+/// The log has no command that claims such messages. So the leader reads them, and writes their ids into an ordinary
+/// entry, from which the next relay learns that they may have been published.
 /// </remarks>
 internal static class OutboxBacklogBypass
 {

@@ -107,9 +107,9 @@ internal sealed class ReplicatedJobStore(
         public void Put<T>(string key, T value)
             where T : class
         {
-            if (value is JobRun { Version: 1, Job: "", Queue: not null })
+            if (value is JobRun { Version: 1, Job: "", IsMoved: false })
                 Transaction.Put(key, value, maxTransactionShare: 0.4);
-            else if (value is JobRun { Version: 1, Job: "" } or JobRecord { Version: 1 })
+            else if (value is JobRecord { Version: 1 })
                 Transaction.Put(key, value);
             else
                 Transaction.PutOfAnySize(key, value);

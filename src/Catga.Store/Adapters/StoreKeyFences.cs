@@ -21,8 +21,8 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner 
         CatgaError? error = (await mediator.SendAsync(change, cancellationToken).ConfigureAwait(false)).Error;
         return error?.Code != ClusterErrorCodes.UnknownMessage ? error : error with
         {
-            Message = "The leader runs an earlier version of Catga, whose replicated store cannot reject writes from "
-                + "the previous owner of a key. The task starts when an upgraded node becomes the leader.",
+            Message = "The leader has no replicated store, so it cannot reject writes from the previous owner of a "
+                + "key. Register the store on every node that can lead.",
         };
     }
 
@@ -41,14 +41,8 @@ internal sealed class StoreKeyFences(IMediator mediator, StoreTransactionRunner 
     public ValueTask<CatgaResult<bool[]>> HandleAsync(ChangeKeyFences request, CancellationToken cancellationToken) =>
         transactions.RunAsync<bool[]>((transaction, _) => new(ChangeAll(transaction, request)), cancellationToken);
 
-    // A leader of an earlier release does not know the message, and gets one request per fence.
-    private async Task<bool[]> SendAsync(ChangeKeyFences request, CancellationToken cancellationToken)
-    {
-        CatgaResult<bool[]> done = await mediator.SendAsync(request, cancellationToken).ConfigureAwait(false);
-        return done.Error?.Code == ClusterErrorCodes.UnknownMessage
-            ? new bool[request.Fences.Length]
-            : done.GetValueOrThrow();
-    }
+    private Task<bool[]> SendAsync(ChangeKeyFences request, CancellationToken cancellationToken) =>
+        mediator.SendAsync(request, cancellationToken).GetValueOrThrowAsync();
 
     // A newer token refuses a removal, but it also means that the older token is gone.
     private static CatgaResult<bool[]> ChangeAll(StoreTransaction transaction, ChangeKeyFences request) =>

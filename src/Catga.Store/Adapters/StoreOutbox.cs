@@ -185,8 +185,8 @@ internal sealed class StoreOutbox(
     public async ValueTask<CatgaResult<Unit>> DiscardAsync(
         Guid messageId, CancellationToken cancellationToken = default)
     {
-        // Nodes of earlier versions know no command that removes a dead letter. So it becomes an ordinary message, and
-        // is completed before the relay can claim it. It is only published if this leader crashes in between.
+        // The log has no command that removes a dead letter. So it becomes an ordinary message, and is completed before
+        // the relay can claim it. It is only published if this leader crashes in between.
         await _claim.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {

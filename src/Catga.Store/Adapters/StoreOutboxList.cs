@@ -6,7 +6,7 @@ using Catga.Store.State;
 namespace Catga.Store.Adapters;
 
 /// <summary>Lists the messages of the replicated store, as this node knows them.</summary>
-/// <remarks>It uses the commands of the relay for its changes, because nodes of earlier versions know these.</remarks>
+/// <remarks>It uses the commands of the relay for its changes, because the log has no others for messages.</remarks>
 internal sealed class StoreOutboxList(StoreLogClient log, int deadLetterCapacity) : IOutboxList
 {
     public ValueTask<IReadOnlyList<ListedMessage>> ReadAsync(

@@ -22,8 +22,7 @@ internal sealed class StoreTransactionRunner(
     IOptions<RaftClusterConfiguration> cluster,
     DroppedMemberCheck droppedMembers,
     TimeProvider clock,
-    RuntimeWarnings? runtimeWarnings = null,
-    FailedAttemptUndoPolicy? undo = null)
+    RuntimeWarnings? runtimeWarnings = null)
 {
     private readonly ConflictQueue _turns = new();
 
@@ -67,8 +66,6 @@ internal sealed class StoreTransactionRunner(
                     isLast || transaction.SkipsTurns || cancellationToken.IsCancellationRequested ? null : turn;
                 CatgaError? error =
                     await EndAsync(transaction, hasSucceeded, next, grace, cancellationToken).ConfigureAwait(false);
-                if (error is null && hasSucceeded && transaction.UndoneWriter is { } undone)
-                    undo?.WarnOfUndoneWrites(undone);
                 if (error is null)
                     return result;
                 if (error.Code == CatgaErrorCodes.Invalid)
@@ -108,7 +105,7 @@ internal sealed class StoreTransactionRunner(
         runtimeWarnings?.Warn(
             WarningCode.TooManyConflicts,
             $"The handler of {request.Name} conflicted with other transactions in all its attempts. Set "
-            + "Catga:Store:MaxTurnDuration to more than the handler takes, such as 00:00:00.1, or add [OneAtATime]. "
+            + "Catga:Store:MaxTurnDuration to more than the handler takes, such as 00:00:01, or add [OneAtATime]. "
             + "Otherwise, use more keys, and do not let a nested command change what the handler has read.");
     }
 

@@ -49,7 +49,7 @@ internal sealed class TransactionalHandlerRunner(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         CancellationToken cancellationToken)
     {
-        Action? undo = current.Transaction?.CreateSavepoint(attempt.RequestType) + attempt.DiscardMessages;
+        Action? undo = current.Transaction?.CreateSavepoint() + attempt.DiscardMessages;
         try
         {
             CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);

@@ -144,7 +144,7 @@ internal sealed class OrderedMap
         open.Clear();
     }
 
-    // All nodes must agree on the cost, and earlier releases keep a separate record with the version and the key.
+    // Stored logs must replay with the same results, so an index entry always costs a record of its version and key.
     private long CostOf(StoredRecord record) =>
         IsIndex ? StoredRecord.CostOf(record.Key, value: []) + sizeof(long) : record.Cost;
 

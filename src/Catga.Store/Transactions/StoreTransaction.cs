@@ -37,9 +37,6 @@ internal sealed class StoreTransaction(
     /// <summary>Whether the attempt is running in its own turn, or in that of an enclosing transaction.</summary>
     internal bool IsInTurn { get; set; }
 
-    /// <summary>A request whose handler has written entries that were undone, and has not run again since.</summary>
-    internal Type? UndoneWriter { get; private set; }
-
     public void Put<T>(string key, T value) => Put(key, value, maxTransactionShare: null);
 
     public void Delete(string key) => Write(StoreKeys.Of(key, Options), value: null);
@@ -118,17 +115,13 @@ internal sealed class StoreTransaction(
     }
 
     /// <summary>Returns an action that rolls back everything written after this call.</summary>
-    /// <param name="request">The request whose handler is about to run; null for Catga's own work.</param>
-    internal Action CreateSavepoint(Type? request = null)
+    internal Action CreateSavepoint()
     {
         lock (_lock)
         {
             (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes, int messages) =
                 (_entries, [.. _writes], _writtenBytes, _messages.Count);
 
-            // A retry replaces the writes of the attempt before it.
-            Type? writer = UndoneWriter;
-            UndoneWriter = writer == request ? null : writer;
             return () =>
             {
                 lock (_lock)
@@ -136,7 +129,6 @@ internal sealed class StoreTransaction(
                     if (_isClosed)
                         return;
 
-                    UndoneWriter = request is null || _entries == entries ? writer : request;
                     (_entries, _writtenBytes) = (entries, bytes);
                     _messages.RemoveRange(messages, _messages.Count - messages);
                     _writes.Clear();

@@ -11,7 +11,7 @@ internal sealed class NextJobWaiter(TestCluster cluster, string? name, TimeSpan 
 {
     private readonly long _start = Stopwatch.GetTimestamp();
 
-    private IJobStore Store => cluster.Leader.Services.GetService<IJobStore>()
+    private IRunStore Store => cluster.Leader.Services.GetService<IRunStore>()
         ?? throw new InvalidOperationException("The application has no jobs. Call AddJobs().");
 
     /// <summary>Advances the clock until the run is due, and waits until it has ended.</summary>

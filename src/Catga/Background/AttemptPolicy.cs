@@ -17,11 +17,14 @@ internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backof
     private static readonly TimeSpan ShortDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether each delay is up to 20% shorter, so that simultaneous failures retry separately.</summary>
-    internal bool HasJitter { get; init; }
+    private bool HasJitter { get; init; }
 
     internal static AttemptPolicy Exponential(int maxAttempts, TimeSpan first, TimeSpan maxDelay, int factor = 2) =>
         new(maxAttempts,
-            failures => ExponentialBackoff.Delay(failures, first, maxDelay > first ? maxDelay : first, factor));
+            failures => ExponentialBackoff.Delay(failures, first, maxDelay > first ? maxDelay : first, factor))
+        {
+            HasJitter = true,
+        };
 
     /// <summary>Creates a policy with one retry for each delay.</summary>
     internal static AttemptPolicy Of(IReadOnlyList<TimeSpan> delays) =>
@@ -34,17 +37,17 @@ internal sealed record AttemptPolicy(int MaxAttempts, Func<int, TimeSpan> Backof
     /// <param name="unknownOutcomes">How many attempts have begun and not failed, including this one.</param>
     internal AttemptDecision Decide(
         AttemptOutcomeKind outcome, Guid id, int failures, int unknownOutcomes = 1) => outcome switch
-    {
-        AttemptOutcomeKind.Succeeded or AttemptOutcomeKind.Committed => new(PostAttemptAction.Done),
-        AttemptOutcomeKind.Failed when failures + 1 < MaxAttempts => Retry(Backoff(failures + 1), id, failures),
-        AttemptOutcomeKind.Unavailable => Retry(Backoff(failures + 1), id, failures),
-        AttemptOutcomeKind.Unknown when unknownOutcomes < MaxUnknownOutcomes => Retry(ShortDelay, id, failures),
-        AttemptOutcomeKind.Interrupted => new(PostAttemptAction.GiveBack),
+        {
+            AttemptOutcomeKind.Succeeded or AttemptOutcomeKind.Committed => new(PostAttemptAction.Done),
+            AttemptOutcomeKind.Failed when failures + 1 < MaxAttempts => Retry(Backoff(failures + 1), id, failures),
+            AttemptOutcomeKind.Unavailable => Retry(Backoff(failures + 1), id, failures),
+            AttemptOutcomeKind.Unknown when unknownOutcomes < MaxUnknownOutcomes => Retry(ShortDelay, id, failures),
+            AttemptOutcomeKind.Interrupted => new(PostAttemptAction.GiveBack),
 
-        // Jitter keeps two runs that were postponed because of each other from overlapping again.
-        AttemptOutcomeKind.Postponed => new(PostAttemptAction.GiveBack, Shorten(ShortDelay, id, failures)),
-        _ => new(PostAttemptAction.Fail),
-    };
+            // Jitter keeps two runs that were postponed because of each other from overlapping again.
+            AttemptOutcomeKind.Postponed => new(PostAttemptAction.GiveBack, Shorten(ShortDelay, id, failures)),
+            _ => new(PostAttemptAction.Fail),
+        };
 
     // Stores keep whole milliseconds.
     private static TimeSpan Shorten(TimeSpan delay, Guid id, int failures)

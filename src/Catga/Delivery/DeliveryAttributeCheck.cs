@@ -61,7 +61,7 @@ internal sealed class DeliveryAttributeCheck(
         {
             if (LockKeyReader.Of(handler, route.MessageType).HasNoText)
             {
-                report.Warn(
+                report.Add(
                     WarningCode.KeyWithoutText,
                     $"The [OneAtATime] key of {TypeNames.Of(handler.Type)} has no ToString() override, so all of its "
                     + "messages wait for each other. Make the key type a record, or use another property.");
@@ -107,7 +107,7 @@ internal sealed class DeliveryAttributeCheck(
         ];
         if (unused.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.RequestAttributeOnEventHandler,
                 $"These attributes have no effect on event handlers: {StartupReport.List(unused)}. A failed delivery "
                 + "is retried without them, and takes effect once if you use a store and [Transactional].");

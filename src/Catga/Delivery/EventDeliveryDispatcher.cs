@@ -20,10 +20,8 @@ internal sealed class EventDeliveryDispatcher(
     HungHandlers hung,
     IServiceProvider services,
     IOptions<OutboxRelayOptions> outboxOptions,
-    CoreDefaults defaults,
     TimeProvider clock,
-    BackgroundConnections? connections = null,
-    ILogger<EventDeliveryDispatcher>? logger = null)
+    BackgroundConnections? connections = null)
 {
     // Resolved lazily to break a cycle: the runs need the mediator, which can need a bus, which needs this class.
     private IDeliveryQueue? Runs => field ??= services.GetService<IDeliveryQueue>();
@@ -66,14 +64,6 @@ internal sealed class EventDeliveryDispatcher(
             if (arrived.OutlivesProcess && Runs is not null)
                 await EnqueueRunsAsync(arrived, targets, absent, succeeded, limit.Token).ConfigureAwait(false);
             await RunAllAsync(arrived, targets, succeeded, limit.Token).ConfigureAwait(false);
-            if (Array.Find(absent, handler => !succeeded.Contains(handler.Name)) is { } owed)
-            {
-                throw new BusUnavailableException(
-                    $"The message waits for the handler {owed.Name} of {owed.Application}, which is not registered in "
-                    + "this process. With UseCatga(), it would wait in a queue. If the handler no longer exists, call "
-                    + "IJobScheduler.RetireHandlerAsync.");
-            }
-
             isComplete = true;
             return Unit.Value;
         }
@@ -91,8 +81,7 @@ internal sealed class EventDeliveryDispatcher(
     // Each attempt starts with a different handler, so that one that uses up the timeout cannot starve the others.
     private static EventTarget[] Arrange(EventTarget[] targets, int failedAttempts)
     {
-        bool isFree = Array.TrueForAll(
-            targets, each => each.IsSeparate && each.Subscriptions[0].Order == targets[0].Subscriptions[0].Order);
+        bool isFree = Array.TrueForAll(targets, each => each.Subscription.Order == targets[0].Subscription.Order);
         int first = isFree && targets.Length > 0 ? failedAttempts % targets.Length : 0;
         return first == 0 ? targets : [.. targets[first..], .. targets[..first]];
     }
@@ -106,11 +95,11 @@ internal sealed class EventDeliveryDispatcher(
     {
         foreach (RecordedHandler handler in absent.Where(each => !succeeded.Contains(each.Name)))
         {
-            if (await Runs!.TryEnqueueAsync(arrived, handler, cancellationToken).ConfigureAwait(false))
-                succeeded.Add(handler.Name);
+            await Runs!.EnqueueAsync(arrived, handler, cancellationToken).ConfigureAwait(false);
+            succeeded.Add(handler.Name);
         }
 
-        foreach (EventTarget target in targets.Where(each => each.IsSeparate && !succeeded.Contains(each.Name)))
+        foreach (EventTarget target in targets.Where(each => !succeeded.Contains(each.Name)))
         {
             if (await Runs!.TryEnqueueAsync(arrived, target, cancellationToken).ConfigureAwait(false))
                 succeeded.Add(target.Name);
@@ -121,82 +110,50 @@ internal sealed class EventDeliveryDispatcher(
         ArrivedEvent arrived, EventTarget[] targets, HashSet<string> succeeded, CancellationToken cancellationToken)
     {
         List<Exception> failures = [];
-        SharedScope shared = new(services, commands, arrived, succeeded);
-        await using (shared.ConfigureAwait(false))
+        foreach (EventTarget target in Arrange(targets, arrived.Delivery.FailedAttempts))
         {
-            foreach (EventTarget target in Arrange(targets, arrived.Delivery.FailedAttempts))
+            if (succeeded.Contains(target.Name))
+                continue;
+
+            if (await TryHandleAsync(arrived, target, cancellationToken).ConfigureAwait(false) is not { } failure)
             {
-                // A handler that has succeeded may be the one that saves the changes of those before it.
-                if (succeeded.Contains(target.Name) && (target.IsSeparate || !shared.HasUnsavedChanges))
-                    continue;
-
-                if (await TryHandleAsync(arrived, target, shared, cancellationToken).ConfigureAwait(false)
-                    is not { } failure)
-                {
-                    if (target.IsSeparate)
-                        succeeded.Add(target.Name);
-
-                    continue;
-                }
-
-                bool isCancelled = failure is OperationCanceledException && cancellationToken.IsCancellationRequested;
-                if ((isCancelled && failures.Count == 0) || (target.UsesPublisher && targets.Length == 1))
-                    ExceptionDispatchInfo.Throw(isCancelled ? Failures.Of(target.HandlerType, failure) : failure);
-
-                failures.Add(target.Route.Subscriptions.Count > 1 ? Failures.Of(target.HandlerType, failure) : failure);
-                if (isCancelled)
-                    break;
+                succeeded.Add(target.Name);
+                continue;
             }
 
-            if (failures.Count > 0)
-                throw new AggregateException(failures);
+            bool isCancelled = failure is OperationCanceledException && cancellationToken.IsCancellationRequested;
+            if (isCancelled && failures.Count == 0)
+                ExceptionDispatchInfo.Throw(Failures.Of(target.HandlerType, failure));
 
-            shared.Complete();
+            failures.Add(target.Route.Subscriptions.Count > 1 ? Failures.Of(target.HandlerType, failure) : failure);
+            if (isCancelled)
+                break;
         }
+
+        if (failures.Count > 0)
+            throw new AggregateException(failures);
     }
 
     private async ValueTask<Exception?> TryHandleAsync(
-        ArrivedEvent arrived, EventTarget target, SharedScope shared, CancellationToken cancellationToken)
+        ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();
-        Exception? failure = null;
+        Exception? failure;
         using IDisposable watch =
             hung.Watch(target.HandlerType, arrived.Envelope.Id, whenHung: null, cancellationToken);
         try
         {
-            bool isSent = target is { IsSeparate: true, BeginsTransaction: false };
-            if (isSent)
-                failure = await SendAsync(arrived, target, cancellationToken).ConfigureAwait(false);
-            if (!isSent || GivesUpTransaction(target, failure))
-            {
-                failure = null;
-                await shared.CallAsync(target, cancellationToken).ConfigureAwait(false);
-            }
+            failure = await SendAsync(arrived, target, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception thrown)
         {
             failure = thrown;
         }
 
-        if (failure is not null && target.Subscriptions is [_])
+        if (failure is not null)
             FailureDetails.RecordHandler(target.HandlerType, failure);
         DeliveryMetrics.Record(arrived.Envelope, arrived.Delivery, target, start, failure);
         return failure;
-    }
-
-    // Before [Transactional] applied to events, an event handler had to begin its own transaction. This failure is
-    // recognized by its message text, because it can come from the leader.
-    private bool GivesUpTransaction(EventTarget target, Exception? failure)
-    {
-        if (failure is null || defaults.TrustsEventAttributes || target.Subscriptions[0].NeedsKeyLock
-            || !failure.Message.Contains(Failures.HasTransaction(target.Type), StringComparison.Ordinal))
-        {
-            return false;
-        }
-
-        if (!target.BeginsTransaction && logger is not null)
-            DeliveryLog.BeginsTransaction(logger, target.HandlerType.Name, target.Type.Name);
-        return target.BeginsTransaction = true;
     }
 
     private async ValueTask<Exception?> SendAsync(
@@ -217,19 +174,9 @@ internal sealed class EventDeliveryDispatcher(
         // The timeout of the delivery covers all handlers.
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
             new(target, context, arrived.Envelope.Payload.Span)
-                { History = ReplyLookupRange.Whole, HasOwnLimit = false },
+            { History = ReplyLookupRange.Whole, HasOwnLimit = false },
             (scope, token) => target.SendAsync(scope, arrived.Event, token),
             cancellationToken).ConfigureAwait(false);
         return outcome.Exception ?? (outcome.Result.Error is { } error ? new CatgaException(error) : null);
     }
-}
-
-/// <summary>Event IDs 1500 to 1599.</summary>
-internal static partial class DeliveryLog
-{
-    [LoggerMessage(EventId = 1500, Level = LogLevel.Warning,
-        Message = "{Handler} has [Transactional], but begins its own transaction for {Event}. Catga rolled back the "
-            + "attempt and now calls the handler without a transaction. Remove the handler's own transaction, or set "
-            + "Catga:Events:UsesAttributes to false")]
-    internal static partial void BeginsTransaction(ILogger logger, string handler, string @event);
 }

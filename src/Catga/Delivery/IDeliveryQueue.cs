@@ -13,8 +13,8 @@ internal interface IDeliveryQueue
     ValueTask<RecordedHandler[]> FindAbsentAsync(
         MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken);
 
-    /// <summary>Adds a run for the handler of another process. Returns false if the store has no queues.</summary>
-    ValueTask<bool> TryEnqueueAsync(ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken);
+    /// <summary>Adds a run for the handler of another process.</summary>
+    Task EnqueueAsync(ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken);
 
     /// <summary>Adds a run for a handler of this process. Returns false if the caller has to call it.</summary>
     ValueTask<bool> TryEnqueueAsync(ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken);
@@ -40,7 +40,7 @@ internal sealed record RecordedHandler(
     string? BusQueue,
     bool IsTransactional)
 {
-    /// <summary>The handlers that disappeared when this one appeared, as in a rename; null if none.</summary>
+    /// <summary>The handlers that this one has replaced, or null. Only stored records have a value.</summary>
     public string[]? Replaces { get; init; }
 
     internal bool SharesMessageWith(RecordedHandler other) => Messages.Intersect(other.Messages).Any();

@@ -99,7 +99,8 @@ internal sealed class MessageReceiver(
             await deliveries.EnterAsync(delivery.Origin, name: null, targets, cancellationToken).ConfigureAwait(false);
         ArrivedEvent arrived = new(envelope, delivery, headers.Choose(envelope), (INotification)message)
         {
-            MayBeRepeat = delivery.FailedAttempts > 0, OutlivesProcess = true,
+            MayBeRepeat = delivery.FailedAttempts > 0,
+            OutlivesProcess = true,
         };
         return await deliveries.DeliverAsync(arrived, targets, cancellationToken).ConfigureAwait(false);
     }
@@ -110,15 +111,15 @@ internal sealed class MessageReceiver(
         foreach (string owed in delivery.Progress?.Owed.ToArray() ?? [])
         {
             if (owed.StartsWith(envelope.Name + EventTarget.Separator, StringComparison.Ordinal)
-                && !Array.Exists(all, target => target.Names.Contains(owed, StringComparer.Ordinal)))
+                && !Array.Exists(all, target => target.Name == owed))
             {
                 MessagingLog.HandlerIsGone(logger, envelope.Id, owed);
             }
         }
 
         EventTarget[] chosen = Array.FindAll(all, target => FindEntry(target, envelope.Name) is { } entry
-            && (delivery.Entry is null || delivery.Entry.Queue == entry.Queue || meant.Overlaps(target.Names)));
-        meant.UnionWith(chosen.SelectMany(target => target.Names));
+            && (delivery.Entry is null || delivery.Entry.Queue == entry.Queue || meant.Contains(target.Name)));
+        meant.UnionWith(chosen.Select(target => target.Name));
         return chosen;
     }
 

@@ -45,7 +45,6 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddSingleton<CommandExecutor>();
         services.TryAddSingleton<HungHandlers>();
         services.TryAddSingleton<RuntimeWarnings>();
-        services.TryAddSingleton<LateSuccessGuard>();
         services.TryAddSingleton<KeyedLockTable>();
         services.TryAddSingleton<EventTargetResolver>();
         services.TryAddSingleton<IEventTargets>(static provider => provider.GetRequiredService<EventTargetResolver>());
@@ -54,8 +53,6 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddScoped<EventHandlerPipeline>();
         services.TryAddScoped<IKeyLockedHandlerRunner, EventHandlerPipeline>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DeliveryAttributeCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, EventOptionsCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IdempotencyKeyOwnerCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, FailureResponseStartupCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DebugCancellationCheck>());
         SettingsSection.AddTo<EventOptions>(services, "Events");

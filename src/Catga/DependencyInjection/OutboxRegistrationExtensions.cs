@@ -85,8 +85,6 @@ public static class OutboxRegistrationExtensions
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<WorkLogger<OutboxRelay>>())
         {
-            Defaults = provider.GetRequiredService<CoreDefaults>(),
-
             // The stall threshold exceeds the timeout, because one publication may take that long.
             Progress = monitor.Watch("outbox", options.Value.Timeout + TimeSpan.FromSeconds(30)),
         };

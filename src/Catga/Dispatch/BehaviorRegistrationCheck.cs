@@ -4,13 +4,13 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Dispatch;
 
 /// <summary>Reports behaviors that are registered under their interface, where no chain looks for them.</summary>
-internal sealed class BehaviorRegistrationCheck(RouteCatalog catalog, IServiceProvider services) : IStartupCheck
+internal sealed class BehaviorRegistrationCheck(RouteCatalog catalog) : IStartupCheck
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         ServiceDescriptor[] registered =
             [.. catalog.Services.Where(each => !each.IsKeyedService && IsBehaviorInterface(each.ServiceType))];
-        if (registered.Length > 0 && new WarningFilter(services).Allows(WarningCode.IgnoredBehavior))
+        if (registered.Length > 0)
             Check(report, registered);
         return default;
     }
@@ -32,7 +32,7 @@ internal sealed class BehaviorRegistrationCheck(RouteCatalog catalog, IServicePr
         ];
         if (ignored.Length > 0 && !Array.Exists(used, InjectsBehaviors))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.IgnoredBehavior,
                 "These behaviors never run, because Catga does not resolve behaviors by their interface: "
                 + $"{StartupReport.List(ignored.Select(TypeNames.Of))}. Register them with AddPipelineBehavior, or "

@@ -36,9 +36,6 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
     /// <summary>Whether the scopes that create the handlers have an <see cref="IPublicationObserver"/>.</summary>
     internal bool IsWatched { get; init; }
 
-    /// <summary>The route with all handlers, if <see cref="Subscriptions"/> has only some of them.</summary>
-    internal BoundRoute? Whole { get; init; }
-
     /// <summary>Creates the handlers of a subscription.</summary>
     /// <remarks>A class that is also registered under its interface must not run twice, or after its removal.</remarks>
     internal IEnumerable<object> ResolveHandlers(NotificationSubscription subscription, IServiceProvider services) =>
@@ -46,7 +43,7 @@ internal sealed class BoundRoute(Type messageType, Route route, ServiceLifetime 
 
     private IEnumerable<object> ResolveOthers(NotificationSubscription subscription, IServiceProvider services) =>
         subscription.Resolve(services).Where(instance =>
-            !(Whole ?? this).Subscriptions.Any(each => each.Handler?.Type == instance.GetType())
+            !Subscriptions.Any(each => each.Handler?.Type == instance.GetType())
             && !services.GetRequiredService<RouteCatalog>()
                 .IsRemoved(subscription.NotificationType, instance.GetType()));
 }

@@ -28,7 +28,7 @@ internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartupCheck
             CheckCircuits(report, handlers, services);
         if (!catalog.OpensScopes && report.Call is { } call)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.SharedRootScope,
                 $"The application calls {call} and ResolveHandlersInCallerScope(), so messages sent outside a scope "
                 + "share their scoped services, such as a DbContext. Remove ResolveHandlersInCallerScope().");
@@ -51,7 +51,7 @@ internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartupCheck
         ];
         if (names.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.ContextKeptByCircuit,
                 "In a Blazor circuit, these scoped handlers keep their transient DbContext and its stale entities: "
                 + $"{StartupReport.List(names)}. Add [assembly: Lifetime(ServiceLifetime.Transient)] to their project, "
@@ -76,7 +76,7 @@ internal sealed class HandlerLifetimeCheck(RouteCatalog catalog) : IStartupCheck
                 && (hosted.ImplementationFactory is null || handler.Lifetime != ServiceLifetime.Singleton))
             {
                 string name = TypeNames.Of(handler.ServiceType);
-                report.Warn(
+                report.Add(
                     WarningCode.HostedHandler,
                     $"{name} is a hosted service and a handler, but its messages go to a second instance that never "
                     + $"starts. Register it with AddSingleton<{name}>() and "

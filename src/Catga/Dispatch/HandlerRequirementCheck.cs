@@ -7,8 +7,8 @@ namespace Catga.Dispatch;
 
 /// <summary>Compares what the handlers need with what the application has registered.</summary>
 /// <remarks>
-/// Most programs are only warned, because they may reference handlers that they never use, or leave their jobs to
-/// another process.
+/// With individual calls, a missing registration is advice, because a program may reference handlers that it never
+/// uses, or leave its jobs to another process. The first use throws.
 /// </remarks>
 internal sealed class HandlerRequirementCheck(
     RouteCatalog catalog, IServiceProviderIsService? registered = null, IHostEnvironment? environment = null)
@@ -16,7 +16,7 @@ internal sealed class HandlerRequirementCheck(
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        if (report.IsStrict && !catalog.HasModules)
+        if (report.Call is not null && !catalog.HasModules)
             report.Refuse("The service has no handlers. Call AddCatga() where you register the services.");
 
         try
@@ -33,7 +33,7 @@ internal sealed class HandlerRequirementCheck(
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {
             // The application can run without the assembly of an attribute, as long as nothing reads that attribute.
-            report.Warn(WarningCode.HandlersNotChecked, $"Catga cannot check all handlers. {failure.Message}");
+            report.Add(WarningCode.HandlersNotChecked, $"Catga cannot check all handlers. {failure.Message}");
         }
 
         return default;
@@ -74,16 +74,23 @@ internal sealed class HandlerRequirementCheck(
             .GroupBy(need => need.Call.Call, StringComparer.Ordinal))
         {
             HandlerRequirement first = missing.First();
-            string call =
-                report.IsStrict && missing.Key == RequiresRegistrationAttribute.Cluster ? "UseLeader()" : missing.Key;
+            string call = report.Call is not null && missing.Key == RequiresRegistrationAttribute.Cluster
+                ? "UseLeader()"
+                : missing.Key;
             string[] others =
                 [.. missing.Where(need => need.Handler != first.Handler).Select(need => TypeNames.Of(need.Handler))];
             string text = $"{first.Handler} uses {first.Name}, but the application does not call {call}. Add this call "
                 + "where you register the services."
                 + (others.Length == 0 ? "" : $" Other handlers need it too: {StartupReport.List(others)}.");
-            bool isError = report.IsStrict
-                || (environment?.IsDevelopment() == true && missing.Any(need => need.Call.StopsDevelopment));
-            report.Add(WarningCode.MissingRegistration, text, isError);
+            if (report.Call is not null
+                || (environment?.IsDevelopment() == true && missing.Any(need => need.Call.StopsDevelopment)))
+            {
+                report.Refuse(WarningFilter.Format(WarningCode.MissingRegistration, text));
+            }
+            else
+            {
+                report.Add(WarningCode.MissingRegistration, text);
+            }
         }
     }
 
@@ -106,7 +113,7 @@ internal sealed class HandlerRequirementCheck(
             ];
             if (missing.Length > 0)
             {
-                report.Warn(
+                report.Add(
                     WarningCode.IgnoredAttribute,
                     $"{handler.Key} is registered manually, so the behaviors that its attributes declare do not run: "
                     + $"{string.Join(", ", missing.Distinct())}. Add them with AddPipelineBehavior<TRequest, "
@@ -129,10 +136,10 @@ internal sealed class HandlerRequirementCheck(
         ];
         if (messages.Length > 0 && !report.HasPart(ProcessPartKind.Broker))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MissingBus,
                 $"These messages have [FromBus], but no bus delivers them: {StartupReport.List(messages)}. Call "
-                + $"{(report.IsStrict ? "UseRabbitMq()" : "AddRabbitMq()")} where you register the services.");
+                + $"{(report.Call is null ? "AddRabbitMq()" : "UseRabbitMq()")} where you register the services.");
         }
     }
 
@@ -143,7 +150,7 @@ internal sealed class HandlerRequirementCheck(
             .Select(route => TypeNames.Of(route.MessageType))];
         if (commands.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MissingHandledOnce,
                 $"These commands have an ID, but a duplicate runs their handler again: {StartupReport.List(commands)}. "
                 + "Add [HandledOnce] to their handlers, or [NotHandledOnce] if this is intended.");
@@ -163,7 +170,7 @@ internal sealed class HandlerRequirementCheck(
             .Select(route => TypeNames.Of(route.MessageType))];
         if (commands.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MissingIdentified,
                 "These commands have a MessageId, but a duplicate runs their handler again: "
                 + $"{StartupReport.List(commands)}. Implement IIdentified on them, or add [NotHandledOnce] to their "
@@ -171,14 +178,14 @@ internal sealed class HandlerRequirementCheck(
         }
     }
 
-    // Catga cannot know whether a header is a tenant, so this stays a warning at every safety level.
+    // Catga cannot know whether a header is a tenant, so this is advice.
     private void CheckTenants(StartupReport report)
     {
         if ((IsRegistered("Catga.Messaging.ContextHeaderName") || IsRegistered("Catga.Messaging.IContextHook"))
             && !IsRegistered("Catga.Inbox.IInboxCaller")
             && catalog.Routes.OfType<HandlerRoute>().Any(route => !route.IsInternal && IsHandledOnce(route)))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.IdsSharedByTenants,
                 "Context headers do not separate message IDs. If a header identifies a tenant, and two tenants send "
                 + "the same ID and content, the second gets the reply of the first. Register an IInboxCaller whose "
@@ -199,11 +206,11 @@ internal sealed class HandlerRequirementCheck(
                 || catalog.HandlersOf(route).First().Type
                     .CustomAttributes.Any(each => each.AttributeType.FullName == "Catga.Jobs.BackgroundAttribute");
             if (travels && UnserializedMemberDetector.DescribeLost(route.MessageType) is { } lost)
-                report.Warn(WarningCode.IgnoredMember, lost);
+                report.Add(WarningCode.IgnoredMember, lost);
             if ((travels || (comparesContents && IsHandledOnce(route)))
                 && UnserializedMemberDetector.DescribeUnwritable(route.MessageType) is { } unwritable)
             {
-                report.Warn(WarningCode.PrincipalMember, unwritable);
+                report.Add(WarningCode.PrincipalMember, unwritable);
             }
         }
     }

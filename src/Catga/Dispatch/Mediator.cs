@@ -162,17 +162,9 @@ internal sealed class Mediator : IMediator
                 new UntypedNotificationChain<TNotification>((NotificationChain)untyped)),
         };
 
-    private Chain CreateChain(BoundRoute bound) => _root.Decoration is not null && bound.Route is NotificationRoute
-        ? CreateDecoratedChain(bound)
-        : CreateUsualChain(bound);
-
-    // This is a separate method, so that only its callers allocate the closure.
-    private Chain CreateDecoratedChain(BoundRoute bound) => ((NotificationRoute)bound.Route)
-        .CreateDecoratedChain(_root.Decoration!, _services, () => CreateUsualChain(bound));
-
     // Singleton chains belong to the container's own mediator, and all others use them from there. A mediator outside
     // any scope opens a scope for each message whose chain is scoped or transient.
-    private Chain CreateUsualChain(BoundRoute bound)
+    private Chain CreateChain(BoundRoute bound)
     {
         if (bound.Lifetime == ServiceLifetime.Singleton)
         {

@@ -19,20 +19,11 @@ internal sealed class MediatorRoot
         _services = services;
         _binder = new RouteBinder(
             catalog, (IServiceProviderIsService?)services.GetService(typeof(IServiceProviderIsService)));
-        foreach (ServiceDescriptor service in catalog.Services)
-        {
-            if (service.ServiceType == typeof(IMediator) && !service.IsKeyedService)
-                Decoration = service.ImplementationType == typeof(Mediator) ? null : new(this);
-        }
-
         Mediator = new Mediator(this, services);
     }
 
     /// <summary>The container's own mediator. It stores the chains that live as long as the container.</summary>
     internal Mediator Mediator { get; }
-
-    /// <summary>Null unless the application has registered a custom <see cref="IMediator"/>.</summary>
-    internal MediatorDecoratorInvoker? Decoration { get; }
 
     /// <inheritdoc cref="RouteCatalog.OpensScopes"/>
     internal bool OpensScopes => _catalog.OpensScopes;

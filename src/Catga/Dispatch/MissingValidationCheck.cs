@@ -40,7 +40,7 @@ internal sealed class MissingValidationCheck(RouteCatalog catalog)
         StartupReport report, WarningCode code, IEnumerable<HandlerRoute> routes, string omission, string remedy)
     {
         if (routes.Select(route => TypeNames.Of(route.MessageType)).ToArray() is [_, ..] names)
-            report.Warn(code, $"No behavior {omission}: {StartupReport.List(names)}. {remedy}");
+            report.Add(code, $"No behavior {omission}: {StartupReport.List(names)}. {remedy}");
     }
 
     private static bool IsValidator(Type type) => type is { Namespace: "FluentValidation", Name: "IValidator`1" };

@@ -31,10 +31,6 @@ public abstract class NotificationRoute : Route
         }
     }
 
-    /// <inheritdoc cref="MediatorDecoratorInvoker.CreateChain"/>
-    internal abstract Chain CreateDecoratedChain(
-        MediatorDecoratorInvoker decoration, IServiceProvider services, Func<Chain> createUsual);
-
     /// <summary>Adds the handlers that another module has for the same notification.</summary>
     internal virtual void Join(NotificationRoute other) => _subscriptions.AddRange(other._subscriptions);
 
@@ -127,10 +123,6 @@ public class NotificationRoute<TNotification> : NotificationRoute
 
     internal override Chain CreateTransientChain(BoundRoute bound, IServiceProvider services) =>
         new TransientNotificationChain<TNotification>(this, bound, services);
-
-    internal override Chain CreateDecoratedChain(
-        MediatorDecoratorInvoker decoration, IServiceProvider services, Func<Chain> createUsual) =>
-        decoration.CreateChain<TNotification>(services, createUsual);
 
     // The generated chain calls the handlers of one assembly, one after the other. It can be used only if there are no
     // other handlers and the application uses the default publisher.

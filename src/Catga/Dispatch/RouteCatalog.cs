@@ -1,4 +1,3 @@
-using Catga.Compatibility;
 using Catga.Settings;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
@@ -132,15 +131,9 @@ internal sealed class RouteCatalog(IServiceCollection services)
         services.Add(new ServiceDescriptor(typeof(IPublisher), typeof(Mediator), ServiceLifetime.Transient));
         services.TryAdd(new ServiceDescriptor(
             typeof(INotificationPublisher), typeof(SequentialPublisher), ServiceLifetime.Singleton));
-        services.Add(new ServiceDescriptor(
-            typeof(SelectedDefaultsVersion), typeof(SelectedDefaultsVersion), ServiceLifetime.Singleton));
-        services.Add(
-            new ServiceDescriptor(typeof(CoreDefaults), SelectedDefaultsVersion.ForCore, ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IHostedService), typeof(ChainReport), ServiceLifetime.Singleton));
         services.Add(
             new ServiceDescriptor(typeof(IHostedService), typeof(StartupCheckRunner), ServiceLifetime.Singleton));
-        services.Add(
-            new ServiceDescriptor(typeof(IStartupCheck), typeof(SelectedDefaultsVersion), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(IStartupCheck), typeof(SettingsCheck), ServiceLifetime.Singleton));
         services.Add(new ServiceDescriptor(typeof(SettingsSection), DashboardLinkSettings.Section));
         services.Add(

@@ -12,9 +12,7 @@ internal sealed class CommandExecutor(
     CommandScope commands,
     IServiceScopeFactory scopes,
     TimeProvider clock,
-    HungHandlers? hung = null,
-    LateSuccessGuard? late = null,
-    CoreDefaults? defaults = null)
+    HungHandlers? hung = null)
 {
     /// <summary>Runs a received command in its own scope and within its time limit.</summary>
     /// <param name="received">The command.</param>
@@ -42,8 +40,8 @@ internal sealed class CommandExecutor(
         using IDisposable? watch = received is { HasOwnLimit: true, Run: null, Context.Envelope: not null }
             ? hung?.Watch(received.Target.HandlerType, context.CommandId, whenHung: null, limit.Token)
             : null;
-        if (late is not null && received.Policy.LateSuccess == LateSuccessRule.Message)
-            command.CheckSuccess = () => late.Check(received.Target, received.Policy, command.SenderLeft);
+        if (received.Policy.RefusesLateSuccess && received.Run is null)
+            command.CheckSuccess = () => RefuseLateSuccess(received.Target, command.SenderLeft);
         try
         {
             AsyncServiceScope scope = scopes.CreateAsyncScope();
@@ -72,6 +70,13 @@ internal sealed class CommandExecutor(
         }
     }
 
+    /// <summary>Throws if a handler has succeeded after a cancellation, because its work may be incomplete.</summary>
+    internal static void RefuseLateSuccess(CommandTarget target, CancellationToken cancellationToken)
+    {
+        if (cancellationToken.IsCancellationRequested && CancellationTokenUsage.MayRead(target))
+            throw new OperationCanceledException(cancellationToken);
+    }
+
     private static RunningCommand CreateCommand(ReceivedCommand received)
     {
         DeduplicationContext? deduplication = received.History is { } history
@@ -82,7 +87,8 @@ internal sealed class CommandExecutor(
             : null;
         return new(received.Context, received.Target.Type, received.Leadership, deduplication)
         {
-            EndRun = received.EndRun, Owner = received.Owner,
+            EndRun = received.EndRun,
+            Owner = received.Owner,
         };
     }
 
@@ -144,17 +150,18 @@ internal sealed class CommandExecutor(
     }
 
     // The bus that has delivered the message can be on another node, and learns of the exception only by this error.
-    private CatgaError Describe(Exception failure, CommandContext context)
+    private static CatgaError Describe(Exception failure, CommandContext context)
     {
         if (context.Envelope is null)
             return new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure));
         if (failure is CatgaException { Error.Code: CatgaErrorCodes.Permanent } permanent)
             return permanent.Error;
 
-        Dictionary<string, IReadOnlyList<string>> details =
-            new(StringComparer.Ordinal) { [Failures.ExceptionType] = [$"{failure.GetType()}"] };
-        if (defaults is { KeepsStackTraces: true })
-            details[FailureDetails.TraceKey] = [FailureDetails.TraceOf(failure)];
+        Dictionary<string, IReadOnlyList<string>> details = new(StringComparer.Ordinal)
+        {
+            [Failures.ExceptionType] = [$"{failure.GetType()}"],
+            [FailureDetails.TraceKey] = [FailureDetails.TraceOf(failure)],
+        };
         return new(CatgaErrorCodes.HandlerFailed, Failures.Describe(failure)) { Details = details };
     }
 

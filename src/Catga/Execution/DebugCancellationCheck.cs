@@ -17,7 +17,7 @@ internal sealed class DebugCancellationCheck(RouteCatalog catalog) : IStartupChe
             select TypeNames.Of(handler.Type));
         if (handlers.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.CancellationDependsOnBuild,
                 $"These handlers ignore their cancellation token, but have another one in a variable: {handlers}. If "
                 + "one succeeds after it was canceled, a Release build can commit what this Debug build rolls back. "

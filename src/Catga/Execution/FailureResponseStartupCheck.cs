@@ -4,14 +4,13 @@ using Catga.Startup;
 
 namespace Catga.Execution;
 
-/// <summary>Reports the commands for which it matters whether their response is a failure.</summary>
+/// <summary>Reports the commands whose response may be a failure that Catga does not recognize.</summary>
 /// <remarks>An analyzer cannot, because only the host project decides which handlers get transactions.</remarks>
 internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStartupCheck
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
         List<string> saved = [];
-        List<string> rolledBack = [];
         foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>())
         {
             if (route is not { IsCommand: true, IsInternal: false })
@@ -22,34 +21,22 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
             if ((kind is null ? !LooksLikeOne(response) : kind.IsDeclared) || !Saves(route))
                 continue;
 
-            string name = TypeNames.Of(route.MessageType);
-            bool? choice = ResultType.FindChoice(route.MessageType);
-            if (choice != false && (kind?.UnknownCases ?? [response]) is [_, ..] unknown)
-                saved.Add($"{name} ({string.Join(", ", unknown.Select(TypeNames.Of))})");
-            if (choice is null && kind is { HasFailures: true })
-                rolledBack.Add(name);
+            if (ResultType.FindChoice(route.MessageType) != false
+                && (kind?.UnknownCases ?? [response]) is [_, ..] unknown)
+            {
+                saved.Add($"{TypeNames.Of(route.MessageType)} ({string.Join(", ", unknown.Select(TypeNames.Of))})");
+            }
         }
 
         // The lists are complete, because each command needs its own decision.
         if (saved.Count > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.UnknownResultType,
                 "Catga does not know how the types in parentheses report a failure, so these commands save their "
                 + $"changes and events whenever they return one of them: {string.Join(", ", saved)}. Implement "
                 + "IResultType on each type that can be a failure, or return a CatgaError. To save the changes of a "
                 + "command regardless of its response, add [RecognizeResultType(false)] to it.");
-        }
-
-        if (rolledBack.Count > 0)
-        {
-            report.Warn(
-                WarningCode.ResultTypeRollsBack,
-                $"These commands return the result type of another library: {string.Join(", ", rolledBack)}. A failure "
-                + "that Catga recognizes rolls back their events and changes, even those that the handler already "
-                + "saved. Add [RecognizeResultType(false)] to each command that must save its changes when it fails, "
-                + "such as a login that counts wrong passwords. Then add [assembly: RecognizeResultType] to their "
-                + "project to confirm the others.");
         }
 
         return default;

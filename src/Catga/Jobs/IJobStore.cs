@@ -1,9 +1,10 @@
 namespace Catga.Jobs;
 
-/// <summary>
-/// Stores jobs and their runs. The replicated store and the application's database implement this interface.
-/// </summary>
-/// <remarks>Only the leader starts runs, but every node can write if its store allows it.</remarks>
+/// <summary>Stores jobs and their runs.</summary>
+/// <remarks>
+/// Catga runs jobs only from the application's database or the replicated store. If the application registers its own
+/// implementation, Catga moves all of its records to that store at startup.
+/// </remarks>
 public interface IJobStore
 {
     /// <summary>
@@ -49,11 +50,9 @@ public interface IJobStore
         JobRunState state, int max, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the newest runs of a job.</summary>
-    /// <param name="job">The name of the job; empty for delayed commands that are not in a queue.</param>
+    /// <param name="job">The name of the job.</param>
     /// <param name="max">The maximum number of runs; at least 1.</param>
-    /// <param name="until">
-    /// Excludes runs after this time, such as waiting delayed commands; null to read all runs.
-    /// </param>
+    /// <param name="until">Excludes runs that are due after this time; null to read all runs.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The runs, latest due time first.</returns>
     ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(

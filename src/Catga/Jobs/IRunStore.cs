@@ -1,12 +1,12 @@
 namespace Catga.Jobs;
 
 /// <summary>The operations that the built-in stores support in addition to the public interface.</summary>
+/// <remarks>
+/// Earlier releases stored runs without a queue. Until such a run is moved, only
+/// <see cref="FindUnqueuedRunsAsync"/>, <see cref="FindOpenRunsAsync"/> and a lookup by ID find it.
+/// </remarks>
 internal interface IRunStore : IJobStore
 {
-    /// <summary>Why the store has no queues and how to get them; null for an <see cref="IQueueStore"/>.</summary>
-    string? WhyNoQueues { get; }
-
-    /// <summary>The queues. They exist only if <see cref="WhyNoQueues"/> is null.</summary>
     IQueueStore Queues { get; }
 
     /// <summary>The records of handlers; null if the store cannot keep them.</summary>
@@ -18,10 +18,9 @@ internal interface IRunStore : IJobStore
     /// <paramref name="call"/> uses this store.
     /// </summary>
     ValueTask<T> RunForCallerAsync<T>(
-        IServiceProvider? scope, SchedulerCallKind kind, Func<ValueTask<T>> call,
-        CancellationToken cancellationToken) => call();
+        IServiceProvider? scope, Func<ValueTask<T>> call, CancellationToken cancellationToken) => call();
 
-    /// <summary>Adds a run. Returns false if one has its id, in any table unless the run shares its id.</summary>
+    /// <summary>Adds a run. Returns false if one has its ID.</summary>
     ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>
         SaveAsync(new() { Runs = [run] }, cancellationToken);
 
@@ -29,10 +28,11 @@ internal interface IRunStore : IJobStore
     /// <returns>The run as it is stored; null if the caller must use <see cref="TryAddAsync"/>.</returns>
     ValueTask<JobRun?> TryAddAndClaimAsync(JobRun run, IFreeSlot slot, CancellationToken cancellationToken) => default;
 
-    /// <summary>Whether the transaction of a handler can also end a run that is in no queue.</summary>
-    bool CanEndInTransaction(JobRun run);
+    /// <summary>Finds some runs that have no queue, in any order.</summary>
+    ValueTask<IReadOnlyList<JobRun>> FindUnqueuedRunsAsync(
+        bool includesRunning, int max, CancellationToken cancellationToken);
 
-    /// <summary>Finds the runs of some jobs that wait or run. It is called only if the store has queues.</summary>
+    /// <summary>Finds the runs of some jobs that wait or run.</summary>
     ValueTask<IReadOnlyList<JobRun>> FindOpenRunsAsync(string[] jobs, CancellationToken cancellationToken);
 
     /// <summary>Finds the runs of one state. The search has a state, and no id.</summary>
@@ -55,21 +55,9 @@ internal interface IRunStore : IJobStore
     bool HasRefusedValue(Exception failure) => false;
 }
 
-/// <summary>What a call of the scheduler does.</summary>
-internal enum SchedulerCallKind
-{
-    Read,
-
-    /// <summary>It adds a run.</summary>
-    Add,
-
-    /// <summary>It changes a job, or a run that exists.</summary>
-    Change,
-}
-
 /// <summary>
-/// The number of runs with the same queue, state and flags. The queue is empty for the scheduler. Retried runs wait
-/// after a failure, and blocked runs wait for their key.
+/// The number of runs with the same queue, state and flags. Retried runs wait after a failure, and blocked runs
+/// wait for their key.
 /// </summary>
 internal sealed record RunCount(string Queue, JobRunState State, bool IsRetried, bool IsBlocked, bool IsDue, long Count)
 {
@@ -82,7 +70,4 @@ internal sealed record RunCount(string Queue, JobRunState State, bool IsRetried,
         .. counts.AggregateBy(each => each with { Count = 0 }, 0L, (sum, each) => sum + each.Count)
             .Select(sum => sum.Key with { Count = sum.Value }),
     ];
-
-    internal static RunCount Of(JobRun run, DateTimeOffset now) =>
-        new(run.Queue ?? "", run.State, run.IsRetried, run.IsBlocked, run.StartAt <= now, 1);
 }

@@ -21,6 +21,9 @@ public sealed record JobRun
     /// <summary>The header of a failed run whose failure event is stored.</summary>
     internal const string FailureEventHeader = "catga-run-failure-event";
 
+    /// <summary>The header of a run that had no queue and had started. It has its ID and its original ID.</summary>
+    internal const string MovedHeader = "catga-run-moved";
+
     /// <summary>The ID of the run. Every node derives the same ID from the job and the due time.</summary>
     public required Guid Id { get; init; }
 
@@ -51,11 +54,8 @@ public sealed record JobRun
     /// <summary>How many attempts have failed with an error.</summary>
     public int Failures { get; init; }
 
-    /// <summary>
-    /// The cluster's commit index before the first attempt. Any reply to this run is recorded in the replicated store
-    /// after this index.
-    /// </summary>
-    /// <value>0 if there was no attempt, or if there is no cluster.</value>
+    /// <summary>The log index after which the replicated store can have a reply to this run.</summary>
+    /// <value>0, unless the run was started without a queue.</value>
     public long CommitIndex { get; init; }
 
     /// <summary>The node of the last attempt; null if there was none.</summary>
@@ -77,7 +77,7 @@ public sealed record JobRun
     public long Version { get; init; }
 
     /// <summary>The queue from which any replica takes the run.</summary>
-    /// <value>Null for the jobs and delayed commands that one process runs for all replicas.</value>
+    /// <value>Null only until Catga has moved a run that an earlier release stored without a queue.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Queue { get; init; }
 
@@ -147,14 +147,11 @@ public sealed record JobRun
     /// <summary>Whether the run delivers a message of the outbox or of a bus.</summary>
     internal bool IsDelivery => Headers?.ContainsKey(MessageIdHeader) == true;
 
-    /// <summary>Whether this delayed command is added although a queued command has the same ID.</summary>
-    internal bool SharesId { get; init; }
+    /// <summary>Whether the run is being moved into a queue, so that no size limit of new runs applies.</summary>
+    internal bool IsMoved { get; init; }
 
     /// <summary>Whether the ID is derived from a run that is added with this one, and so cannot be taken.</summary>
     internal bool HasDerivedId { get; init; }
-
-    /// <summary>Tells two runs apart that share an id.</summary>
-    internal (Guid Id, bool IsQueued) Identity => (Id, Queue is not null);
 
     internal bool IsRetried => State == JobRunState.Waiting && Failures > 0;
 

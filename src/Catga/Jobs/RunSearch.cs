@@ -16,7 +16,7 @@ public sealed record RunSearch
     /// <summary>Whether the runs are waiting for a retry after a failure.</summary>
     public bool? IsRetried { get; init; }
 
-    /// <summary>The queue name; empty for jobs and delayed commands that are not in a queue.</summary>
+    /// <summary>The queue name.</summary>
     public string? Queue { get; init; }
 
     /// <summary>The exact command name or job name.</summary>
@@ -35,13 +35,8 @@ public sealed record RunSearch
     /// <value>1 to 1,000. Default: 50.</value>
     public int Max { get; init; } = 50;
 
-    internal bool? IsOfJob { get; init; }
-
     /// <summary>Runs with a later <see cref="JobRun.StartAt"/> are left out.</summary>
     internal DateTimeOffset? Until { get; init; }
-
-    /// <summary>The names of commands that are left out.</summary>
-    internal IReadOnlyList<string> Except { get; init; } = [];
 
     /// <summary>Whether the search is one of those that together find the runs of all states.</summary>
     internal bool IsPart { get; init; }
@@ -68,11 +63,9 @@ public sealed record RunSearch
         (Id is null || Id == run.Id)
         && (State is null || State == run.State)
         && (IsRetried is null || IsRetried == run.IsRetried)
-        && (Queue is null || Queue == (run.Queue ?? ""))
+        && (Queue is null || Queue == run.Queue)
         && (Name is null || Name == run.Message || Name == run.Job)
-        && (IsOfJob is null || IsOfJob == run.Job.Length > 0)
         && !(run.StartAt > Until)
-        && !Except.Contains(run.Message)
         && (Text is null || HasText(run.Message, Text) || HasText(run.Job, Text) || HasText(run.Error, Text)
             || HasText(run.Content, Text) || (run.Content.Contains('\\', StringComparison.Ordinal)
                 && Array.Exists(Escape(), form => HasText(run.Content, form))));

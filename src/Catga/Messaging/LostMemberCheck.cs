@@ -8,8 +8,8 @@ namespace Catga.Messaging;
 /// <summary>Reports the members that lose their values when an object is stored or sent as JSON.</summary>
 /// <remarks>
 /// Commands often have <c>[JsonIgnore]</c> to hide a member from clients. On an event or a stored value, the attribute
-/// can only mean that the member is not needed, so it is not reported there. If the application has made a warning an
-/// error, the methods throw an <see cref="InvalidOperationException"/>.
+/// can only mean that the member is not needed, so it is not reported there. For a lost value, the methods throw an
+/// <see cref="InvalidOperationException"/>.
 /// </remarks>
 internal sealed class LostMemberCheck(
     IOptions<MessageSerializerOptions> options, IServiceProvider services, ILogger<RuntimeWarnings>? logger = null)
@@ -18,16 +18,10 @@ internal sealed class LostMemberCheck(
     private readonly RuntimeWarnings _warnings = new(services, logger);
 
     /// <summary>Checks a value of the replicated store, or a message for the outbox or a bus.</summary>
-    internal void CheckValue(object? value) => Run(value, reportsHidden: true, reportsIgnored: false);
+    internal void CheckValue(object? value) => Run(value, reportsIgnored: false);
 
-    internal void CheckEnqueued(object command) => Run(command, reportsHidden: true, reportsIgnored: true);
-
-    /// <summary>Checks a forwarded command. Unless its hidden members are errors, the cluster logs them.</summary>
-    internal void CheckForwarded(object command)
-    {
-        if (_finder.CanLoseMembers(command.GetType(), withIgnored: true))
-            Run(command, _warnings.IsError(WarningCode.HiddenMemberLost), reportsIgnored: true);
-    }
+    /// <summary>Checks a command that is enqueued or forwarded.</summary>
+    internal void CheckCommand(object command) => Run(command, reportsIgnored: true);
 
     /// <summary>Whether Catga sets an ignored member of a command itself, or reports it as CATGA7107.</summary>
     internal static bool IsExempt(MemberInfo member, Type command) =>
@@ -39,23 +33,18 @@ internal sealed class LostMemberCheck(
         && (name.Equals(nameof(IIdentified.MessageId), StringComparison.OrdinalIgnoreCase)
             || name.Equals(nameof(IIdentified.MayBeRepeated), StringComparison.OrdinalIgnoreCase));
 
-    private void Run(object? value, bool reportsHidden, bool reportsIgnored)
+    private void Run(object? value, bool reportsIgnored)
     {
         if (value?.GetType() is not { } type || !_finder.CanLoseMembers(type, reportsIgnored))
             return;
 
-        // A mapped endpoint checks its own commands, and NoWarn for that check also applies to this one.
-        reportsHidden &= _warnings.IsEnabled(WarningCode.HiddenMemberLost);
-        reportsIgnored &= _warnings.IsEnabled(WarningCode.IgnoredMemberLost)
-            && _warnings.IsEnabled(WarningCode.IgnoredValue) && !options.Value.Observers.IsObserved(value);
-        if (!reportsHidden && !reportsIgnored)
-            return;
-
+        // A mapped endpoint checks its own commands.
+        reportsIgnored &= !options.Value.Observers.IsObserved(value);
         foreach (OmittedMember lost in _finder.FindIn(value))
         {
-            if (!lost.IsIgnored && reportsHidden)
+            if (!lost.IsIgnored)
                 WarnOfHidden(lost, type);
-            else if (lost.IsIgnored && reportsIgnored)
+            else if (reportsIgnored)
                 WarnOfIgnored(lost, type);
         }
     }

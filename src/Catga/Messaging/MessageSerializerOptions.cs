@@ -35,22 +35,6 @@ public sealed class MessageSerializerOptions
     }
 
     /// <summary>
-    /// Whether Catga rejects a bus message that lacks a member with no default value, has null for a non-nullable
-    /// member, or has an ambiguous value, such as an undefined enum number.
-    /// </summary>
-    /// <value>
-    /// Default: false, which logs a warning. <c>UseDatabase</c> and <c>UseReplicatedStore</c> set it to true.
-    /// </value>
-    public bool RefusesIncompleteMessages
-    {
-        get;
-        set => (field, AcceptsAnyContent) = (value, !value);
-    }
-
-    /// <summary>Whether the application itself has turned <see cref="RefusesIncompleteMessages"/> off.</summary>
-    internal bool AcceptsAnyContent { get; private set; }
-
-    /// <summary>
     /// A copy of <see cref="Json"/> for Catga's own messages between nodes. It writes the same text, but reads it
     /// without the application's stricter rules, and allows one more level for a wrapper around a message.
     /// </summary>

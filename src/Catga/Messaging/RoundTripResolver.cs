@@ -25,12 +25,8 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
     private RoundTripResolver(IJsonTypeInfoResolver inner, Lazy<JsonSerializerOptions>? copying) =>
         (_inner, _copyOptions) = (inner, copying);
 
-    private Action<Type, string>? Warn { get; init; }
-
     /// <summary>Adds this resolver to JSON options, unless they have it or are already in use.</summary>
-    /// <param name="json">The options.</param>
-    /// <param name="warn">Reports a member that its declaring type's code changes; null to reject such a value.</param>
-    internal static void AddTo(JsonSerializerOptions json, Action<Type, string>? warn = null)
+    internal static void AddTo(JsonSerializerOptions json)
     {
         if (json.IsReadOnly || json.TypeInfoResolver is null || json.TypeInfoResolverChain.Any(IsRoundTrip))
             return;
@@ -42,10 +38,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         json.TypeInfoResolver = new RoundTripResolver(inner, new(() => new(json)
         {
             TypeInfoResolver = new RoundTripResolver(inner, copying: null),
-        }))
-        {
-            Warn = warn,
-        };
+        }));
     }
 
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
@@ -74,7 +67,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         if (contract.Kind == JsonTypeInfoKind.Object)
             DefaultValuePreserver.KeepIn(contract);
         if (_copyOptions is not null && !type.IsAssignableTo(typeof(IContainsValidatedJson)))
-            RoundTripValidator.AddTo(contract, state, _copyOptions, Warn);
+            RoundTripValidator.AddTo(contract, state, _copyOptions);
         return contract;
     }
 

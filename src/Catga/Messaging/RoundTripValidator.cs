@@ -18,13 +18,10 @@ internal sealed class RoundTripValidator
     private RoundTripValidator(JsonTypeInfo contract, RoundTripAnalysis state, Lazy<JsonSerializerOptions> copying) =>
         (_contract, _state, _copyOptions) = (contract, state, copying);
 
-    private Action<Type, string>? Warn { get; init; }
-
     private bool IsCollection => _contract.Kind != JsonTypeInfoKind.Object;
 
     /// <summary>Adds the check to the contract of a type, if the type needs one.</summary>
-    internal static void AddTo(
-        JsonTypeInfo contract, RoundTripAnalysis state, Lazy<JsonSerializerOptions> copying, Action<Type, string>? warn)
+    internal static void AddTo(JsonTypeInfo contract, RoundTripAnalysis state, Lazy<JsonSerializerOptions> copying)
     {
         bool isFixed = contract.Kind == JsonTypeInfoKind.Object
             ? contract.Type.IsSealed || contract.PolymorphismOptions is not null
@@ -32,8 +29,7 @@ internal sealed class RoundTripValidator
         if (isFixed && state is { Refusal: null, IsCertain: true, RunsOwnCode: false })
             return;
 
-        // Only warn if the JSON has the whole value: the change may be intended, or readers may have their own types.
-        RoundTripValidator check = new(contract, state, copying) { Warn = state.IsCertain ? warn : null };
+        RoundTripValidator check = new(contract, state, copying);
         Action<object>? first = contract.OnSerializing;
         contract.OnSerializing = first + check.Check;
     }
@@ -99,17 +95,12 @@ internal sealed class RoundTripValidator
 
         // Ignore members that change between two serializations, such as an age. They have no stored value to lose.
         JsonElement later = JsonSerializer.SerializeToElement(value, contract);
-        if (FindDifference(sent, arrived, later) is not { } member)
-            return;
-
-        if (Warn is null)
+        if (FindDifference(sent, arrived, later) is { } member)
         {
             throw new NotSupportedException(
                 $"{_contract.Type} can be serialized to JSON, but {member} does not round-trip. Give it a setter or a "
                 + "constructor parameter that keeps the value unchanged, or add a JsonConverter.");
         }
-
-        Warn(_contract.Type, member);
     }
 
     private JsonElement? Copy(JsonElement sent, JsonTypeInfo contract)

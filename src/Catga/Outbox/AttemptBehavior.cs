@@ -11,20 +11,14 @@ namespace Catga.Outbox;
 /// <summary>Undoes a failed handler before the behaviors inside its transaction see the failure.</summary>
 /// <remarks>Such a behavior can retry the handler or return a fallback, and the transaction then commits.</remarks>
 internal sealed class AttemptBehavior<TRequest, TResponse>(
-    IAttemptRunner attempts, CommandScope commands, FailedAttemptUndoPolicy policy,
-    RuntimeWarnings? runtimeWarnings = null)
+    IAttemptRunner attempts, CommandScope commands, RuntimeWarnings? runtimeWarnings = null)
     : IPipelineBehavior<TRequest, TResponse>
 {
     private readonly List<HandlerAttempt> _runningAttempts = [];
     private readonly AsyncLocal<HandlerAttempt?> _outer = new();
     private HandlerAttempt? _lastSuccess;
 
-    public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
-        TRequest request, TNext next, CancellationToken cancellationToken)
-        where TNext : struct, INext<TRequest, TResponse> =>
-        policy.IsEnabled ? RunAsync(request, next, cancellationToken) : next.InvokeAsync(request, cancellationToken);
-
-    private async ValueTask<CatgaResult<TResponse>> RunAsync<TNext>(
+    public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
@@ -75,7 +69,6 @@ internal static class AttemptBehavior
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The type parameters have no requirements.")]
     internal static void AddTo(RouteCatalog catalog)
     {
-        catalog.Services.TryAddSingleton<FailedAttemptUndoPolicy>();
         if (!RuntimeFeature.IsDynamicCodeSupported)
         {
             catalog.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, KeptAttemptsCheck>());
@@ -96,20 +89,20 @@ internal static class AttemptBehavior
                 is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Store"));
 
     /// <summary>Reports the commands that lack the behavior, because Native AOT cannot create it.</summary>
-    private sealed class KeptAttemptsCheck(RouteCatalog catalog, FailedAttemptUndoPolicy policy) : IStartupCheck
+    private sealed class KeptAttemptsCheck(RouteCatalog catalog) : IStartupCheck
     {
         public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
         {
             string commands = StartupReport.List(catalog.Routes.OfType<HandlerRoute>()
                 .Where(route => IsNeededFor(route, catalog)).Select(route => TypeNames.Of(route.MessageType)));
-            if (policy.IsEnabled && commands.Length > 0)
+            if (commands.Length > 0)
             {
-                report.Warn(
+                report.Add(
                     WarningCode.FailedAttemptsKept,
                     $"These commands have a behavior inside their transaction: {commands}. With Native AOT, if that "
                     + "behavior retries a failed handler or returns a fallback, the changes of the failed attempt are "
                     + "committed too. Give such a behavior an order below BehaviorOrder.Transaction. If no behavior "
-                    + "does that, set Catga:UndoesFailedAttempts to false.");
+                    + "does that, add CATGA7925 to Catga:NoWarn.");
             }
 
             return default;

@@ -18,9 +18,7 @@ internal sealed class MessagePublisher(
 
     private readonly FailureStreaks _streaks = new(FailureWindow, clock);
 
-    internal bool HasJitter { get; init; }
-
-    /// <summary>Whether errors get their details. Older programs and their own stores expect one short line.</summary>
+    /// <summary>Whether errors get their details. A custom store expects one short line.</summary>
     internal bool AddsDetails { get; init; }
 
     /// <summary>Whether this process lacks the broker or a handler, which another process may have.</summary>
@@ -30,8 +28,7 @@ internal sealed class MessagePublisher(
     internal DateTimeOffset RelayStartedAt { get; set; }
 
     private AttemptPolicy Policy =>
-        AttemptPolicy.Exponential(options.MaxAttempts, options.FirstRetryDelay, options.MaxRetryDelay)
-            with { HasJitter = HasJitter };
+        AttemptPolicy.Exponential(options.MaxAttempts, options.FirstRetryDelay, options.MaxRetryDelay);
 
     /// <summary>Describes the message types that have failed many times in a row without a success.</summary>
     internal IEnumerable<string> FindProblems() => _streaks.Find(ManyFailures, FailureWindow).Select(streak =>

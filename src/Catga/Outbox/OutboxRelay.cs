@@ -30,8 +30,6 @@ public sealed class OutboxRelay(
     /// <summary>Reports the relay's progress to the health check; null if the relay is not monitored.</summary>
     internal StallTracker? Progress { get; init; }
 
-    internal CoreDefaults? Defaults { get; init; }
-
     /// <summary>Whether the relay ends when it cannot publish, so that another process can try.</summary>
     internal bool CanResign { get; set; }
 
@@ -39,11 +37,8 @@ public sealed class OutboxRelay(
 
     private WorkLogger<OutboxRelay> Logger => logger as WorkLogger<OutboxRelay> ?? new(new WorkLogScopes(), logger);
 
-    private MessagePublisher Publisher => field ??= new(bus, _options, clock, Logger)
-    {
-        HasJitter = Defaults is { HasJitter: true },
-        AddsDetails = Defaults is { KeepsStackTraces: true } && store is IListedOutbox,
-    };
+    private MessagePublisher Publisher =>
+        field ??= new(bus, _options, clock, Logger) { AddsDetails = store is IListedOutbox };
 
     internal IEnumerable<string> FindProblems() => Publisher.FindProblems();
 

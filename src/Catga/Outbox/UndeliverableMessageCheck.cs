@@ -27,7 +27,7 @@ internal sealed class UndeliverableMessageCheck(
         string[] withoutOutbox = [.. senders[false].Select(Name).Except(senders[true].Select(Name))];
         if (withoutOutbox.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MissingUsesOutbox,
                 "These handlers inject IOutbox, but nothing stores their messages: "
                 + $"{StartupReport.List(withoutOutbox)}. Add [UsesOutbox] to them.");
@@ -37,7 +37,7 @@ internal sealed class UndeliverableMessageCheck(
         if (senders[true].Any() && report.HasPart(ProcessPartKind.Store) && !report.HasPart(ProcessPartKind.Relay)
             && !relays.HasLeaderTask)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.MissingRelay,
                 "Handlers add messages to the outbox, but this process has no registered relay. If a task of your "
                 + "own publishes them, register it with AddOutboxProcessor<TTask>(). If nothing in any process does, "
@@ -46,7 +46,7 @@ internal sealed class UndeliverableMessageCheck(
 
         if (relays.BuiltInCount > 1)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.TwoBuiltInRelays,
                 "Two relays compete for the outbox. Remove AddOutboxProcessor(), because WithDatabase(), "
                 + "AddOutboxRelay() and AddInMemoryOutbox() each include a relay.");
@@ -78,7 +78,7 @@ internal sealed class UndeliverableMessageCheck(
         ];
         if (handlers.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.OutboxWithoutTransaction,
                 $"These handlers store their messages separately from their changes: {StartupReport.List(handlers)}. "
                 + "Add [Transactional] to them, or [NotTransactional] if this is intended.");
@@ -95,11 +95,11 @@ internal sealed class UndeliverableMessageCheck(
         ];
         if (events.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.EventWithoutHandler,
                 $"This process has no handlers for these events: {StartupReport.List(events)}. When it publishes the "
                 + "outbox, it discards them, "
-                + (report.IsStrict
+                + (report.HasPart(ProcessPartKind.Jobs)
                     ? "unless a process with a handler has already started. Start that process first."
                     : "including those of other processes. Register all handlers in each process, or add a broker."));
         }
@@ -117,7 +117,7 @@ internal sealed class UndeliverableMessageCheck(
         ];
         if (events.Length > 0)
         {
-            report.ErrorIfStrict(
+            report.Add(
                 WarningCode.MissingFromBus,
                 $"The outbox sends these events to {external.Name}, so their handlers in this service do not receive "
                 + $"them: {StartupReport.List(events)}. Add [FromBus] to the events.");

@@ -8,35 +8,33 @@ namespace Catga.Redelivery;
 /// Decides what happens when an origin repeats a command. It has no clock and no store. Each origin has one policy,
 /// which is a row in docs/reference/retries.md. <c>AttemptPolicy</c> decides how often and when to retry.
 /// </summary>
-/// <remarks>The differences between the policies are released behavior. All releases derive the same IDs.</remarks>
+/// <remarks>All releases derive the same IDs.</remarks>
 /// <param name="IdWithTransaction">The command ID of a retry if the handler has a transaction.</param>
 /// <param name="IdWithoutTransaction">The command ID of a retry for other handlers.</param>
 /// <param name="Success">What the handler's transaction stores to make a success take effect once.</param>
 /// <param name="FinalErrors">The errors after which the origin does not retry.</param>
-/// <param name="LateSuccess">Whether a success counts after the origin has canceled the handler.</param>
+/// <param name="RefusesLateSuccess">Whether a success after the origin's cancellation counts as canceled.</param>
 internal sealed record RedeliveryPolicy(
     RetryId IdWithTransaction,
     RetryId IdWithoutTransaction,
     SuccessRecordKind Success,
     FinalErrorRule FinalErrors,
-    LateSuccessRule LateSuccess)
+    bool RefusesLateSuccess = true)
 {
     /// <summary>A client, another node or a custom source, which chooses the ID and decides whether to retry.</summary>
-    internal static RedeliveryPolicy Sender { get; } =
-        new(RetryId.Same, RetryId.Same, SuccessRecordKind.Reply, FinalErrorRule.SenderDecides, LateSuccessRule.Sender);
+    internal static RedeliveryPolicy Sender { get; } = new(
+        RetryId.Same, RetryId.Same, SuccessRecordKind.Reply, FinalErrorRule.SenderDecides, RefusesLateSuccess: false);
 
     /// <summary>A command from a broker. Without a transaction, a leader caches the failure under its ID.</summary>
-    internal static RedeliveryPolicy Broker { get; } = new(
-        RetryId.Same, RetryId.OfMessageAttempt, SuccessRecordKind.Reply, FinalErrorRule.Permanent,
-        LateSuccessRule.Message);
+    internal static RedeliveryPolicy Broker { get; } =
+        new(RetryId.Same, RetryId.OfMessageAttempt, SuccessRecordKind.Reply, FinalErrorRule.Permanent);
 
     /// <summary>An event for one handler, from the outbox or a broker.</summary>
     internal static RedeliveryPolicy Event { get; } = Broker with { IdWithoutTransaction = RetryId.Random };
 
-    /// <summary>An enqueued command, or a timer, delayed command or job in a queue.</summary>
-    internal static RedeliveryPolicy Queue { get; } = new(
-        RetryId.OfRunAttempt, RetryId.OfRunAttempt, SuccessRecordKind.Run, FinalErrorRule.Refusals,
-        LateSuccessRule.Run);
+    /// <summary>An enqueued command, or a timer, delayed command or job.</summary>
+    internal static RedeliveryPolicy Queue { get; } =
+        new(RetryId.OfRunAttempt, RetryId.OfRunAttempt, SuccessRecordKind.Run, FinalErrorRule.Refusals);
 
     /// <summary>A run for an owner. A failed attempt may have committed there, so the retry must find it.</summary>
     internal static RedeliveryPolicy QueueForOwner { get; } =
@@ -45,15 +43,6 @@ internal sealed record RedeliveryPolicy(
     /// <summary>A message in a queue. Other processes can deliver it directly, and look only for its reply.</summary>
     internal static RedeliveryPolicy QueuedMessage { get; } =
         QueueForOwner with { Success = SuccessRecordKind.RunAndReply };
-
-    /// <summary>Adapts a policy to a run outside the queues. Older schedulers need its reply.</summary>
-    /// <param name="failsOnRefusals">Whether the defaults give such runs the final errors of a queue.</param>
-    internal RedeliveryPolicy OutsideQueue(bool failsOnRefusals) => this with
-    {
-        Success = SuccessRecordKind.RunAndReply,
-        FinalErrors = failsOnRefusals ? FinalErrors : FinalErrorRule.Permanent,
-        LateSuccess = LateSuccessRule.RunOutsideQueue,
-    };
 
     /// <summary>Returns the command ID of an attempt.</summary>
     /// <param name="id">The ID of the message or the run.</param>
@@ -107,19 +96,6 @@ internal sealed record RedeliveryPolicy(
         AggregateException several => several.InnerExceptions.Count > 0 && several.InnerExceptions.All(IsFinal),
         _ => thrown is CatgaException { Error: { Code: CatgaErrorCodes.Permanent } error } && IsFinal(error),
     };
-
-    /// <summary>Whether a success counts although the handler was canceled, and may have noticed that.</summary>
-    /// <param name="success">How the handler has ended.</param>
-    /// <param name="refusesByDefault">False if an older handler may use its time limit as a budget.</param>
-    internal bool Accepts(LateSuccess success, bool refusesByDefault) => LateSuccess switch
-    {
-        LateSuccessRule.Sender => true,
-        LateSuccessRule.Message => !refusesByDefault,
-        _ when success.IsCommitting => !success.IsStopped && !refusesByDefault,
-
-        // Outside a queue, a transaction can commit without completing the run.
-        _ => LateSuccess == LateSuccessRule.RunOutsideQueue && success.HasTransaction,
-    };
 }
 
 /// <summary>The command ID of a retry.</summary>
@@ -161,26 +137,3 @@ internal enum FinalErrorRule
     /// <summary>Every error that does not depend on the moment or the caller, including custom codes.</summary>
     Refusals,
 }
-
-/// <summary>The rule for a success after a cancellation.</summary>
-internal enum LateSuccessRule
-{
-    /// <summary>The origin accepts it. The transaction has its own rule, which applies to all origins.</summary>
-    Sender,
-
-    /// <summary>It counts as a cancellation, except with the version 1 defaults.</summary>
-    Message,
-
-    /// <summary>It counts as a cancellation, except for a commit after a time limit with version 1.</summary>
-    Run,
-
-    /// <summary>As for <see cref="Run"/>, but a commit that does not complete the run counts.</summary>
-    RunOutsideQueue,
-}
-
-/// <summary>A success after a cancellation.</summary>
-/// <param name="HasTransaction">Whether the handler has a transaction.</param>
-/// <param name="IsCommitting">Whether the transaction is about to complete the run.</param>
-/// <param name="IsStopped">Whether the run was stopped or lost. Otherwise, its time limit has expired.</param>
-[StructLayout(LayoutKind.Auto)]
-internal readonly record struct LateSuccess(bool HasTransaction, bool IsCommitting = false, bool IsStopped = false);

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Configuration;
 namespace Catga.Settings;
 
 /// <summary>Finds settings that cannot be read, that are misspelled, or that nothing reads.</summary>
-internal sealed class SettingsCheck(
-    IEnumerable<SettingsSection> sections, CoreDefaults defaults, IConfiguration? configuration = null) : IStartupCheck
+internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConfiguration? configuration = null)
+    : IStartupCheck
 {
     /// <summary>The sections of all packages. One file of settings can serve processes with different parts.</summary>
     internal static IReadOnlyList<string> Paths { get; } =
@@ -23,34 +23,29 @@ internal sealed class SettingsCheck(
 
         SettingsReader root = new(configuration.GetSection(SettingsSection.Root));
         root.Leave([.. Paths.Where(IsBelowRoot).Select(path => path[(SettingsSection.Root.Length + 1)..])]);
-        _ = root.Value(nameof(CatgaOptions.Defaults), typeof(int));
-        _ = root.Value(nameof(CatgaOptions.UndoesFailedAttempts), typeof(bool));
         _ = root.Value(nameof(CatgaOptions.CreatesLogScopes), typeof(bool));
         root.Leave(nameof(CatgaOptions.NoWarn), nameof(CatgaOptions.WarningsAsErrors));
         root.CheckNames();
-
-        // An application that predates these settings may have its own sections with the same names.
-        Action<string> refuse = text => report.Add(WarningCode.InvalidSetting, text, isError: true);
-        Action<string> suspect = defaults.RefusesUnknownSettings
-            ? refuse
-            : text => report.Warn(WarningCode.InvalidSetting, $"{text} It is ignored.");
-        Report(root, report, suspect);
+        Report(root, report);
 
         foreach (SettingsSection section in sections)
         {
             IConfigurationSection settings = configuration.GetSection(section.Path);
-            Action<string> reject = section.IsShared ? refuse : suspect;
-            Report(section.Read(settings, options: null), report, reject);
+            Report(section.Read(settings, options: null), report);
             if (settings.Value is { Length: > 0 } && !section.IsShared)
-                reject($"{section.Path} has a value, but it must contain settings, such as {Example(section)}.");
+            {
+                report.Add(
+                    WarningCode.InvalidSetting,
+                    $"{section.Path} has a value, but it must contain settings, such as {Example(section)}.");
+            }
 
             if (section.TopPath is { } top)
-                CheckTop(section, configuration.GetSection(top), report);
+                CheckTop(section, settings, configuration.GetSection(top), report);
         }
 
         foreach (string path in Paths.Where(path => !IsRead(path) && configuration.GetSection(path).Exists()))
         {
-            report.Warn(
+            report.Add(
                 WarningCode.UnusedSection,
                 $"{path} has no effect, because this application does not use that part of Catga.");
         }
@@ -65,29 +60,27 @@ internal sealed class SettingsCheck(
 
     private static string Example(SettingsSection section) => $"{section.Path}:{section.Properties.First().Name}";
 
-    private static void Report(SettingsReader reader, StartupReport report, Action<string> reject)
+    private static void Report(SettingsReader reader, StartupReport report)
     {
-        reader.Mistakes.ForEach(reject);
+        reader.Mistakes.ForEach(mistake => report.Add(WarningCode.InvalidSetting, mistake));
         if (reader.Warnings.Count > 0)
-            report.ErrorIfStrict(WarningCode.UnknownSetting, DescribeUnknown(reader.Warnings));
+            report.Add(WarningCode.UnknownSetting, DescribeUnknown(reader.Warnings));
     }
 
     // A section without the Catga prefix can belong to the application, so unknown names are not reported.
-    private static void CheckTop(SettingsSection section, IConfigurationSection top, StartupReport report)
+    // Settings in Jobs and Store once took effect, so ignoring them would silently change a limit.
+    private static void CheckTop(
+        SettingsSection section, IConfigurationSection own, IConfigurationSection top, StartupReport report)
     {
-        if (section.IsAlsoAtTop)
+        foreach (string name in section.Properties.Select(each => each.Name)
+            .Where(name => top.GetSection(name).Exists() && !own.GetSection(name).Exists()))
         {
-            foreach (string mistake in section.Read(top, options: null).Mistakes)
-                report.ErrorIfStrict(WarningCode.InvalidTopLevelSetting, mistake);
-        }
-        else if (report.IsStrict)
-        {
-            foreach (string name in section.Properties.Select(each => each.Name).Where(name => top[name] is not null))
-            {
-                report.Warn(
-                    WarningCode.SettingWithoutPrefix,
-                    $"Catga does not read {top.Path}:{name}. To configure Catga, use {section.Path}:{name}.");
-            }
+            report.Add(
+                top.Path is "Jobs" or "Store" && name != "MaxConcurrency"
+                    ? WarningCode.TopLevelSetting
+                    : WarningCode.SettingWithoutPrefix,
+                $"Catga does not read {top.Path}:{name}. Rename it to {own.Path}:{name}. If your application uses the "
+                + "setting itself, keep it, and set both.");
         }
     }
 

@@ -20,9 +20,6 @@ internal sealed class SettingsSection(
     /// <summary>The only properties that are settings; null for all of them.</summary>
     internal string[]? Only { get; init; }
 
-    /// <summary>Whether the section is also read at the top level, without <see cref="Root"/>.</summary>
-    internal bool IsAlsoAtTop { get; init; }
-
     /// <summary>Whether the section also contains the settings of other options, which check its names.</summary>
     internal bool IsShared { get; init; }
 
@@ -35,9 +32,9 @@ internal sealed class SettingsSection(
 
     /// <summary>Lets the configuration set all properties of a class of options.</summary>
     internal static void AddTo<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] TOptions>(
-        IServiceCollection services, string name, bool isAlsoAtTop = false)
+        IServiceCollection services, string name)
         where TOptions : class =>
-        new SettingsSection($"{Root}:{name}", typeof(TOptions)) { IsAlsoAtTop = isAlsoAtTop }.AddTo<TOptions>(services);
+        new SettingsSection($"{Root}:{name}", typeof(TOptions)).AddTo<TOptions>(services);
 
     /// <summary>Registers the section once. Its values override those set in code.</summary>
     /// <param name="services">The services.</param>
@@ -57,15 +54,13 @@ internal sealed class SettingsSection(
     }
 
     /// <summary>Reads the settings of a section. A value that cannot be read changes nothing.</summary>
-    /// <param name="section">This section, or one with a similar path.</param>
+    /// <param name="section">The configuration at <see cref="Path"/>.</param>
     /// <param name="options">Gets the values; null if they are only checked.</param>
     /// <returns>The reader, which contains the errors.</returns>
     internal SettingsReader Read(IConfigurationSection section, object? options)
     {
         SettingsReader reader = new(section);
-
-        // An application's top-level section may have used this name before it became a Catga setting.
-        foreach (PropertyInfo property in Properties.Where(one => section.Path == path || one.Name != "MaxConcurrency"))
+        foreach (PropertyInfo property in Properties)
         {
             if (reader.Value(property.Name, property.PropertyType) is not { } value || options is null)
                 continue;

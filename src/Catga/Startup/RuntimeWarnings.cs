@@ -16,14 +16,14 @@ internal sealed class RuntimeWarnings(IServiceProvider services, ILogger<Runtime
     internal bool IsError(WarningCode code) => _filter.IsError(code);
 
     /// <summary>Logs a cause and its remedy. The text may contain type names, but no values.</summary>
-    /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
+    /// <exception cref="InvalidOperationException">The code is an error.</exception>
     internal void Warn(WarningCode code, string text)
     {
         if (_filter.IsError(code) || _warnings.IsNew(text))
             _filter.Warn(logger ?? NullLogger<RuntimeWarnings>.Instance, code, text);
     }
 
-    /// <summary>Logs a warning even if it is an error, for a case that an earlier release did not reject.</summary>
+    /// <summary>Logs advice that has no operation to reject, even if the application has made it an error.</summary>
     internal void Log(WarningCode code, string text)
     {
         if (_warnings.IsNew(text))

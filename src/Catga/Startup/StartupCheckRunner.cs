@@ -11,7 +11,6 @@ internal sealed class StartupCheckRunner(
     IEnumerable<IStartupCheck> checks,
     IEnumerable<ProcessPart> parts,
     IServiceProvider services,
-    CoreDefaults defaults,
     OneCallServiceRegistration? setup = null,
     IConfiguration? configuration = null,
     ILogger<StartupCheckRunner>? logger = null) : IHostedService
@@ -27,10 +26,10 @@ internal sealed class StartupCheckRunner(
 
         WarningFilter filter = new(services);
         filter.CheckLists(report);
-        foreach ((WarningCode code, string text) in report.Warnings)
+        foreach ((WarningCode code, string text) in report.Findings)
         {
             if (filter.IsError(code))
-                report.Refuse(WarningFilter.AsError(WarningFilter.Format(code, text)));
+                report.Refuse(WarningFilter.AsError(code, WarningFilter.Format(code, text)));
             else
                 filter.Warn(_logger, code, text);
         }
@@ -40,8 +39,6 @@ internal sealed class StartupCheckRunner(
 
         if (configuration?["DOTNET_WATCH"] == "1")
             StartupLog.IsWatched(_logger);
-        if (!defaults.AreChosen)
-            StartupLog.OldDefaults(_logger, newest: 2);
         if (_parts.Length > 0 && _logger.IsEnabled(LogLevel.Information))
         {
             string lines = string.Concat(Enum.GetValues<ProcessPartKind>().Select(Describe));
@@ -67,11 +64,6 @@ internal static partial class StartupLog
     /// <summary>Only <see cref="WarningFilter"/> calls this method, so that each warning has a code.</summary>
     [LoggerMessage(EventId = 1401, Level = LogLevel.Warning, Message = "{Problem}")]
     internal static partial void Problem(ILogger logger, string problem);
-
-    [LoggerMessage(EventId = 1402, Level = LogLevel.Information,
-        Message = "Catga is using the version 1 defaults. Set Catga:Defaults to {Newest} for the recommended defaults, "
-            + "which docs/reference/older-defaults.md lists, or to 1 to keep the current behavior")]
-    internal static partial void OldDefaults(ILogger logger, int newest);
 
     [LoggerMessage(EventId = 1403, Level = LogLevel.Information,
         Message = "Hot reload does not detect new handlers. After you add one, press Ctrl+R to restart")]

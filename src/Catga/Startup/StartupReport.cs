@@ -5,13 +5,12 @@ namespace Catga.Startup;
 /// <param name="setup">The one call that has set up the service; null if there is none.</param>
 internal sealed class StartupReport(IReadOnlyCollection<ProcessPart> parts, OneCallServiceRegistration? setup)
 {
-    internal bool IsStrict => setup is not null;
-
+    /// <summary>The one call that has set up the service, such as <c>WithDatabase</c>; null if there is none.</summary>
     internal string? Call => setup?.Call;
 
     internal List<string> Refusals { get; } = [];
 
-    internal List<(WarningCode Code, string Text)> Warnings { get; } = [];
+    internal List<(WarningCode Code, string Text)> Findings { get; } = [];
 
     /// <summary>Lists the first few names, and counts the rest.</summary>
     internal static string List(IEnumerable<string> names)
@@ -22,23 +21,13 @@ internal sealed class StartupReport(IReadOnlyCollection<ProcessPart> parts, OneC
             + (all.Length > MaxCount ? $" and {all.Length - MaxCount} more" : "");
     }
 
+    internal bool HasErrors => Refusals.Count > 0 || Findings.Exists(each => WarningFilter.IsAlwaysError(each.Code));
+
     internal bool HasPart(ProcessPartKind kind) => parts.Any(part => part.Kind == kind);
 
-    /// <summary>Fails startup in every application.</summary>
+    /// <summary>Fails the startup.</summary>
     internal void Refuse(string text) => Refusals.Add(text);
 
-    /// <summary>Fails the startup of a service that one call has set up, and warns other applications.</summary>
-    internal void ErrorIfStrict(WarningCode code, string text) => Add(code, text, isError: IsStrict);
-
-    /// <summary>Reports something that can be intended, but is more often a mistake.</summary>
-    internal void Warn(WarningCode code, string text) => Warnings.Add((code, text));
-
-    /// <summary>Reports a warning, or an error that fails startup and cannot be suppressed.</summary>
-    internal void Add(WarningCode code, string text, bool isError)
-    {
-        if (isError)
-            Refuse(WarningFilter.Format(code, text));
-        else
-            Warn(code, text);
-    }
+    /// <summary>Reports a finding. Its code decides whether it fails the startup.</summary>
+    internal void Add(WarningCode code, string text) => Findings.Add((code, text));
 }

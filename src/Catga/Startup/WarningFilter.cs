@@ -7,7 +7,9 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.Startup;
 
-/// <summary>Applies <c>Catga:NoWarn</c> and <c>Catga:WarningsAsErrors</c> to warnings.</summary>
+/// <summary>
+/// Decides which codes are errors. <c>Catga:NoWarn</c> and <c>Catga:WarningsAsErrors</c> apply to advice.
+/// </summary>
 internal sealed class WarningFilter(IServiceProvider services)
 {
     private readonly HashSet<string> _suppressedCodes =
@@ -19,37 +21,50 @@ internal sealed class WarningFilter(IServiceProvider services)
     /// <summary>Puts the code in front of a message.</summary>
     internal static string Format(WarningCode code, string text) => $"{NameOf(code)}: {text}";
 
-    /// <summary>Adds the reason for an error to the message of a warning.</summary>
-    internal static string AsError(string message) => message.TrimEnd('.') + ". Catga stopped before this took effect, "
-        + "because Catga:WarningsAsErrors or the safety level lists the code.";
+    /// <summary>Returns the message of an error. For advice, it adds why the advice is an error.</summary>
+    internal static string AsError(WarningCode code, string message) => IsAlwaysError(code)
+        ? message
+        : message.TrimEnd('.') + ". Catga stopped before this took effect, because Catga:WarningsAsErrors or the "
+            + "safety level lists the code.";
+
+    internal static bool IsAlwaysError(WarningCode code) => Errors.Codes.Contains(code);
 
     /// <summary>Reports the listed codes that have no effect.</summary>
     internal void CheckLists(StartupReport report)
     {
         CheckUnknown(report, _suppressedCodes, nameof(CatgaOptions.NoWarn));
         CheckUnknown(report, _errors, nameof(CatgaOptions.WarningsAsErrors));
+        if (_suppressedCodes.Count > 0
+            && Errors.Codes.Select(NameOf).Where(_suppressedCodes.Contains).ToArray() is [_, ..] errors)
+        {
+            report.Add(
+                WarningCode.UnknownWarningCode,
+                $"Catga:NoWarn contains errors, which cannot be suppressed: {string.Join(", ", errors)}. Remove them.");
+        }
+
         if (_errors.Count > 0 && LogOnly.Codes.Select(NameOf).Where(_errors.Contains).ToArray() is [_, ..] late)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.WarningCannotBeError,
                 "Catga:WarningsAsErrors contains codes that remain warnings, because Catga detects them too late to "
                 + $"refuse the operation: {string.Join(", ", late)}. Remove them, and monitor the log for them.");
         }
     }
 
-    /// <summary>Whether to log a warning that has its own event ID and can't be an error.</summary>
-    internal bool Allows(WarningCode code) => _suppressedCodes.Count == 0 || !_suppressedCodes.Contains(NameOf(code));
+    /// <summary>Whether a code is reported, which is false for suppressed advice.</summary>
+    internal bool Allows(WarningCode code) =>
+        _suppressedCodes.Count == 0 || !_suppressedCodes.Contains(NameOf(code)) || IsAlwaysError(code);
 
     /// <summary>Whether a warning must stop the startup or reject its operation, each time that it occurs.</summary>
-    internal bool IsError(WarningCode code) =>
-        _errors.Count > 0 && _errors.Contains(NameOf(code)) && Allows(code) && Array.IndexOf(LogOnly.Codes, code) < 0;
+    internal bool IsError(WarningCode code) => IsAlwaysError(code)
+        || (_errors.Count > 0 && _errors.Contains(NameOf(code)) && Allows(code) && !LogOnly.Codes.Contains(code));
 
     /// <summary>Returns a logger that discards a suppressed warning, and throws one that is an error.</summary>
     internal ILogger For(WarningCode code, ILogger logger) =>
-        IsError(code) ? new ThrowingLogger() : Allows(code) ? logger : NullLogger.Instance;
+        IsError(code) ? new ThrowingLogger(code) : Allows(code) ? logger : NullLogger.Instance;
 
     /// <summary>Logs a warning as event 1401, unless it is suppressed.</summary>
-    /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
+    /// <exception cref="InvalidOperationException">The code is an error.</exception>
     internal void Warn(ILogger logger, WarningCode code, string text) =>
         StartupLog.Problem(For(code, logger), Format(code, text));
 
@@ -59,11 +74,11 @@ internal sealed class WarningFilter(IServiceProvider services)
 
     internal static string NameOf(WarningCode code) => $"CATGA{code:D}";
 
-    /// <summary>Lists the warnings whose row in the table has an attribute that satisfies a condition.</summary>
-    internal static IEnumerable<WarningCode> FindMarked<TAttribute>(Func<TAttribute, bool> matches)
+    /// <summary>Lists the warnings whose row in the table has an attribute.</summary>
+    internal static IEnumerable<WarningCode> FindMarked<TAttribute>()
         where TAttribute : Attribute =>
         from row in typeof(WarningCode).GetFields(BindingFlags.Public | BindingFlags.Static)
-        where row.GetCustomAttribute<TAttribute>() is { } mark && matches(mark)
+        where row.IsDefined(typeof(TAttribute))
         select (WarningCode)row.GetValue(null)!;
 
     private static void CheckUnknown(StartupReport report, HashSet<string> listed, string setting)
@@ -72,7 +87,7 @@ internal sealed class WarningFilter(IServiceProvider services)
             listed.Count == 0 ? [] : [.. listed.Except(Enum.GetValues<WarningCode>().Select(NameOf), listed.Comparer)];
         if (unknown.Length > 0)
         {
-            report.Warn(
+            report.Add(
                 WarningCode.UnknownWarningCode,
                 $"Catga:{setting} contains codes that this release does not have: {string.Join(", ", unknown)}. "
                 + $"Correct or remove them. For an analyzer diagnostic, use {setting} in the project file.");
@@ -96,13 +111,18 @@ internal sealed class WarningFilter(IServiceProvider services)
             StringComparer.OrdinalIgnoreCase);
     }
 
-    // A separate class, so that only an application with errors reads the table.
-    private static class LogOnly
+    // These classes are separate, so that the table is read only when a code needs it.
+    private static class Errors
     {
-        internal static WarningCode[] Codes { get; } = [.. FindMarked<LogOnlyAttribute>(static _ => true)];
+        internal static HashSet<WarningCode> Codes { get; } = [.. FindMarked<ErrorAttribute>()];
     }
 
-    private sealed class ThrowingLogger : ILogger
+    private static class LogOnly
+    {
+        internal static HashSet<WarningCode> Codes { get; } = [.. FindMarked<LogOnlyAttribute>()];
+    }
+
+    private sealed class ThrowingLogger(WarningCode code) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -115,6 +135,6 @@ internal sealed class WarningFilter(IServiceProvider services)
             TState state,
             Exception? exception,
             Func<TState, Exception?, string> formatter) =>
-            throw new InvalidOperationException(AsError(formatter(state, exception)), exception);
+            throw new InvalidOperationException(AsError(code, formatter(state, exception)), exception);
     }
 }

@@ -25,11 +25,10 @@ public sealed partial class WarningCodeTests
     [InlineData("catga")]
     [InlineData("catga-service")]
     [InlineData("catga-cluster")]
-    public void A_template_has_a_safety_level_and_lists_no_code(string template)
+    public void A_template_lists_no_code(string template)
     {
         string folder = $"templates/Catga.Templates/content/{template}";
 
-        Assert.Contains(".WithSafetyLevel(1)", RepositoryFiles.Read($"{folder}/My-Service/Program.cs"), StringComparison.Ordinal);
         Assert.All(
             ["README.md", "My-Service/appsettings.json"],
             file => Assert.DoesNotContain("CATGA", RepositoryFiles.Read($"{folder}/{file}"), StringComparison.Ordinal));
@@ -39,23 +38,27 @@ public sealed partial class WarningCodeTests
     public void No_two_warnings_share_a_code() => Assert.Distinct(Codes.Select(each => each.Code), StringComparer.Ordinal);
 
     [Fact]
-    public void Each_code_is_used() =>
-        Assert.Empty(Codes.Select(each => each.Name).Except(FindInSource(Use()), StringComparer.Ordinal));
+    public void Each_code_is_used() => Assert.Empty(
+        Codes.ExceptBy(FindInSource(EventWithCode()), each => each.Code, StringComparer.Ordinal)
+            .Select(each => each.Name).Except(FindInSource(Use()), StringComparer.Ordinal));
 
     [Fact]
-    public void Each_code_below_7000_begins_the_message_of_the_event_with_that_id() => Assert.Equal(
-        Codes.Select(each => each.Code).Where(code => string.CompareOrdinal(code, "CATGA7000") < 0).Order(StringComparer.Ordinal),
-        FindInSource(EventWithCode()).Order(StringComparer.Ordinal),
-        StringComparer.Ordinal);
+    public void Each_advice_below_7000_begins_the_message_of_the_event_with_that_id() => Assert.Empty(
+        Codes.Where(each => each.Mark != "error" && string.CompareOrdinal(each.Code, "CATGA7000") < 0)
+            .Select(each => each.Code).Except(FindInSource(EventWithCode()), StringComparer.Ordinal));
+
+    [Fact]
+    public void Each_code_in_the_message_of_an_event_exists() =>
+        Assert.Empty(FindInSource(EventWithCode()).Except(Codes.Select(each => each.Code), StringComparer.Ordinal));
 
     private static string MarkOf(EnumMemberDeclarationSyntax member) => string.Concat(
         from attribute in member.AttributeLists.SelectMany(list => list.Attributes)
-        select attribute.ArgumentList is { Arguments: [var level] } ? $"level {level}" : "log only");
+        select $"{attribute.Name}" switch { "Error" => "error", "LogOnly" => "log only", _ => "level 1" });
 
     private static IEnumerable<string> FindInSource(Regex pattern) =>
         RepositoryFiles.Source.SelectMany(file => pattern.Matches(file.Text)).Select(match => match.Groups["code"].Value);
 
-    [GeneratedRegex(@"^\| (?<code>CATGA\d+)( \*(error|health)\*,?)?( \*(?<mark>log only|level \d)\*)? \|", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\| (?<code>CATGA\d+)( \*(?<mark>error|log only|level 1)\*)? \|", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Row();
 
     [GeneratedRegex(@"WarningCode\.(?<code>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

@@ -15,8 +15,8 @@ internal sealed partial class AllowedLayerReferences
     internal static AllowedLayerReferences Catga { get; } = Parse(
         """
         layer 6   Catga.Service              -> Catga.AspNetCore, Catga.Behaviors, Catga.Cluster.Database, Catga.Dashboard,
-                                                Catga.RabbitMQ, Microsoft.AspNetCore.App
-        layer 5   Catga.Dashboard            -> Catga.Cluster, Catga.Jobs, Catga.Store, Microsoft.AspNetCore.App
+                                                Catga.RabbitMQ, Catga.Store, Microsoft.AspNetCore.App
+        layer 5   Catga.Dashboard            -> Catga.Cluster, Catga.Jobs, Microsoft.AspNetCore.App
                   Catga.Cluster.Kubernetes   -> Catga.Cluster.Database, KubernetesClient, Microsoft.AspNetCore.App
 
         layer 4   Catga.Store                -> Catga.Cluster, Microsoft.AspNetCore.App
@@ -28,16 +28,13 @@ internal sealed partial class AllowedLayerReferences
                                                 Microsoft.AspNetCore.TestHost,
                                                 Microsoft.Extensions.TimeProvider.Testing
 
-        layer 3   Catga.Cluster              -> Catga.Cluster.Abstractions, Catga.Raft.Hosting, DnsClient,
-                                                Polly.Core, Microsoft.AspNetCore.App
+        layer 3   Catga.Cluster              -> Catga, Catga.Raft.Hosting, DnsClient, Polly.Core, Microsoft.AspNetCore.App
                                                 carries Catga.Cluster.Analyzers
 
-                  Catga.EntityFrameworkCore  -> Catga, Catga.Cluster.Abstractions, Microsoft.EntityFrameworkCore.Relational,
-                                                Npgsql
-                  Catga.Jobs                 -> Catga, Catga.Cluster.Abstractions, Cronos
-                  Catga.RabbitMQ             -> Catga, Catga.Cluster.Abstractions, RabbitMQ.Client
-        layer 2   Catga.Cluster.Abstractions -> Catga
-                  Catga.AspNetCore           -> Catga, Microsoft.AspNetCore.App
+                  Catga.EntityFrameworkCore  -> Catga, Microsoft.EntityFrameworkCore.Relational, Npgsql
+                  Catga.Jobs                 -> Catga, Cronos, Microsoft.Extensions.Hosting
+                  Catga.RabbitMQ             -> Catga, RabbitMQ.Client
+        layer 2   Catga.AspNetCore           -> Catga, Microsoft.AspNetCore.App
                   Catga.Behaviors            -> Catga, Polly.Core
                   Catga.FluentValidation     -> Catga, FluentValidation
                   Catga.OpenTelemetry        -> Catga, OpenTelemetry.Api.ProviderBuilderExtensions

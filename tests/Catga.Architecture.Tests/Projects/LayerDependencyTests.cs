@@ -24,7 +24,7 @@ public sealed class LayerDependencyTests
         Assert.Empty(raft!.Knows);
         Assert.Equal(3, cluster!.Layer);
         Assert.Contains("Catga.Raft.Hosting", cluster.Knows);
-        Assert.Equal(26, AllowedLayerReferences.Catga.Places.Count);
+        Assert.Equal(25, AllowedLayerReferences.Catga.Places.Count);
     }
 
     [Theory]
@@ -46,8 +46,8 @@ public sealed class LayerDependencyTests
     [InlineData("Catga.Raft", "<PackageReference Include='Microsoft.Extensions.Logging.Abstractions' />")]
     [InlineData("Catga.Raft.Hosting", "<ProjectReference Include='../Catga/Catga.csproj' />")]
     [InlineData("Catga.SourceGen", "<ProjectReference Include='../Catga/Catga.csproj' />")]
-    [InlineData("Catga.Cluster.Abstractions", "<FrameworkReference Include='Microsoft.AspNetCore.App' />")]
-    [InlineData("Catga.Cluster.Abstractions", "<PackageReference Include='Polly.Core' />")]
+    [InlineData("Catga.Jobs", "<FrameworkReference Include='Microsoft.AspNetCore.App' />")]
+    [InlineData("Catga.Jobs", "<PackageReference Include='Polly.Core' />")]
     public void Forbidden_references_of_other_projects_are_reported(string project, string reference)
     {
         IEnumerable<RuleViolation> violations = LayerDependencyRule.Check(AllowedLayerReferences.Catga, [Project(project, reference)]);

@@ -176,21 +176,12 @@ public sealed class CommonRequestErrorTests(CommonRequestErrorTests.Endpoints en
         Assert.Equal(value, answer.Json.GetProperty(name).ToString());
     }
 
-    [Fact]
-    public async Task A_duration_without_a_unit_means_days_and_is_logged_once()
-    {
-        await Server.SendAsync("GET", "/floors/1?span=0");
-        await Server.SendAsync("GET", "/floors/1?span=5.00:00:00");
-        Assert.Empty(Warnings());
-
-        await Server.SendAsync("GET", "/floors/1?span=4");
-        Answer answer = await Server.SendAsync("GET", "/floors/1?span=5");
-
-        Assert.Equal("5.00:00:00", answer.Json.GetProperty("span").GetString());
-        Assert.Contains("the member Span of FindBookings", Assert.Single(Warnings()), StringComparison.Ordinal);
-
-        IEnumerable<string> Warnings() => endpoints.Log.Lines.Where(line => line.Contains("CATGA7513", StringComparison.Ordinal));
-    }
+    [Theory]
+    [InlineData("0", HttpStatusCode.OK)]
+    [InlineData("5.00:00:00", HttpStatusCode.OK)]
+    [InlineData("5", HttpStatusCode.BadRequest)]
+    public async Task A_duration_needs_a_unit_unless_it_is_zero(string span, HttpStatusCode status) =>
+        Assert.Equal(status, (await Server.SendAsync("GET", $"/floors/1?span={span}")).Status);
 
     /// <summary>Returns the status, and the only error or else the detail.</summary>
     internal static string CauseOf(Answer answer) => $"{answer.Status:D} " + (answer.Json.TryGetProperty("errors", out var errors)

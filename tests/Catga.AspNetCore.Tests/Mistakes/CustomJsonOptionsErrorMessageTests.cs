@@ -54,7 +54,6 @@ public sealed partial class CustomJsonOptionsErrorMessageTests(CustomJsonOptions
                 app.MapGet<FindBookings>("/floors/{floor}");
             },
             services => services
-                .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7513"))
                 .AddProblemDetails(options => options.CustomizeProblemDetails = problem =>
                     problem.ProblemDetails.Detail ??= problem.HttpContext.Request.Path == "/explained" ? "Send JSON." : null)
                 .ConfigureHttpJsonOptions(options => Configure(options.SerializerOptions)));

@@ -1,9 +1,13 @@
+using System.Collections.Concurrent;
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore;
 using Catga.TestKit.Databases;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+using Npgsql;
 
 namespace Catga.Cluster.Database.Tests.Faults;
 
@@ -17,15 +21,14 @@ public sealed class DatabaseErrorReportingTests(DatabaseServersFixture servers)
     [Theory]
     [EveryDatabase]
     [InlineData(DatabaseKind.SqlServer)]
-    public async Task With_the_tables_of_the_previous_release_a_replica_reports_the_missing_table(DatabaseKind kind)
+    public async Task A_replica_reports_that_the_table_of_the_leases_is_missing(DatabaseKind kind)
     {
         string connection = await NoteContext.CreateAsync(servers, kind);
         await using NoteContext database = NoteContext.Open(kind, connection);
-        await database.Database.ExecuteSqlRawAsync(
-            kind == DatabaseKind.MariaDb ? "DROP TABLE `CatgaLeases`" : "DROP TABLE \"CatgaLeases\"", TestToken);
 
         await RecoverAsync(
             kind, connection, "The database does not have the CatgaLeases table.",
+            () => RunAsync(database, kind == DatabaseKind.MariaDb ? "DROP TABLE `CatgaLeases`" : "DROP TABLE \"CatgaLeases\""),
             () => database.CreateCatgaTablesAsync(TestToken));
     }
 
@@ -35,11 +38,12 @@ public sealed class DatabaseErrorReportingTests(DatabaseServersFixture servers)
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
         string role = $"role_{Guid.NewGuid():N}";
-        await RunAsync(database, $"CREATE ROLE {role} LOGIN");
+        await RunAsync(database, $"CREATE ROLE {role} LOGIN; GRANT ALL ON ALL TABLES IN SCHEMA public TO {role}");
 
         await RecoverAsync(
             DatabaseKind.Postgres, connection.Replace("Username=postgres", $"Username={role}", StringComparison.Ordinal),
             "permission denied for table CatgaLeases",
+            () => RunAsync(database, $"REVOKE ALL ON ALL TABLES IN SCHEMA public FROM {role}"),
             () => RunAsync(database, $"GRANT ALL ON ALL TABLES IN SCHEMA public TO {role}"));
     }
 
@@ -47,10 +51,20 @@ public sealed class DatabaseErrorReportingTests(DatabaseServersFixture servers)
     public async Task Without_the_database_a_replica_waits_until_it_is_created()
     {
         string connection = NoteContext.NewConnection(servers, DatabaseKind.Postgres);
-        await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
+        await using NoteContext prepared = NoteContext.Open(DatabaseKind.Postgres, $"{connection}_new;Pooling=false");
+        await using NoteContext server = NoteContext.Open(DatabaseKind.Postgres, servers.Postgres);
+        await prepared.Database.EnsureCreatedAsync(TestToken);
+        string name = new NpgsqlConnectionStringBuilder(connection).Database!;
+        ConcurrentQueue<string> log = [];
 
-        await RecoverAsync(
-            DatabaseKind.Postgres, connection, "does not exist", () => database.Database.EnsureCreatedAsync(TestToken));
+        Task<InProcessReplicaCluster> start = InProcessReplicaCluster.StartAsync(
+            DatabaseKind.Postgres, connection, count: 1, services => services.AddSingleton<ILoggerProvider>(new RecordingLogger(log)));
+        await Poll.UntilAsync("startup waits", () => log.Any(line => line.Contains("Startup is waiting", StringComparison.Ordinal)));
+        await RunAsync(server, $"ALTER DATABASE {name}_new RENAME TO {name}");
+        await using InProcessReplicaCluster replica = await start;
+        await replica.LeaderAsync();
+
+        Assert.Contains("does not exist", Assert.Single(log, line => line.Contains("Startup is waiting", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -60,11 +74,16 @@ public sealed class DatabaseErrorReportingTests(DatabaseServersFixture servers)
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, $"{connection};Pooling=false");
         string role = $"role_{Guid.NewGuid():N}";
         await RunAsync(database, $"CREATE ROLE {role} LOGIN; GRANT ALL ON ALL TABLES IN SCHEMA public TO {role}");
-        await RunAsync(database, $"ALTER ROLE {role} SET default_transaction_read_only = on");
+        await using NpgsqlConnection ofRole = new(connection.Replace("Username=postgres", $"Username={role}", StringComparison.Ordinal));
 
         await RecoverAsync(
-            DatabaseKind.Postgres, connection.Replace("Username=postgres", $"Username={role}", StringComparison.Ordinal),
-            "in a read-only transaction",
+            DatabaseKind.Postgres, ofRole.ConnectionString, "in a read-only transaction",
+            async () =>
+            {
+                await RunAsync(database, $"ALTER ROLE {role} SET default_transaction_read_only = on");
+                NpgsqlConnection.ClearPool(ofRole);
+                await RunAsync(database, $"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{role}'");
+            },
             () => RunAsync(database, $"ALTER ROLE {role} RESET default_transaction_read_only"));
     }
 
@@ -100,16 +119,20 @@ public sealed class DatabaseErrorReportingTests(DatabaseServersFixture servers)
             (health.Status, health.Description));
     }
 
-    /// <summary>Starts a replica with a problem, and removes the problem when the replica has reported it.</summary>
-    private static async Task RecoverAsync(DatabaseKind kind, string connection, string reason, Func<Task> repair)
+    /// <summary>Causes a problem for a running replica, and removes it when the replica has reported it.</summary>
+    private static async Task RecoverAsync(DatabaseKind kind, string connection, string reason, Func<Task> damage, Func<Task> repair)
     {
         await using InProcessReplicaCluster replica = await InProcessReplicaCluster.StartAsync(kind, connection, count: 1);
         string[] Reports() => [.. replica.Log.Where(line => line.Contains("cannot read or update", StringComparison.Ordinal))];
-        await replica.UntilAsync("the problem is in the log", () => Task.FromResult(Reports().Length > 0));
+        await replica.LeaderAsync();
+        await replica.WaitForPassesAsync();
+
+        await damage();
+        await replica.UntilAsync("the problem is in the log, and the lease has run out", () =>
+            Task.FromResult(Reports().Length > 0 && !InProcessReplicaCluster.CoordinatorOf(replica.Nodes[0]).IsLeader));
         HealthReportEntry health = await replica.CheckHealthAsync(0).WaitAsync(PatienceOfProbe, TestToken);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.StartsWith("This node cannot reach the cluster leases", health.Description, StringComparison.Ordinal);
-
         await repair();
 
         await replica.LeaderAsync();

@@ -88,10 +88,10 @@ public sealed class DatabaseServerSettingsTests(DatabaseServersFixture servers)
 
     private async Task RunAsync(DatabaseKind kind, string setting, int commands, int claims)
     {
-        string connection = await CommandQueueModelCustomizer.CreateAsync(servers, kind);
+        string connection = await NoteContext.CreateAsync(servers, kind);
         await using NoteContext database = NoteContext.Open(kind, connection);
         await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(kind, connection + setting, more: services => services
-            .ConfigureDbContext<NoteContext>(options => CommandQueueModelCustomizer.Apply(ChooseStrategy(options, kind, setting)))
+            .ConfigureDbContext<NoteContext>(options => ChooseStrategy(options, kind, setting))
             .Configure<RaftClusterConfiguration>(options => options.Forwarding.Timeout = TimeSpan.FromSeconds(90))
             .AddRequestHandler<AddNote, Unit, AddNoteHandler>()
             .AddPipelineBehavior<AddNote, Unit, TransactionalBehavior<AddNote, Unit>>(BehaviorOrder.Transaction)

@@ -31,58 +31,11 @@ public sealed class ForwardedQueryDbContextConcurrencyTests(DatabaseServersFixtu
         Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
     }
 
-    [Fact]
-    public async Task No_context_is_read_for_suppressed_warnings()
-    {
-        await using InProcessReplicaCluster replicas = await StartAsync<SharedContextHandler>(count: 1, noWarn: "CATGA7908;CATGA7909");
-
-        Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
-    }
-
-    [Fact]
-    public async Task CATGA7908_as_an_error_refuses_a_command_whose_handler_finds_the_context_indirectly()
-    {
-        string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Postgres, connection, 1, static services => services
-            .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7908"))
-            .AddRequestHandler<SaveNotes, int, IndirectHandler>()
-            .AddPipelineBehavior<SaveNotes, int, ForwardToLeaderBehavior<SaveNotes, int>>(BehaviorOrder.Forward));
-        await using AsyncServiceScope scope = replicas.Nodes[0].Services.CreateAsyncScope();
-        NoteContext database = scope.ServiceProvider.GetRequiredService<NoteContext>();
-        await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") VALUES ('', 1)""", TestToken);
-        database.Remove(await database.Notes.FirstAsync(TestToken));
-
-        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
-            async () => await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new SaveNotes(), TestToken));
-
-        Assert.StartsWith("CATGA7908", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task CATGA7908_as_an_error_checks_every_context_before_a_query()
-    {
-        await using InProcessReplicaCluster replicas = await StartAsync<OwnContextHandler>(count: 1, errors: "CATGA7908");
-
-        Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
-        Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
-    }
-
-    [Fact]
-    public async Task At_safety_level_1_CATGA7908_reads_no_context_that_a_query_is_using()
-    {
-        await using InProcessReplicaCluster replicas = await StartAsync<SharedContextHandler>(count: 1, hasLevel: true);
-
-        Assert.False(await ReadsContextAsync(replicas.Nodes[0], isBusy: true));
-        Assert.True(await ReadsContextAsync(replicas.Nodes[0], isBusy: false));
-    }
-
     // The tests above are its faster counterparts.
-    [Theory(Explicit = true)]
-    [InlineData("")]
-    [InlineData("CATGA7908")]
-    public async Task Two_thousand_requests_succeed_on_the_leader_and_on_a_follower(string errors)
+    [Fact(Explicit = true)]
+    public async Task Two_thousand_requests_succeed_on_the_leader_and_on_a_follower()
     {
-        await using InProcessReplicaCluster replicas = await StartAsync<OwnContextHandler>(errors: errors);
+        await using InProcessReplicaCluster replicas = await StartAsync<OwnContextHandler>();
         List<string> failures = [];
 
         foreach (WebApplication node in replicas.Nodes)
@@ -131,15 +84,13 @@ public sealed class ForwardedQueryDbContextConcurrencyTests(DatabaseServersFixtu
     private static async Task<int> CountAsync(AsyncServiceScope scope) =>
         (await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new CountNotes(), TestToken)).GetValueOrThrow();
 
-    private async Task<InProcessReplicaCluster> StartAsync<THandler>(int count = 2, string noWarn = "", string errors = "", bool hasLevel = false)
+    private async Task<InProcessReplicaCluster> StartAsync<THandler>(int count = 2)
         where THandler : class, IRequestHandler<CountNotes, int>
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
         await database.Database.ExecuteSqlAsync($"""INSERT INTO "Notes" ("Text", "Term") SELECT '', generate_series(1, {Rows})""", TestToken);
-        InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Postgres, connection, count, services => (hasLevel ? services.WithSafetyLevel(1) : services)
-            .Configure<CatgaOptions>(options => options.NoWarn.Add(noWarn))
-            .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(errors))
+        InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(DatabaseKind.Postgres, connection, count, static services => services
             .Configure<RaftClusterConfiguration>(options => options.Forwarding.Timeout = TimeSpan.FromSeconds(90))
             .AddRequestHandler<CountNotes, int, THandler>()
             .AddPipelineBehavior<CountNotes, int, ForwardToLeaderBehavior<CountNotes, int>>(BehaviorOrder.Forward));
@@ -148,16 +99,6 @@ public sealed class ForwardedQueryDbContextConcurrencyTests(DatabaseServersFixtu
     }
 
     internal sealed record CountNotes : IQuery<int>;
-
-    internal sealed record SaveNotes : ICommand<int>;
-
-    [NotRegistered]
-    [NotTransactional]
-    private sealed class IndirectHandler(IServiceProvider services) : IRequestHandler<SaveNotes, int>
-    {
-        public async ValueTask<CatgaResult<int>> HandleAsync(SaveNotes request, CancellationToken cancellationToken) =>
-            await services.GetRequiredService<NoteContext>().SaveChangesAsync(cancellationToken);
-    }
 
     [NotRegistered]
     private sealed class OwnContextHandler(IServiceScopeFactory scopes) : IRequestHandler<CountNotes, int>

@@ -156,13 +156,13 @@ public sealed class FrozenOrExitedProcessDetectionTests(DatabaseServersFixture s
                 .AddLogging()
                 .AddSingleton<TimeProvider>(clock)
                 .AddDbContext<NoteContext>(options => NoteContext.Connect(options, kind, _pooler.Connection, retries: false))
-                .AddCatgaEntityFramework<NoteContext>(options => options.EndsFrozenTransactions = true)
+                .AddCatgaEntityFramework<NoteContext>()
                 .AddOutboxRelay()
                 .BuildServiceProvider();
             _processes.Add((services, clock));
 
             // As in a host, the leases are created before the services start.
-            _ = (services.GetRequiredService<IJobStore>(), services.GetRequiredService<WorkLease>());
+            _ = (services.GetRequiredService<IRunStore>(), services.GetRequiredService<WorkLease>());
             await services.GetRequiredService<ProcessHeartbeat>().StartAsync(TestToken);
             await PassAsync(0, process);
         }

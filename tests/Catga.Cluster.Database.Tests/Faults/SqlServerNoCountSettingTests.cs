@@ -42,7 +42,7 @@ public sealed class SqlServerNoCountSettingTests(DatabaseServersFixture servers)
         public override DatabaseFacade Database => field ??= new ServerFacade(this);
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-            modelBuilder.AddCatgaTables().AddCatgaLeases();
+            modelBuilder.UseCatga();
     }
 
     private sealed class ServerFacade(DbContext context) : DatabaseFacade(context)

@@ -105,9 +105,9 @@ public sealed class KeyedTaskFailoverTests(DatabaseServersFixture servers)
     [Theory(Explicit = true)]
     [InlineData(Engine.Raft)]
     [InlineData(Engine.PostgreSql)]
-    public async Task A_node_of_release_afc9352_gets_no_keys_but_grants_them_as_the_leader(Engine engine)
+    public async Task A_leader_of_the_previous_release_shares_the_keys_with_current_nodes(Engine engine)
     {
-        string clone = Path.GetFullPath("../../../..", await new Release("afc9352").BuildAsync());
+        string clone = Path.GetFullPath("../../../..", await Release.Previous.BuildAsync());
         await using LockTestProcessCluster cluster =
             await LockTestProcessCluster.CreateAsync(engine, servers, [.. LockTestProcessCluster.ShortTimes, "Keys=300"], clone);
         LedgerNodeProcess released = cluster.Nodes[0];
@@ -118,7 +118,7 @@ public sealed class KeyedTaskFailoverTests(DatabaseServersFixture servers)
             leader.Start();
         }
 
-        await AwaitSpreadAsync(cluster, cluster.Except(released), keys: 300);
+        await AwaitSpreadAsync(cluster, cluster.Nodes, keys: 300);
         long steady = Stopwatch.GetTimestamp();
         await Poll.LastAsync(TimeSpan.FromSeconds(7));
 

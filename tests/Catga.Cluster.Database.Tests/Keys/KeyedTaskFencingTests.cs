@@ -38,7 +38,6 @@ public sealed class KeyedTaskFencingTests(DatabaseServersFixture servers)
 
     private readonly Writers _writers = new();
     private bool _hasRelay = true;
-    private int _defaults = 1;
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -129,17 +128,15 @@ public sealed class KeyedTaskFencingTests(DatabaseServersFixture servers)
 
     // Each way to commit gets a new database, because Catga examines a database only when it is first used.
     [Theory]
-    [InlineData(DatabaseKind.Sqlite, 1, true, Traits = ["Suite", "Combinations"])]
-    [InlineData(DatabaseKind.Sqlite, 2, true, Traits = ["Suite", "Combinations"])]
-    [InlineData(DatabaseKind.Sqlite, 1, false, Traits = ["Suite", "Combinations"])]
-    [InlineData(DatabaseKind.Postgres, 1, true)]
-    [InlineData(DatabaseKind.Postgres, 2, true)]
-    [InlineData(DatabaseKind.Postgres, 1, false)]
-    [InlineData(DatabaseKind.MariaDb, 2, true, Traits = ["Suite", "Combinations"])]
-    [InlineData(DatabaseKind.MariaDb, 1, false, Traits = ["Suite", "Combinations"])]
-    public async Task Tenant_databases_accept_the_owner_and_refuse_a_former_one(DatabaseKind kind, int defaults, bool hasRelay)
+    [InlineData(DatabaseKind.Sqlite, true, Traits = ["Suite", "Combinations"])]
+    [InlineData(DatabaseKind.Sqlite, false, Traits = ["Suite", "Combinations"])]
+    [InlineData(DatabaseKind.Postgres, true)]
+    [InlineData(DatabaseKind.Postgres, false)]
+    [InlineData(DatabaseKind.MariaDb, true, Traits = ["Suite", "Combinations"])]
+    [InlineData(DatabaseKind.MariaDb, false, Traits = ["Suite", "Combinations"])]
+    public async Task Tenant_databases_accept_the_owner_and_refuse_a_former_one(DatabaseKind kind, bool hasRelay)
     {
-        (_defaults, _hasRelay) = (defaults, hasRelay);
+        _hasRelay = hasRelay;
         string main = await NoteContext.CreateAsync(servers, kind);
         List<(string Connection, Func<IServiceProvider, Task> Commit)> tenants =
             [(main, WaysToCommit[0]), (await NoteContext.CreateAsync(servers, kind), WaysToCommit[1])];
@@ -206,7 +203,7 @@ public sealed class KeyedTaskFencingTests(DatabaseServersFixture servers)
                     .AddCatgaEntityFramework<NoteContext>();
                 if (_hasRelay)
                     services.AddOutboxProcessor();
-                services.UseDefaults(_defaults).AddSingleton(_writers).AddSingletonTasks<Writer, Writers>();
+                services.AddSingleton(_writers).AddSingletonTasks<Writer, Writers>();
             },
             cancellationToken: TestToken);
     }

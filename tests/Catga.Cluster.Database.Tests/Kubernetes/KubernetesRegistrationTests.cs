@@ -30,7 +30,7 @@ public sealed class KubernetesRegistrationTests
         [
             () => new ServiceCollection().AddKubernetesEngine("shop").AddDatabaseEngine(),
             () => new ServiceCollection().AddKubernetesEngine("shop").AddKubernetesEngine("billing"),
-            () => new ServiceCollection().UseDatabase<NoteContext>().UseLeader().AddKubernetesEngine("shop"),
+            () => new ServiceCollection().WithDatabase<NoteContext>().UseLeader().AddKubernetesEngine("shop"),
         ];
 
         Assert.All(mistakes, mistake =>

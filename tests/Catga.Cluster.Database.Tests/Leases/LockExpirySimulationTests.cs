@@ -44,16 +44,6 @@ public sealed class LockExpirySimulationTests
     }
 
     [Fact]
-    public async Task The_silence_of_a_leader_of_an_earlier_release_extends_no_lock()
-    {
-        History history = await History.StartAsync(extendsLocks: false);
-
-        await history.PassAsync(Options.TimeToLive, isFrozen: true);
-
-        Assert.False(history.Held.IsValid);
-    }
-
-    [Fact]
     public async Task No_leader_grants_a_lock_that_is_still_valid()
     {
         // Without both outcomes, the histories would prove nothing.
@@ -94,10 +84,10 @@ public sealed class LockExpirySimulationTests
         private (long Term, LockTable Locks)? _table;
         private int _steps;
 
-        private History(bool extendsLocks)
+        private History()
         {
             MemoryLeases store = new();
-            _nodes = new([store, store, store], (_, node) => node with { ExtendsLocks = extendsLocks });
+            _nodes = new([store, store, store]);
         }
 
         public Voter Leader => _nodes.Voters[0];
@@ -112,9 +102,9 @@ public sealed class LockExpirySimulationTests
 
         private FakeTimeProvider Clock => _nodes.Clock;
 
-        public static async Task<History> StartAsync(bool extendsLocks = true, bool hasBug = false)
+        public static async Task<History> StartAsync(bool hasBug = false)
         {
-            History history = new(extendsLocks) { HasBug = hasBug };
+            History history = new() { HasBug = hasBug };
             Assert.Same(history.Leader, await history._nodes.ElectAsync());
             history.FindTable(history.Leader);
             await history._nodes.PassAsync(Options.TimeToLive);

@@ -60,9 +60,9 @@ public sealed class LockFailoverTests(DatabaseServersFixture servers)
     [InlineData(Engine.Raft, 2, Traits = ["Suite", "Soak"])]
     [InlineData(Engine.PostgreSql, 1, Traits = ["Suite", "Soak"])]
     [InlineData(Engine.PostgreSql, 2)]
-    public async Task Nodes_of_release_afc9352_and_current_nodes_never_hold_a_lock_together(Engine engine, int released)
+    public async Task Nodes_of_the_previous_release_and_current_nodes_never_hold_a_lock_together(Engine engine, int released)
     {
-        string clone = Path.GetFullPath("../../../..", await new Release("afc9352").BuildAsync());
+        string clone = Path.GetFullPath("../../../..", await Release.Previous.BuildAsync());
         await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(
             engine, servers, LockTestProcessCluster.ShortTimes, [.. Enumerable.Repeat(clone, released)]);
         await cluster.StartAsync();

@@ -49,7 +49,7 @@ public sealed class NoteContext(DbContextOptions<NoteContext> options) : DbConte
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaLeases().AddCatgaJobs();
+        modelBuilder.UseCatga();
 }
 
 /// <summary>Something that a leader has written.</summary>

@@ -27,15 +27,14 @@ public sealed class InterruptedDeviceCommandTests(DatabaseServersFixture servers
         TestNode sender = cluster.Followers[1];
 
         CatgaResult<Unit> duplicate = await sender.SendAsync(_command, TestToken);
-        CatgaResult<Unit> inTransaction = await SendInTransactionAsync(sender);
         CatgaResult<Unit> changed = await sender.SendAsync(_command with { ChargerId = "c2" }, TestToken);
         CatgaResult<Unit> fresh = await sender.SendAsync(_command with { MessageId = Guid.NewGuid() }, TestToken);
         _caller.Name = "fabrikam";
         CatgaResult<Unit> ofOtherTenant = await sender.SendAsync(_command, TestToken);
 
         Assert.Equal(
-            [null, null, ClusterErrorCodes.IdReused, ClusterErrorCodes.NoOwner, ClusterErrorCodes.NoOwner],
-            ((CatgaResult<Unit>[])[duplicate, inTransaction, changed, fresh, ofOtherTenant]).Select(result => result.Error?.Code));
+            [null, ClusterErrorCodes.IdReused, ClusterErrorCodes.NoOwner, ClusterErrorCodes.NoOwner],
+            ((CatgaResult<Unit>[])[duplicate, changed, fresh, ofOtherTenant]).Select(result => result.Error?.Code));
         Assert.Equal(1, await CountUnlocksAsync());
     }
 
@@ -107,16 +106,6 @@ public sealed class InterruptedDeviceCommandTests(DatabaseServersFixture servers
     {
         await using KeyClaim claim = await ClaimAsync(cluster.Followers[0], static _ => Task.CompletedTask);
         (await cluster.Leader.SendAsync(_command, TestToken)).GetValueOrThrow();
-    }
-
-    private async Task<CatgaResult<Unit>> SendInTransactionAsync(TestNode node)
-    {
-        await using AsyncServiceScope scope = node.Services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync(
-            typeof(InterruptedDeviceCommandTests),
-            (mediator, token) => mediator.SendAsync(_command, token),
-            scope.ServiceProvider.GetRequiredService<IMediator>(),
-            TestToken);
     }
 
     private async Task<int> CountUnlocksAsync()

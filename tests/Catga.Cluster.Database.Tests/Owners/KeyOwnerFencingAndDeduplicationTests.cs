@@ -30,38 +30,38 @@ public sealed class KeyOwnerFencingAndDeduplicationTests(DatabaseServersFixture 
     public void Dispose() => _log.Dispose();
 
     [Fact]
-    public async Task A_command_that_is_sent_in_a_transaction_of_the_application_causes_a_warning()
+    public async Task A_command_that_is_sent_in_a_transaction_of_the_application_is_refused()
     {
         await using TestCluster cluster = await StartAsync(DatabaseKind.Sqlite);
         await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
         DatabaseFacade database = scope.ServiceProvider.GetRequiredService<NoteContext>().Database;
 
-        await database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
             await using IDbContextTransaction transaction = await database.BeginTransactionAsync(TestToken);
             _ = await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(new Bill("unknown"), TestToken);
-        });
+        }));
 
-        Assert.Single(_log.Lines, line => line.Contains("CATGA7905: A transaction sends Bill", StringComparison.Ordinal));
+        Assert.StartsWith("CATGA7905: A transaction sends Bill", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(DatabaseKind.Sqlite, Traits = ["Suite", "Combinations"])]
     [InlineData(DatabaseKind.Postgres)]
-    public async Task Warnings_report_the_write_lock_of_SQLite_and_a_command_that_a_transaction_sends(DatabaseKind kind)
+    public async Task A_command_that_a_transaction_sends_is_refused_and_the_write_lock_of_SQLite_is_reported(DatabaseKind kind)
     {
         await using TestCluster cluster = await StartAsync(kind);
         await cluster.Leader.SendAsync(new Bill("unknown"), TestToken);
-        Assert.DoesNotContain(_log.Lines, line => line.Contains("CATGA7905", StringComparison.Ordinal));
 
         await using AsyncServiceScope scope = cluster.Leader.Services.CreateAsyncScope();
-        await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync(
-            typeof(KeyOwnerFencingAndDeduplicationTests),
-            static (mediator, token) => mediator.SendAsync(new Bill("unknown"), token),
-            scope.ServiceProvider.GetRequiredService<IMediator>(),
-            TestToken);
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            async () => await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync(
+                typeof(KeyOwnerFencingAndDeduplicationTests),
+                static (mediator, token) => mediator.SendAsync(new Bill("unknown"), token),
+                scope.ServiceProvider.GetRequiredService<IMediator>(),
+                TestToken));
 
-        Assert.Single(_log.Lines, line => line.Contains("CATGA7905: A transaction sends Bill", StringComparison.Ordinal));
+        Assert.StartsWith("CATGA7905: A transaction sends Bill", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(kind == DatabaseKind.Sqlite, _log.Lines.Any(line => line.Contains("CATGA7416", StringComparison.Ordinal)));
     }
 
@@ -193,12 +193,11 @@ public sealed class KeyOwnerFencingAndDeduplicationTests(DatabaseServersFixture 
     }
 
     [Theory]
-    [InlineData(DatabaseKind.Sqlite, false)]
-    [InlineData(DatabaseKind.Postgres, true)]
-    public async Task A_claim_whose_fence_is_lost_is_reported_or_ends_and_the_next_one_commits(DatabaseKind kind, bool ends)
+    [InlineData(DatabaseKind.Sqlite)]
+    [InlineData(DatabaseKind.Postgres)]
+    public async Task A_claim_whose_fence_is_lost_ends_and_the_next_one_commits(DatabaseKind kind)
     {
-        await using TestCluster cluster = await StartAsync(
-            kind, configure: services => services.Configure<KeyedTaskOptions>(options => options.EndsFencedClaims = ends));
+        await using TestCluster cluster = await StartAsync(kind);
         TestNode owner = cluster.Followers[0];
         IKeyClaims<Journal> claims = owner.Services.GetRequiredService<IKeyClaims<Journal>>();
         await using KeyClaim claim = await claims.ClaimAsync("printer", _journal, TestToken);
@@ -208,8 +207,7 @@ public sealed class KeyOwnerFencingAndDeduplicationTests(DatabaseServersFixture 
         CatgaException refusal = await Assert.ThrowsAsync<CatgaException>(() => SaveAsync(owner, claim));
 
         Assert.Equal(CatgaErrorCodes.Fenced, refusal.Error.Code);
-        Assert.Equal(ends ? KeyClaimEndReason.Fenced : null, claim.EndReason);
-        Assert.Equal(ends ? 0 : 1, _log.Lines.Count(line => line.Contains("CATGA7919", StringComparison.Ordinal)));
+        Assert.Equal(KeyClaimEndReason.Fenced, claim.EndReason);
 
         await claim.DisposeAsync();
         await using KeyClaim next = await claims.ClaimAsync("printer", _journal, TestToken);
@@ -307,7 +305,7 @@ public sealed class KeyOwnerFencingAndDeduplicationTests(DatabaseServersFixture 
     }
 
     private void Connect(DbContextOptionsBuilder options) =>
-        NoteContext.Connect(options.ReplaceService<IModelCustomizer, CommandQueueModelCustomizer>(), _kind, _connection, retries: false);
+        NoteContext.Connect(options, _kind, _connection, retries: false);
 
     internal sealed record Bill(string Tenant) : ICommand<string>;
 

@@ -50,13 +50,13 @@ public sealed class DeviceHubClaimAndMailboxTests(DatabaseServersFixture servers
     [Fact]
     public async Task A_command_that_the_hub_enqueues_delivers_the_mailbox_in_order()
     {
-        string file = await CommandQueueModelCustomizer.CreateAsync(servers, DatabaseKind.Sqlite);
+        string file = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
         await using NoteContext database = NoteContext.Open(DatabaseKind.Sqlite, file);
         database.Notes.AddRange(new Note { Id = 1, Text = "open", Term = 0 }, new Note { Id = 2, Text = "close", Term = 0 });
         await database.SaveChangesAsync(TestToken);
         IHubContext<DeviceHub>? hub = null;
         await using TestCluster cluster = await TestCluster.StartAsync(
-            services => services.AddDbContext<NoteContext>(options => CommandQueueModelCustomizer.Apply(options.UseSqlite(file)))
+            services => services.AddDbContext<NoteContext>(options => options.UseSqlite(file))
                 .AddCatga()
                 .AddCatgaEntityFramework<NoteContext>()
                 .AddScoped(_ => hub!)

@@ -50,12 +50,11 @@ public sealed class ConfigurationTests
         {
             ["Cluster:NodeId"] = "node0",
             ["Cluster:Secret"] = "a secret of many letters",
-            ["Cluster:ReformWhenStateLost"] = "true",
             ["Cluster:Standby"] = "true",
             ["Cluster:Metadata:zone"] = "west",
         }).GetRequiredService<IOptions<RaftHostOptions>>().Value;
 
-        Assert.Equal(("node0", new Uri("http://localhost:5000"), true), (host.NodeId, host.LocalEndpoint, host.ReformWhenStateLost));
+        Assert.Equal(("node0", new Uri("http://localhost:5000")), (host.NodeId, host.LocalEndpoint));
         Assert.Equal([new Uri("http://localhost:5001"), new Uri("http://localhost:5002")], host.Members);
         Assert.Equal(("a secret of many letters", "./obj/raft-state"), (host.Secret, host.PersistentStatePath));
         Assert.Equal((true, false, "west"), (host.IsStandby, host.IsObserver, host.Metadata["zone"]));
@@ -123,7 +122,7 @@ public sealed class ConfigurationTests
         "Cluster:Metadata:public-address is 'node1.example.com'; it must be an absolute http or https URL")]
     [InlineData("AllowedNetworks:0", "10.0.0.1",
         "Cluster:AllowedNetworks:0 is '10.0.0.1'; it must be in CIDR notation")]
-    [InlineData("ReformWhenStateLost", "perhaps", "Cluster:ReformWhenStateLost is 'perhaps'; it must be true or false.")]
+    [InlineData("KeepMembersInMemory", "perhaps", "Cluster:KeepMembersInMemory is 'perhaps'; it must be true or false.")]
     [InlineData("Forwarding:AttemptTimeout", "00:01:00",
         "Cluster:Forwarding:AttemptTimeout is 00:01:00; it must be more than zero and at most Cluster:Forwarding:Timeout")]
     [InlineData("Membership:DemoteAfter", "00:00:00", "Cluster:Membership:DemoteAfter is 00:00:00; it must be more than zero")]
@@ -173,19 +172,13 @@ public sealed class ConfigurationTests
     }
 
     [Fact]
-    public void Settings_of_the_application_in_the_same_section_are_ignored_with_a_warning()
+    public async Task Unknown_settings_in_the_section_stop_the_startup()
     {
-        LogLineRecorder log = new();
-        Dictionary<string, string?> settings = new(Guide)
-        {
-            ["Cluster:Region"] = "north", ["Cluster:Membership:Colour"] = "blue",
-        };
-        IServiceCollection services = new ServiceCollection().AddSingleton(Configured(settings))
-            .AddLogging(logging => logging.AddProvider(log));
+        Exception failure = await Assert.ThrowsAsync<InvalidOperationException>(() => HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0], builder => builder.Configuration["Cluster:Region"] = "north"));
 
-        services.AddCatgaCluster().BuildServiceProvider().GetRequiredService<IStartupValidator>().Validate();
-
-        Assert.Single(log.Lines, line => line.EndsWith("Cluster:Membership:Colour, Cluster:Region", StringComparison.Ordinal));
+        Assert.Contains("CATGA3900", failure.Message);
+        Assert.Contains("Cluster:Region", failure.Message);
     }
 
     [Fact]

@@ -47,10 +47,10 @@ public sealed class MissingRegistrationTests
             .AddCatgaCluster());
 
     [Fact]
-    public async Task A_program_without_a_web_server_gets_an_error_that_the_cluster_needs_one()
+    public async Task A_member_without_a_web_server_gets_an_error_that_the_cluster_needs_one()
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder(
-            new HostApplicationBuilderSettings { EnvironmentName = Environments.Development });
+            ["--environment=Development", "--Cluster:LocalNodeEndpoint=http://localhost:5001", "--Cluster:Members:0=http://localhost:5002"]);
         builder.Services.AddCatgaCluster();
         using IHost host = builder.Build();
 

@@ -68,24 +68,19 @@ public sealed class ClusterHealthCheckTests
         Assert.Contains("\"LeaderEndpoint\": \"http://localhost:5000\"", body);
     }
 
-    [Theory]
-    [InlineData(null, "Cluster has a leader", "Healthy")]
-    [InlineData("CATGA2023", "This node is 70 log entries behind the leader", "Degraded")]
-    public async Task A_lagging_follower_says_so_and_changes_its_status_only_on_request(string? error, string description, string health)
+    [Fact]
+    public async Task A_lagging_follower_is_degraded()
     {
-        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0], builder =>
-        {
-            builder.Configuration["Catga:WarningsAsErrors"] = error;
-            builder.Services.AddHealthChecks().AddClusterHealthCheck();
-        });
+        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0], builder => builder.Services.AddHealthChecks().AddClusterHealthCheck());
         node.Host.Follows("http://localhost:5000", term: 3);
         node.Host.FallsBehind(entries: 70);
 
         (HttpStatusCode status, string body) = await GetAsync(node, "/health");
 
         Assert.Equal(HttpStatusCode.OK, status);
-        Assert.Contains($"\"status\": \"{health}\"", body);
-        Assert.Contains(description, body);
+        Assert.Contains("\"status\": \"Degraded\"", body);
+        Assert.Contains("This node is 70 log entries behind the leader", body);
         Assert.Contains("\"EntriesBehind\": 70", body);
     }
 

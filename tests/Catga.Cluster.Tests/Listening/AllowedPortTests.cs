@@ -36,13 +36,13 @@ public sealed class AllowedPortTests
     }
 
     [Fact]
-    public async Task A_similar_setting_of_the_application_restricts_nothing()
+    public async Task A_misspelled_setting_stops_the_startup()
     {
         await using InProcessRaftCluster cluster = new();
 
-        await StartAsync(cluster, "Cluster:AllowedPorts", Internal.Port);
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(cluster, "Cluster:AllowedPorts", Internal.Port));
 
-        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(Public, "/.catga/commands", claimed: Public));
+        Assert.Contains("Did you mean Cluster:AllowedPort?", failure.Message);
     }
 
     [Fact]

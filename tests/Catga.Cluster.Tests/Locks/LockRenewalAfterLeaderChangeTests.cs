@@ -54,7 +54,7 @@ public sealed class LockRenewalAfterLeaderChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_holder_of_an_earlier_release_sends_no_token_and_loses_its_lock() =>
+    public async Task A_renewal_without_a_token_does_not_reclaim_its_lock() =>
         Assert.False(await IsHeldAsync(_renewal with { Token = 0 }));
 
     [Fact]

@@ -3,7 +3,6 @@ using Catga.Cluster.KeyedTasks;
 using Catga.Cluster.Locks;
 using Catga.Cluster.Owners;
 using Catga.Cluster.Tests.Fakes;
-using Catga.Store.Adapters;
 using Catga.Testing;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.DependencyInjection;
@@ -22,28 +21,25 @@ public sealed class KeyClaimRequestBatchingTests
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Locks_are_renewed_while_the_lookups_of_new_claims_wait_for_one_request(bool isEarlierRelease)
+    [Fact]
+    public async Task Locks_are_renewed_while_the_lookups_of_new_claims_wait_for_one_request()
     {
-        _requests.IsEarlierRelease = isEarlierRelease;
         await using NodeWithFakeRaft node = StartLeader();
         IBatchedLockClient locks = node.Services.GetRequiredService<IBatchedLockClient>();
         ClaimLockBatcher batcher = new(locks, TimeToLive, node.Clock);
         DistributedLock held = (await batcher.TryTakeAsync(Keys[^1], TestToken).InTimeAsync())!;
         Task<CatgaResult<KeyHolder>>[] lookups = [.. Keys.Select(key => batcher.FindWantedAsync(key, TestToken))];
-        await Poll.UntilAsync("the first lookup has arrived", () => _requests.Count<FindHolder>() > 0);
+        await Poll.UntilAsync("the first lookup has arrived", () => _requests.Count<FindHolders>() > 0);
 
         node.Clock.Advance(TimeToLive * 0.3);
         Assert.True(held.IsOverdue);
         await locks.RenewAsync(prefix: "", TestToken).InTimeAsync();
 
         Assert.False(held.IsOverdue);
-        Assert.Equal((1, 0), (_requests.Count<FindHolder>(), _requests.Count<FindHolders>()));
+        Assert.Equal(1, _requests.Count<FindHolders>());
         _requests.Gate.SetResult();
         KeyHolder[] found = [.. (await Task.WhenAll(lookups).InTimeAsync()).Select(each => each.GetValueOrThrow())];
-        Assert.Equal((isEarlierRelease ? Keys.Length : 1, 1), (_requests.Count<FindHolder>(), _requests.Count<FindHolders>()));
+        Assert.Equal(2, _requests.Count<FindHolders>());
         Assert.Equal(Keys.Select(key => (key == Keys[^1], true)), found.Select(each => (each.Node is not null, each.IsWanted)));
     }
 
@@ -66,14 +62,11 @@ public sealed class KeyClaimRequestBatchingTests
         Assert.DoesNotContain(held, each => each is not { IsValid: true, IsOverdue: false });
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Claims_that_move_together_share_requests_to_their_node(bool isEarlierRelease)
+    [Fact]
+    public async Task Claims_that_move_together_share_requests_to_their_node()
     {
-        _requests.IsEarlierRelease = isEarlierRelease;
         await using TestCluster cluster =
-            await KeyOwnerTestCluster.StartAsync(configure: services => Watch<YieldKeys, bool[]>(Watch<YieldKey, bool>(services)));
+            await KeyOwnerTestCluster.StartAsync(configure: services => Watch<YieldKeys, bool[]>(services));
         KeyClaim[] older = await ClaimAllAsync(cluster.Nodes[1], Keys);
         ClaimYieldBatcher yields = new(cluster.Nodes[2].Services.GetRequiredService<IClusterMessenger>());
 
@@ -87,7 +80,7 @@ public sealed class KeyClaimRequestBatchingTests
 
         Assert.Equal(Keys.Select(key => (bool?)(key != Keys[^1])), await Task.WhenAll(asking).InTimeAsync());
         Assert.Equal(Keys.Select(key => key != Keys[^1]), older.Select(claim => claim.Lost.IsCancellationRequested));
-        Assert.Equal((isEarlierRelease ? Keys.Length : 4, 1), (_requests.Count<YieldKey>(), _requests.Count<YieldKeys>()));
+        Assert.Equal(5, _requests.Count<YieldKeys>());
     }
 
     [Fact]
@@ -143,17 +136,6 @@ public sealed class KeyClaimRequestBatchingTests
             Task.WhenAll(all.Select(async fence => await fences.RaiseAsync(fence with { Token = 1 }, TestToken) is null));
     }
 
-    [Fact]
-    public async Task A_leader_of_an_earlier_release_leaves_all_fences_to_single_requests()
-    {
-        _requests.IsEarlierRelease = true;
-        _requests.Gate.SetResult();
-        await using TestCluster cluster = await KeyOwnerTestCluster.StartAsync(configure: services => Watch<ChangeKeyFences, bool[]>(services));
-        IKeyFences fences = cluster.Followers[0].Services.GetRequiredService<IKeyFences>();
-
-        Assert.Equal((bool[])[false, false], await fences.TryRaiseAllAsync([new("task", "a", 1), new("task", "b", 1)], TestToken));
-    }
-
     private static Task<KeyClaim[]> ClaimAllAsync(TestNode node, string[] keys) =>
         Task.WhenAll(keys.Select(key => node.ClaimAsync(key, new(key)))).InTimeAsync();
 
@@ -169,7 +151,7 @@ public sealed class KeyClaimRequestBatchingTests
 
     private NodeWithFakeRaft StartLeader()
     {
-        NodeWithFakeRaft node = new(services => Watch<FindHolders, KeyHolder[]>(Watch<FindHolder, KeyHolder>(services))
+        NodeWithFakeRaft node = new(services => Watch<FindHolders, KeyHolder[]>(services)
             .AddSingleton<IHostEnvironment>(new HostingEnvironment()));
         node.Host.Leads(term: 1);
         Assert.True(node.Coordinator.IsLeader);
@@ -183,8 +165,6 @@ public sealed class KeyClaimRequestBatchingTests
 
         public TaskCompletionSource Gate { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool IsEarlierRelease { get; set; }
-
         public int Count<TRequest>() => Received.OfType<TRequest>().Count();
     }
 
@@ -196,9 +176,7 @@ public sealed class KeyClaimRequestBatchingTests
         {
             requests.Received.Enqueue(request);
             await requests.Gate.Task.WaitAsync(cancellationToken);
-            return requests.IsEarlierRelease && typeof(TResponse).IsArray
-                ? ClusterErrors.UnknownMessage(typeof(TRequest).Name)
-                : await next.InvokeAsync(request, cancellationToken);
+            return await next.InvokeAsync(request, cancellationToken);
         }
     }
 }

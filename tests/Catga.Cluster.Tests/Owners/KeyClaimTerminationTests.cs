@@ -86,7 +86,7 @@ public sealed class KeyClaimTerminationTests : IDisposable
     {
         FirstRequestDelay delay = new();
         await using TestCluster cluster = await KeyOwnerTestCluster.StartAsync(
-            nodes: 1, services => services.AddSingleton(delay).AddPipelineBehavior<YieldKey, bool, DelayingBehavior>());
+            nodes: 1, services => services.AddSingleton(delay).AddPipelineBehavior<YieldKeys, bool[], DelayingBehavior>());
         KeyClaim oldest = await cluster.Leader.ClaimAsync("a", new("oldest"));
         Task<KeyClaim> late = cluster.Leader.ClaimAsync("a", new("late"));
         await delay.Arrived.Task.WaitAsync(TestToken);
@@ -272,17 +272,17 @@ public sealed class KeyClaimTerminationTests : IDisposable
         public TaskCompletionSource Handled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    private sealed class DelayingBehavior(FirstRequestDelay delay) : IPipelineBehavior<YieldKey, bool>
+    private sealed class DelayingBehavior(FirstRequestDelay delay) : IPipelineBehavior<YieldKeys, bool[]>
     {
-        public async ValueTask<CatgaResult<bool>> HandleAsync<TNext>(
-            YieldKey request, TNext next, CancellationToken cancellationToken)
-            where TNext : struct, INext<YieldKey, bool>
+        public async ValueTask<CatgaResult<bool[]>> HandleAsync<TNext>(
+            YieldKeys request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<YieldKeys, bool[]>
         {
             if (!delay.Arrived.TrySetResult())
                 return await next.InvokeAsync(request, cancellationToken);
 
             await delay.Released.Task;
-            CatgaResult<bool> result = await next.InvokeAsync(request, CancellationToken.None);
+            CatgaResult<bool[]> result = await next.InvokeAsync(request, CancellationToken.None);
             delay.Handled.SetResult();
             return result;
         }

@@ -118,7 +118,7 @@ public sealed class KeyOwnerConfigurationErrorTests
         CatgaError? error = (await cluster.Nodes[0].SendAsync(new Unlock("a"), TestContext.Current.CancellationToken)).Error;
 
         Assert.Equal(ClusterErrorCodes.UnknownMessage, error?.Code);
-        Assert.Contains("the owner runs a version of Catga or of the application without it", error?.Message);
+        Assert.Contains("the owner runs a version of the application without it", error?.Message);
         Assert.Empty(charger.Users);
     }
 

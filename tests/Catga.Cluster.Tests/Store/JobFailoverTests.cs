@@ -16,11 +16,10 @@ public sealed class JobFailoverTests
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    // A small command completes its run in its transaction. A large one starts again, and gets its recorded reply.
     [Theory(Timeout = 120_000)]
-    [InlineData(0, 1)]
-    [InlineData(20_000, 2)]
-    public async Task A_command_that_was_committed_before_its_leader_failed_takes_effect_once(int size, int starts)
+    [InlineData(0)]
+    [InlineData(20_000)]
+    public async Task A_command_that_was_committed_before_its_leader_failed_takes_effect_once(int size)
     {
         await using InProcessRaftCluster cluster = await StartAsync();
         WebApplication leader = await cluster.LeaderAsync();
@@ -29,15 +28,15 @@ public sealed class JobFailoverTests
         parking.Close();
         WebApplication follower = cluster.Nodes.First(node => node != leader);
         Sell sale = new("tea") { Note = new('x', size) };
-        Assert.True((await JobsOf(follower).SendAtAsync(
-            sale, TimeProvider.System.GetUtcNow(), cancellationToken: TestToken)).IsSuccess);
+        Guid id = (await JobsOf(follower).SendAtAsync(
+            sale, TimeProvider.System.GetUtcNow(), cancellationToken: TestToken)).GetValueOrThrow();
         await Poll.UntilAsync("the commit", async () => await ReadAsync(leader, "tea") is not null);
 
         await cluster.CrashAsync(leader);
 
         WebApplication next = await cluster.LeaderAsync();
-        await Poll.UntilAsync("the answer", async () => await HistoryAsync(next, "") is [{ State: JobRunState.Succeeded }]);
-        Assert.Equal(starts, Assert.Single(await HistoryAsync(next, "")).Starts);
+        await Poll.UntilAsync("the answer", async () => await JobsOf(next).FindRunAsync(id, TestToken) is { IsSuccess: true, Value.State: JobRunState.Succeeded });
+        Assert.Equal(1, (await JobsOf(next).FindRunAsync(id, TestToken)).Value.Starts);
         Assert.Equal("1", await ReadAsync(next, "tea"));
     }
 

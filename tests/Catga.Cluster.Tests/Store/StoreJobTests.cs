@@ -8,7 +8,7 @@ public sealed class StoreJobTests : JobStoreContractTests, IDisposable
 {
     private readonly TestStore _store = new();
 
-    private protected override IJobStore Store => _store.Get<IJobStore>();
+    private protected override IRunStore Store => _store.Get<IRunStore>();
 
     public void Dispose() => _store.Dispose();
 

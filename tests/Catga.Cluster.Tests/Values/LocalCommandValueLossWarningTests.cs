@@ -39,9 +39,10 @@ public sealed class LocalCommandValueLossWarningTests
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task A_hidden_member_of_an_inner_object_is_reported(MediatorLibrary library) => Assert.Contains(
+    public async Task A_hidden_member_of_an_inner_object_is_refused(MediatorLibrary library) => Assert.Contains(
         "Part.Secret is not part of the JSON",
-        Assert.Single(await SendAsync(library, new[] { new Part { Inner = new() { Secret = 1 } } })));
+        (await Assert.ThrowsAsync<InvalidOperationException>(
+            () => SendAsync(library, new[] { new Part { Inner = new() { Secret = 1 } } }))).Message);
 
     [Theory]
     [InlineData(MediatorLibrary.Catga)]

@@ -15,13 +15,15 @@ public sealed class MediatorLibraryForwardingParityTests
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task A_follower_warns_about_an_internal_member(MediatorLibrary library)
+    public async Task A_follower_refuses_an_internal_member(MediatorLibrary library)
     {
         await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Lossy>(services, library));
 
-        await nodes.Follower.Services.SendAsync(library, new Lossy { Tenant = "north" });
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => nodes.Follower.Services.SendAsync(library, new Lossy { Tenant = "north" }));
 
-        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("Lossy.Tenant is not part of the JSON"));
+        Assert.Contains("Lossy.Tenant is not part of the JSON", refusal.Message);
+        Assert.Equal(0, RunsOn(nodes.Leader));
     }
 
     [Theory]
@@ -106,15 +108,23 @@ public sealed class MediatorLibraryForwardingParityTests
         Assert.Equal(1, calls);
     }
 
-    [Theory]
-    [InlineData(MediatorLibrary.Catga, "CATGA7107", "CATGA7108")]
-    [InlineData(MediatorLibrary.Mediator, "CATGA7964", "CATGA7964")]
-    public async Task Startup_reports_members_with_the_user(MediatorLibrary library, string ignoredCode, string sentCode)
+    [Fact]
+    public async Task Startup_refuses_a_command_whose_user_would_be_lost()
     {
-        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(FreePortFinder.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, library));
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, MediatorLibrary.Catga)));
 
-        Assert.Single(node.Log.Lines, line => line.Contains(ignoredCode) && line.Contains("WithUsers.Ignored"));
-        Assert.Single(node.Log.Lines, line => line.Contains(sentCode) && line.Contains("WithUsers.Sent"));
+        Assert.Contains("WithUsers.Ignored", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Startup_reports_members_of_Mediators_messages_with_the_user()
+    {
+        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, MediatorLibrary.Mediator));
+
+        Assert.Single(node.Log.Lines, line => line.Contains("CATGA7964") && line.Contains("WithUsers.Ignored"));
+        Assert.Single(node.Log.Lines, line => line.Contains("CATGA7964") && line.Contains("WithUsers.Sent"));
     }
 
     [Theory]
@@ -147,28 +157,13 @@ public sealed class MediatorLibraryForwardingParityTests
     }
 
     [Fact]
-    public async Task Without_the_opt_in_Mediator_ignores_ids_and_hooks_and_startup_warns()
+    public async Task Startup_refuses_messages_of_Mediator_whose_ids_and_hooks_would_be_ignored()
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Pay>(services.AddContextHook<TenantHook>(), MediatorLibrary.Mediator));
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => HttpNodeWithFakeRaft.StartAsync(
+            FreePortFinder.Endpoints(1)[0], builder => Add<Pay>(builder.Services.AddContextHook<TenantHook>(), MediatorLibrary.Mediator)));
 
-        await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Pay(Id));
-        CatgaResult<Reply> repeated = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Pay(Id));
-
-        Assert.Equal(2, RunsOn(nodes.Leader));
-        Assert.True(repeated.Value is { Tenant: null, Id: var id } && id == Guid.Empty);
-        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("CATGA7962") && line.Contains(nameof(Pay)));
-    }
-
-    [Fact]
-    public async Task Without_the_opt_in_RefuseLostValues_only_causes_warnings()
-    {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Exact>(services, MediatorLibrary.Mediator));
-
-        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Exact { Tenant = "north" });
-
-        Assert.Null(result.Error);
-        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("CATGA7962") && line.Contains(nameof(Exact)));
-        Assert.Single(nodes.Follower.Log.Lines, line => line.Contains("Exact.Tenant is not part of the JSON"));
+        Assert.Contains("CATGA7962", refusal.Message);
+        Assert.Contains(nameof(Pay), refusal.Message);
     }
 
     [Fact]

@@ -1,28 +1,18 @@
 using Catga.Compatibility.Tests.Programs;
-using Catga.TestKit.Versions;
 
 namespace Catga.Compatibility.Tests.Differential;
 
-/// <summary>Compares the outcomes of generated applications on a release and on today's build.</summary>
+/// <summary>Compares the outcomes of generated applications on the previous release and on today's build.</summary>
 public sealed class DifferentialTests(SharedServersFixture servers) : IClassFixture<SharedServersFixture>
 {
     [Theory]
     [InlineData(ScenarioRunner.Sqlite)]
     [InlineData(ScenarioRunner.Postgres)]
-    public Task Each_difference_from_the_previous_release_is_an_intended_change(string provider) =>
-        AssertOnlyIntendedChangesAsync(provider);
-
-    // The test above is the counterpart of this one in the CI suite.
-    [Theory(Explicit = true)]
-    [InlineData(ScenarioRunner.Sqlite)]
-    [InlineData(ScenarioRunner.Postgres)]
-    public Task Without_the_undo_of_failed_attempts_each_difference_is_an_intended_change(string provider) =>
-        AssertOnlyIntendedChangesAsync(provider, "Catga:UndoesFailedAttempts=false");
-
-    private async Task AssertOnlyIntendedChangesAsync(string provider, params string[] settings)
+    public async Task Each_difference_from_the_previous_release_is_an_intended_change(string provider)
     {
-        await using ScenarioRunner previous = new(await CatgaAssemblies.BuildAsync(Release.Previous), servers, provider, settings);
-        await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider, settings);
+        // Today's default settings must behave as the safety level of that release.
+        await using ScenarioRunner previous = new(await CatgaAssemblies.Previous, servers, provider, "SafetyLevel=1");
+        await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider);
 
         int[] failed = await SeededScenarioChecker.FindViolationsAsync(provider, scenario => CompareAsync(scenario, previous, today));
 

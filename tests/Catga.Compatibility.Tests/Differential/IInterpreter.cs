@@ -5,7 +5,7 @@ public interface IInterpreter : IAsyncDisposable
 {
     /// <summary>Creates the database, and starts a leader and optionally a follower.</summary>
     /// <param name="connection">The connection string, which also selects the provider.</param>
-    /// <param name="settings">The configuration, such as <c>Catga:Defaults=2</c>.</param>
+    /// <param name="settings">The configuration, such as <c>Cluster:Standby=true</c>.</param>
     /// <param name="hasFollower">Whether a second host shares the database.</param>
     Task StartAsync(string connection, string[] settings, bool hasFollower);
 

@@ -9,4 +9,10 @@ namespace Catga.Compatibility.Tests.Differential;
 public enum IntendedChanges
 {
     None = 0,
+
+    /// <summary>
+    /// After a command and its nested command have failed, the caller can discard a change to an entity that it had
+    /// loaded before. The release took that entity for a detached one, and failed the next save with CATGA4807.
+    /// </summary>
+    CallerKeepsItsEntities = 1,
 }

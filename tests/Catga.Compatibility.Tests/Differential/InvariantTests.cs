@@ -6,12 +6,11 @@ namespace Catga.Compatibility.Tests.Differential;
 public sealed class InvariantTests(SharedServersFixture servers) : IClassFixture<SharedServersFixture>
 {
     [Theory]
-    [InlineData(ScenarioRunner.Sqlite, 0, Traits = ["Suite", "Combinations"])]
-    [InlineData(ScenarioRunner.Postgres, 0)]
-    [InlineData(ScenarioRunner.Postgres, 1)]
-    public async Task A_success_stores_all_of_its_changes(string provider, int safetyLevel)
+    [InlineData(ScenarioRunner.Sqlite, Traits = ["Suite", "Combinations"])]
+    [InlineData(ScenarioRunner.Postgres)]
+    public async Task A_success_stores_all_of_its_changes(string provider)
     {
-        await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider, $"SafetyLevel={safetyLevel}");
+        await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider);
 
         int[] failed = await SeededScenarioChecker.FindViolationsAsync(provider, scenario => CompleteCommitInvariant.CheckAsync(scenario, today));
 
@@ -19,15 +18,13 @@ public sealed class InvariantTests(SharedServersFixture servers) : IClassFixture
     }
 
     [Theory]
-    [InlineData(ScenarioRunner.Sqlite, 0, Traits = ["Suite", "Combinations"])]
-    [InlineData(ScenarioRunner.Postgres, 0)]
-    [InlineData(ScenarioRunner.Postgres, 1)]
-    public async Task Replicas_agree_unless_a_single_node_warns(string provider, int safetyLevel)
+    [InlineData(ScenarioRunner.Sqlite, Traits = ["Suite", "Combinations"])]
+    [InlineData(ScenarioRunner.Postgres)]
+    public async Task Replicas_agree_unless_a_single_node_warns(string provider)
     {
-        await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider, $"SafetyLevel={safetyLevel}");
-        await using ScenarioRunner strict = new(CatgaAssemblies.Today, servers, provider, ReplicaConsistencyInvariant.StrictSetting);
+        await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider);
 
-        int[] failed = await SeededScenarioChecker.FindViolationsAsync(provider, new ReplicaConsistencyInvariant(today, strict).CheckAsync);
+        int[] failed = await SeededScenarioChecker.FindViolationsAsync(provider, scenario => ReplicaConsistencyInvariant.CheckAsync(scenario, today));
 
         Assert.True(failed.Length == 0, $"The replicas disagree in these seeds: {string.Join(", ", failed)}.");
     }

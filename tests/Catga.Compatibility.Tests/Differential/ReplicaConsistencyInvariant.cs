@@ -4,20 +4,13 @@ namespace Catga.Compatibility.Tests.Differential;
 /// The rule that one node, the leader, and a follower give the same rows, messages, and responses. A follower can
 /// differ only if a single node warns about that scenario.
 /// </summary>
-/// <param name="build">The build to check.</param>
-/// <param name="strict">
-/// The same build with <see cref="StrictSetting"/>, or null. An error there is much cheaper than starting a new host to
-/// see a warning, and avoids a forwarded command that waits for the locks of its sender.
-/// </param>
-internal sealed class ReplicaConsistencyInvariant(ScenarioRunner build, ScenarioRunner? strict)
+internal static class ReplicaConsistencyInvariant
 {
-    internal const string StrictSetting = "Catga:WarningsAsErrors=CATGA7907;CATGA7908";
-
     // CATGA7417 reports the changes that a commit leaves in its context, which a later save finds only on the leader.
     private static readonly string[] RelevantWarnings =
-        ["CATGA7907", "CATGA7908", "CATGA7909", "CATGA7910", "CATGA7417"];
+        ["CATGA7909", "CATGA7910", "CATGA7417"];
 
-    internal async Task<ScenarioCheckResult> CheckAsync(Scenario scenario)
+    internal static async Task<ScenarioCheckResult> CheckAsync(Scenario scenario, ScenarioRunner build)
     {
         if (!scenario.AllCommands.Any(command => command.IsForwarded))
             return new("No command is forwarded");
@@ -26,9 +19,6 @@ internal sealed class ReplicaConsistencyInvariant(ScenarioRunner build, Scenario
         Outcome leader = await build.RunAsync(scenario, Placement.Leader);
         if (!leader.Matches(single))
             return new("The leader differs from a single node", Describe(single, "Leader", leader));
-
-        if (strict is not null && FindWarning(scenario, await strict.RunAsync(scenario)) is { } refusal)
-            return new($"A single node reports {refusal}");
 
         Outcome follower = await build.RunAsync(scenario, Placement.Follower);
         if (KeepVisible(follower).Matches(KeepVisible(single)))

@@ -3,10 +3,9 @@ using System.Collections.Immutable;
 namespace Catga.Compatibility.Tests.Differential;
 
 /// <summary>A small application that runs in one service scope.</summary>
-/// <param name="Defaults">The value of <c>Catga:Defaults</c>.</param>
 /// <param name="Transaction">The transaction that the caller begins before its first step.</param>
 /// <param name="Steps">The steps of the caller, which continues after a failure.</param>
-public sealed record Scenario(int Defaults, CallerTransaction Transaction, ImmutableArray<Step> Steps)
+public sealed record Scenario(CallerTransaction Transaction, ImmutableArray<Step> Steps)
 {
     /// <summary>What the application's <c>SaveChanges</c> interceptor does.</summary>
     public Interceptors Interceptors { get; init; }

@@ -5,9 +5,7 @@ internal static class ScenarioFormatter
 {
     internal static string Of(Scenario scenario) => string.Join(
         '\n',
-        Describe(scenario.Steps).Prepend(
-            $"Defaults {scenario.Defaults}, caller transaction: {scenario.Transaction}, "
-            + $"interceptors: {scenario.Interceptors}"));
+        Describe(scenario.Steps).Prepend($"Caller transaction: {scenario.Transaction}, interceptors: {scenario.Interceptors}"));
 
     /// <summary>Formats an outcome. An asterisk marks each line that the other outcome doesn't contain.</summary>
     internal static string Of(string title, Outcome outcome, Outcome other) =>

@@ -54,9 +54,6 @@ internal sealed class ScenarioGenerator
         return ScenarioExtender.Extend(generator.CreateScenario(), generator._random);
     }
 
-    /// <summary>Creates the scenario without the features of <see cref="ScenarioExtender"/>.</summary>
-    internal static Scenario CreateBasic(int seed) => new ScenarioGenerator(seed).CreateScenario();
-
     private bool IsEnabled(StepKind kind) => Chance(kind switch
     {
         StepKind.Send => 0,
@@ -78,7 +75,7 @@ internal sealed class ScenarioGenerator
         CallerTransaction transaction = Chance(0.7)
             ? CallerTransaction.None
             : Pick(CallerTransaction.Committed, CallerTransaction.Committed, CallerTransaction.RolledBack);
-        return new(Pick(1, 2), transaction, [.. steps]);
+        return new(transaction, [.. steps]);
     }
 
     private Step CreateSend(int depth)

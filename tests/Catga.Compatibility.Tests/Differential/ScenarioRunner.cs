@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Catga.Compatibility.Tests.Differential;
 
-/// <summary>Runs scenarios on one build of Catga, with separate hosts for each version of the defaults.</summary>
+/// <summary>Runs scenarios on one build of Catga.</summary>
 /// <param name="libraries">The build.</param>
 /// <param name="servers">The database servers.</param>
 /// <param name="provider"><see cref="Sqlite"/> or <see cref="Postgres"/>.</param>
@@ -18,7 +18,7 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFix
 
     private static readonly ConcurrentDictionary<CatgaAssemblies, Type> Compiled = new();
 
-    private readonly Dictionary<(int Defaults, Placement Placement), IInterpreter> _interpreters = [];
+    private readonly Dictionary<Placement, IInterpreter> _interpreters = [];
     private string? _databaseOfNewNodes;
 
     public async ValueTask DisposeAsync()
@@ -32,14 +32,14 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFix
         if (placement == Placement.NewSingleNode)
         {
             await using IInterpreter unused =
-                await StartAsync(_databaseOfNewNodes ??= await NameDatabaseAsync(), scenario.Defaults, placement);
+                await StartAsync(_databaseOfNewNodes ??= await NameDatabaseAsync(), placement);
             return await RunAsync(unused, scenario, placement);
         }
 
-        (int, Placement) key = (scenario.Defaults, placement == Placement.Follower ? Placement.Leader : placement);
+        Placement key = placement == Placement.Follower ? Placement.Leader : placement;
         if (!_interpreters.TryGetValue(key, out IInterpreter? interpreter))
         {
-            interpreter = await StartAsync(await NameDatabaseAsync(), scenario.Defaults, placement);
+            interpreter = await StartAsync(await NameDatabaseAsync(), placement);
             _interpreters.Add(key, interpreter);
         }
 
@@ -61,14 +61,12 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFix
         }
     }
 
-    private async Task<IInterpreter> StartAsync(string connection, int defaults, Placement placement)
+    private async Task<IInterpreter> StartAsync(string connection, Placement placement)
     {
         var interpreter = (IInterpreter)Activator.CreateInstance(Compiled.GetOrAdd(libraries, Compile))!;
         try
         {
-            await interpreter.StartAsync(
-                connection,
-                [$"Catga:Defaults={defaults}", .. settings],
+            await interpreter.StartAsync(connection, settings,
                 hasFollower: placement is Placement.Leader or Placement.Follower);
             return interpreter;
         }
@@ -89,7 +87,7 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFix
             Path.Combine(Release.Repository, "tests", "Catga.Compatibility.Tests", "Differential", "Samples");
         byte[] assembly =
             SampleProgram.Compile(libraries, Directory.GetFiles(folder, "*.cs"), OutputKind.DynamicallyLinkedLibrary);
-        return libraries.Load(assembly, package: null).GetTypes().Single(typeof(IInterpreter).IsAssignableFrom);
+        return libraries.Load(assembly).GetTypes().Single(typeof(IInterpreter).IsAssignableFrom);
     }
 }
 

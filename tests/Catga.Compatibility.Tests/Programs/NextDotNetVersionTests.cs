@@ -12,7 +12,7 @@ namespace Catga.Compatibility.Tests.Programs;
 /// <summary>The packages allow the next major versions of .NET, Entity Framework Core and Npgsql.</summary>
 public sealed class NextDotNetVersionTests
 {
-    private const string Program = $"*.{nameof(SampleProgramCompatibilityTests.A_program_passes_when_it_is_compiled_again)}";
+    private const string Program = $"*.{nameof(SampleProgramTests.A_program_passes)}";
 
     [Fact]
     public async Task A_rollback_restores_a_graph_of_entities_on_version_11_and_no_used_member_is_missing()
@@ -34,7 +34,7 @@ public sealed class NextDotNetVersionTests
     {
         using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
 
-        string[] passed = await next.PassAsync(["-method", Program], programs: "Contexts/,/Break,/Health");
+        string[] passed = await next.PassAsync(["-method", Program], programs: "Contexts/,Keys/,ResultTypes/,/Health");
 
         Assert.Contains(passed, name => name.Contains("EntitiesAfterARollback", StringComparison.Ordinal));
     }

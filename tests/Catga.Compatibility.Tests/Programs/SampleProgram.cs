@@ -28,11 +28,8 @@ internal sealed record SampleProgram(string Name)
             .Select(file => MetadataReference.CreateFromFile(file)),
     ];
 
-    /// <summary>The releases that the program was written for; none if it needs what is not released yet.</summary>
-    internal IEnumerable<string> Commits => Comments("// Release: ");
-
-    /// <summary>The only package that the program references; null if it references all of them.</summary>
-    internal string? Package => Comments("// Package: ").FirstOrDefault();
+    /// <summary>An assembly that is not installed when the program runs.</summary>
+    internal string? MissingAssembly => Comments("// Without: ").FirstOrDefault();
 
     /// <summary>Whether a stall of a few seconds can change the result, such as by delaying a heartbeat.</summary>
     internal bool MeasuresRealTime => Comments("// Clock: real").Any();
@@ -53,18 +50,18 @@ internal sealed record SampleProgram(string Name)
             .Select(name => new SampleProgram(name));
     }
 
-    /// <summary>Compiles the program with the libraries and the source generator of one version.</summary>
-    internal byte[] Compile(CatgaAssemblies libraries) => Compile(
-        libraries, [PathOf(Name), .. Comments("// Uses: ").Select(PathOf)], OutputKind.ConsoleApplication, Package);
+    /// <summary>Compiles the program with the source generator, which finds the handlers of this program alone.</summary>
+    internal byte[] Compile() => Compile(
+        CatgaAssemblies.Today, [PathOf(Name), .. Comments("// Uses: ").Select(PathOf)], OutputKind.ConsoleApplication);
 
-    /// <summary>Compiles source files with the libraries and the source generator of one version.</summary>
-    internal static byte[] Compile(CatgaAssemblies libraries, string[] files, OutputKind kind, string? package = null)
+    /// <summary>Compiles source files with the libraries and the source generator of one build.</summary>
+    internal static byte[] Compile(CatgaAssemblies libraries, string[] files, OutputKind kind)
     {
         // A load context can load each assembly name only once.
         var source = CSharpCompilation.Create(
             $"Sample{Guid.NewGuid():N}",
             [Parse(PathOf("Usings")), .. files.Select(Parse)],
-            [.. Platform, .. libraries.ReferencesOf(package)],
+            [.. Platform, .. libraries.References],
             new(kind, nullableContextOptions: NullableContextOptions.Enable));
         CSharpGeneratorDriver
             .Create([libraries.CreateGenerator()], parseOptions: Language, optionsProvider: new StubAnalyzerConfigOptionsProvider())

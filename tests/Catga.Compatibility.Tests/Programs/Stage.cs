@@ -10,13 +10,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Compatibility.Tests.Programs;
 
-/// <summary>Runs one program. The program imports the static members, which don't depend on Catga.</summary>
+/// <summary>Runs one program. The program imports the static members.</summary>
 public sealed class Stage : IAsyncDisposable
 {
     private static readonly AsyncLocal<Stage> Running = new();
 
     private readonly ConcurrentQueue<string> _log = new();
-    private readonly Stack<WebApplication> _applications = new();
+    private readonly ConcurrentStack<WebApplication> _applications = new();
     private readonly SharedServersFixture _servers;
 
     internal Stage(SharedServersFixture servers) => _servers = servers;
@@ -27,7 +27,7 @@ public sealed class Stage : IAsyncDisposable
     private static Stage Current => Running.Value!;
 
     /// <summary>Creates an application builder for the Production environment, on a free loopback port.</summary>
-    /// <param name="settings">Its configuration, such as <c>Catga:Defaults=2</c>.</param>
+    /// <param name="settings">Its configuration, such as <c>Catga:Jobs:QueueLimits:default=0</c>.</param>
     public static WebApplicationBuilder CreateBuilder(params string[] settings)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationOptions

@@ -8,11 +8,10 @@ using Depot;
 
 namespace Catga.Compatibility.Tests.Releases;
 
-/// <summary>Runs a batch on three processes, two of which are killed. One can return with a release that has no batches.</summary>
+/// <summary>Runs a batch on three processes, two of which are killed. One can return with the previous release.</summary>
 [Trait("Kind", "RealTime")]
 public sealed class BatchReplicaCrashTests
 {
-    private const string LastReleaseWithoutBatches = "cc462ac";
     private const int Hanging = 5;
 
     private static readonly int Items = IterationCount.Of(brief: 2_000, extended: 10_000) + Hanging;
@@ -47,7 +46,7 @@ public sealed class BatchReplicaCrashTests
     }
 
     private static async Task<string> FindProgramAsync(bool isOld) => isOld
-        ? Path.Combine(await Release.All.Single(each => each.Commit == LastReleaseWithoutBatches).BuildAsync(), "Depot.dll")
+        ? Path.Combine(await Release.Previous.BuildAsync(), "Depot.dll")
         : Today;
 
     // In a cluster, the last node never leads. So the other program leads for a while, and then follows.

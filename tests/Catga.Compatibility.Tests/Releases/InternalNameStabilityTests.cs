@@ -3,35 +3,28 @@ using System.Runtime.Loader;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Catga.TestKit.Versions;
-using Microsoft.Extensions.Logging;
 
 namespace Catga.Compatibility.Tests.Releases;
 
 /// <summary>
-/// Some internal names reach logs, other nodes and stored data, so renaming them would break applications. These tests
-/// read the names from the libraries of the previous release and from today's. Catga.Architecture.Tests pins the log
-/// categories.
+/// Some internal names reach other nodes and stored data, so renaming them would break an upgrade. These tests read the
+/// names from the libraries of the previous release and from today's.
 /// </summary>
 public sealed class InternalNameStabilityTests
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    [Fact]
-    public Task Log_events_keep_their_IDs_names_and_properties() => AssertKeptAsync(types =>
-        from type in types
-        from method in type.GetMethods(Declared)
-        let message = method.GetCustomAttribute<LoggerMessageAttribute>()
-        where message is not null
-        from property in method.GetParameters().Select(parameter => parameter.Name).Append("")
-        select $"{message.EventId} {message.EventName ?? method.Name} {property}");
-
     // A node identifies a forwarded request by the name of its type.
     [Fact]
-    public Task Requests_between_nodes_keep_their_type_names() => AssertKeptAsync(types =>
-        from type in types
-        where type.GetInterfaces().Any(each => each.Name == typeof(IRequest<>).Name)
-        select type.FullName!);
+    public async Task Requests_between_nodes_keep_their_type_names()
+    {
+        (Type[] released, Type[] today) = await LoadTypesAsync();
+        string[] before = FindRequestNames(released);
+
+        Assert.NotEmpty(before);
+        Assert.Empty(before.Except(FindRequestNames(today), StringComparer.Ordinal));
+    }
 
     // The name of a type is not part of its JSON, so any type that has all the properties is a match.
     [Fact]
@@ -51,21 +44,12 @@ public sealed class InternalNameStabilityTests
         "Somebody has asked the run to stop.",
         typeof(Jobs.JobRun).GetField("StopRequested", Declared)!.GetRawConstantValue());
 
-    [Fact]
-    public void The_sentence_by_which_nodes_recognize_a_second_transaction_stays() => Assert.Equal(
-        "Catga begins a transaction for String.",
-        typeof(IMediator).Assembly.GetTypes().Single(type => type.FullName == "Catga.Failures")
-            .GetMethod("HasTransaction", Declared)!.Invoke(obj: null, [typeof(string)]));
-
-    private static async Task AssertKeptAsync(Func<Type[], IEnumerable<string>> findNames)
-    {
-        (Type[] released, Type[] today) = await LoadTypesAsync();
-        string[] before = [.. findNames(released).Distinct(StringComparer.Ordinal)];
-        TestContext.Current.TestOutputHelper?.WriteLine($"The release has {before.Length} names.");
-
-        Assert.NotEmpty(before);
-        Assert.Empty(before.Except(findNames(today), StringComparer.Ordinal));
-    }
+    private static string[] FindRequestNames(Type[] types) =>
+    [
+        .. from type in types
+           where type.GetInterfaces().Any(each => each.Name == typeof(IRequest<>).Name)
+           select type.FullName!,
+    ];
 
     private static HashSet<string>[] FindJsonObjects(Type[] types) =>
     [

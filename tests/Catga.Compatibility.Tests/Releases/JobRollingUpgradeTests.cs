@@ -7,7 +7,7 @@ using Catga.TestKit.Waiting;
 namespace Catga.Compatibility.Tests.Releases;
 
 /// <summary>
-/// Replaces the nodes of each release while they handle commands, jobs, delayed commands and messages of the outbox:
+/// Replaces the nodes of the previous release while they handle commands, jobs, delayed commands and messages of the outbox:
 /// with Raft, and with the database engine on the tables that the release has created.
 /// </summary>
 [Trait("Kind", "RealTime")]
@@ -22,21 +22,19 @@ public sealed class JobRollingUpgradeTests
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     // The tests first build the release, which takes minutes.
-    [Theory(Explicit = true)]
-    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
-    public async Task Nodes_of_a_release_and_todays_nodes_share_the_jobs_in_the_replicated_store(Release release)
+    [Fact(Explicit = true)]
+    public async Task Nodes_of_the_previous_release_and_todays_nodes_share_the_jobs_in_the_replicated_store()
     {
         await using MixedReleaseCluster group = new([new("Interval", "00:00:01")]);
 
-        await ReplaceAsync(group, Path.Combine(await release.BuildAsync(), "Agenda.dll"));
+        await ReplaceAsync(group, Path.Combine(await Release.Previous.BuildAsync(), "Agenda.dll"));
     }
 
-    [Theory(Explicit = true)]
-    [EveryRelease(Since = EveryReleaseAttribute.Jobs)]
-    public async Task Nodes_of_a_release_and_todays_nodes_share_the_leases_and_jobs_in_a_database(Release release)
+    [Fact(Explicit = true)]
+    public async Task Nodes_of_the_previous_release_and_todays_nodes_share_the_leases_and_jobs_in_a_database()
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed.");
-        string before = Path.Combine(await release.BuildAsync(), "Agenda.dll");
+        string before = Path.Combine(await Release.Previous.BuildAsync(), "Agenda.dll");
         string folder = Directory.CreateTempSubdirectory("catga-pg-").FullName;
         try
         {

@@ -24,12 +24,10 @@ public sealed class MixedReleaseClusterTests
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [EveryRelease(Since = EveryReleaseAttribute.Owners, OlderAreExplicit = true)]
-    public async Task No_work_is_lost_or_duplicated_between_a_release_and_the_current_build(Release release)
+    [Fact]
+    public async Task No_work_is_lost_or_duplicated_between_the_previous_release_and_the_current_build()
     {
-        bool hasFailureEvents = release.Commit != EveryReleaseAttribute.Owners;
-        string before = Path.Combine(await release.BuildAsync(), "Courier.dll");
+        string before = Path.Combine(await Release.Previous.BuildAsync(), "Courier.dll");
         await using SharedDatabaseReplicaCluster replicas = new(count: 2);
         replicas.Settings["Cluster__Lease"] = "00:00:04";
         replicas.Settings["Catga__Database__RelayLease"] = "00:00:04";
@@ -39,8 +37,7 @@ public sealed class MixedReleaseClusterTests
         await StartTourAsync(today, "relay", alternating: [previous, today]);
         await ExchangeAsync(from: previous, to: today);
         await ExchangeAsync(from: today, to: previous);
-        if (hasFailureEvents)
-            await FailDetachedRunsAsync(previous, today);
+        await FailDetachedRunsAsync(previous, today);
         await UntilAllAreDoneAsync(today);
         await KillAsync(previous, survivor: today);
         await KillAsync(today, survivor: previous);
@@ -54,7 +51,7 @@ public sealed class MixedReleaseClusterTests
         Assert.Equal(_expected.Keys.Order(StringComparer.Ordinal), entries.Select(entry => entry.Text).Order(StringComparer.Ordinal));
         Assert.All(entries, entry => Assert.Equal(_expected[entry.Text] ?? entry.Replica, entry.Replica));
         Assert.Distinct(entries.Select(entry => entry.Run).OfType<Guid>());
-        Assert.Equal(hasFailureEvents ? 4 : 2, queues.Sum(queue => queue.Failed));
+        Assert.Equal(4, queues.Sum(queue => queue.Failed));
     }
 
     private static async Task<T> ReadAsync<T>(UpgradableNode node, string path) =>

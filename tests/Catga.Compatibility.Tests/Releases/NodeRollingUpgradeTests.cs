@@ -6,7 +6,7 @@ using Catga.TestKit.Waiting;
 
 namespace Catga.Compatibility.Tests.Releases;
 
-/// <summary>Replaces the nodes of a running cluster of each release, one after the other, by today's program.</summary>
+/// <summary>Replaces the nodes of a running cluster of the previous release, one after the other, by today's program.</summary>
 [Trait("Kind", "RealTime")]
 public sealed class NodeRollingUpgradeTests
 {
@@ -18,11 +18,10 @@ public sealed class NodeRollingUpgradeTests
 
     private static readonly string Today = UpgradableNode.TodaysProgram("OrderSystem");
 
-    [Theory]
-    [EveryRelease(OlderAreExplicit = true)]
-    public async Task No_order_is_lost_doubled_or_refused_while_the_nodes_of_a_release_are_replaced(Release release)
+    [Fact]
+    public async Task No_order_is_lost_doubled_or_refused_while_the_nodes_of_the_previous_release_are_replaced()
     {
-        string before = await ProgramOfAsync(release);
+        string before = await BuildPreviousAsync();
         await OrderDuringAsync(
             [before, before, before],
             (group, customers) => group.ReplaceAllAsync(Today, () => customers.ProgressAsync(OrdersPerTurn)));
@@ -31,7 +30,7 @@ public sealed class NodeRollingUpgradeTests
     [Fact(Explicit = true)]
     public async Task No_order_is_lost_or_doubled_in_an_upgrade_and_a_downgrade_to_the_previous_release()
     {
-        string before = await ProgramOfAsync(Release.Previous);
+        string before = await BuildPreviousAsync();
         await OrderDuringAsync([before, before, before], async (group, customers) =>
         {
             await group.ReplaceAllAsync(Today, () => customers.ProgressAsync(OrdersPerTurn));
@@ -39,11 +38,10 @@ public sealed class NodeRollingUpgradeTests
         });
     }
 
-    [Theory(Explicit = true)]
-    [EveryRelease]
-    public async Task Nodes_of_a_release_and_todays_nodes_form_a_new_cluster_together(Release release)
+    [Fact(Explicit = true)]
+    public async Task Nodes_of_the_previous_release_and_todays_nodes_form_a_new_cluster_together()
     {
-        string before = await ProgramOfAsync(release);
+        string before = await BuildPreviousAsync();
         foreach (string[] programs in new string[][] { [before, Today, Today], [Today, before, before] })
         {
             await OrderDuringAsync(programs, async (group, customers) =>
@@ -57,8 +55,8 @@ public sealed class NodeRollingUpgradeTests
         }
     }
 
-    private static async Task<string> ProgramOfAsync(Release release) =>
-        Path.Combine(await release.BuildAsync(), "OrderSystem.dll");
+    private static async Task<string> BuildPreviousAsync() =>
+        Path.Combine(await Release.Previous.BuildAsync(), "OrderSystem.dll");
 
     /// <summary>Starts a node with each program, changes the nodes under load, and checks all orders.</summary>
     private static async Task OrderDuringAsync(string[] programs, Func<MixedReleaseCluster, OrderLoadGenerator, Task> changeAsync)

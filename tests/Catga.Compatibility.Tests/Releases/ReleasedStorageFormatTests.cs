@@ -12,7 +12,8 @@ namespace Catga.Compatibility.Tests.Releases;
 /// The data contains orders and tasks in every state, the keys of their requests, messages that still wait, and dead
 /// letters. It also contains jobs and delayed commands in every state, a fencing token, and the lease of the leader.
 /// The data of the depot has enqueued commands in every state, and events that only some handlers have handled.
-/// Since afc9352, it also has records of handlers and a reply to a user's key, for both versions of the defaults.
+/// Since afc9352, it also has records of handlers and a reply to a user's key. The sets without "defaults-2" in
+/// their names have runs without a queue, which today's programs move.
 /// The nodes ended with kill -9, except those with detached timer runs.
 /// A release has only the data of its new formats.
 /// </remarks>
@@ -104,10 +105,13 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
 
     [Theory]
     [EveryRelease(With = "jobs-in-database", LaterAreExplicit = true)]
-    public async Task A_database_keeps_its_jobs_delayed_commands_and_leases_without_a_migration(Release release)
+    public async Task A_database_keeps_its_jobs_delayed_commands_and_leases_after_the_missing_tables_are_added(Release release)
     {
         await release.UnpackAsync("jobs-in-database", _folder);
         _settings["Database"] = "Data Source=agenda.db";
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync("Agenda"));
+        Assert.Contains("CatgaWork, CatgaWorkers", refusal.Message, StringComparison.Ordinal);
+        _settings["CreatesTables"] = "true";
 
         await using UpgradableNode node = await StartAsync("Agenda");
 
@@ -139,11 +143,10 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
 
     [Theory]
     [EveryRelease(With = "work-in-database-defaults-2")]
-    public async Task A_database_keeps_its_work_with_the_defaults_of_version_2(Release release)
+    public async Task A_database_keeps_its_queued_deliveries_and_the_replies_of_users(Release release)
     {
         await release.UnpackAsync("work-in-database-defaults-2", _folder);
         _settings["Database"] = "Data Source=depot.db";
-        _settings["Catga__Defaults"] = "2";
 
         await using UpgradableNode node = await StartAsync("Depot");
 
@@ -152,10 +155,9 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
 
     [Theory]
     [EveryRelease(With = "work-in-store-defaults-2")]
-    public async Task The_replicated_store_keeps_its_work_with_the_defaults_of_version_2(Release release)
+    public async Task The_replicated_store_keeps_its_queued_deliveries_and_the_replies_of_users(Release release)
     {
         await release.UnpackAsync("work-in-store-defaults-2", _folder);
-        _settings["Catga__Defaults"] = "2";
 
         await using UpgradableNode node = await StartAsync("Depot");
 
@@ -168,7 +170,6 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     {
         await release.UnpackAsync("work-in-database-defaults-2", _folder);
         _settings["Database"] = "Data Source=depot.db";
-        _settings["Catga__Defaults"] = "2";
         string[] stored = ReadHandlerRows();
         string[] handlers = Array.FindAll(stored, row => row.Contains("/{", StringComparison.Ordinal));
         string lease = Assert.Single(stored, row => row.Contains("/lease ", StringComparison.Ordinal));
@@ -205,7 +206,6 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     {
         await release.UnpackAsync("pauses-in-database", _folder);
         _settings["Database"] = "Data Source=depot.db";
-        _settings["Catga__Defaults"] = "2";
         _settings["HasGates"] = "true";
 
         await using UpgradableNode node = await StartAsync("Depot");
@@ -218,7 +218,6 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     public async Task The_replicated_store_keeps_its_paused_queues_and_the_fences_of_keyed_tasks(Release release)
     {
         await release.UnpackAsync("pauses-in-store", _folder);
-        _settings["Catga__Defaults"] = "2";
         _settings["HasGates"] = "true";
 
         await using UpgradableNode node = await StartAsync("Depot");
@@ -326,7 +325,6 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     private async Task RepeatHalfAnHourLaterAsync(Release release, string name)
     {
         await release.UnpackAsync(name, _folder);
-        _settings["Catga__Defaults"] = "2";
         _settings["HasGates"] = "true";
         _settings["Now"] = "2027-01-01T00:30:00Z";
 

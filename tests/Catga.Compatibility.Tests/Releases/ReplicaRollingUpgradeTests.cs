@@ -5,8 +5,8 @@ using Catga.TestKit.Waiting;
 namespace Catga.Compatibility.Tests.Releases;
 
 /// <summary>
-/// Replaces and kills the replicas of a service with <c>UseDatabase</c>, while they handle commands with ids, enqueued
-/// and delayed commands, a job and events. At the end, one replica after the other gets the defaults of version 2.
+/// Replaces and kills the replicas of a service with a database, while they handle commands with ids, enqueued and
+/// delayed commands, a job and events.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class ReplicaRollingUpgradeTests
@@ -15,23 +15,12 @@ public sealed class ReplicaRollingUpgradeTests
 
     private static readonly string Today = UpgradableNode.TodaysProgram("Depot");
 
-    // The test first builds the release, which takes minutes. ReleasedStorageFormatTests is the faster counterpart.
-    [Theory(Explicit = true)]
-    [EveryRelease(Since = EveryReleaseAttribute.Queues)]
-    public Task Nothing_is_lost_or_doubled_while_replicas_of_a_release_work_beside_todays(Release release) =>
-        ReplaceAllAsync(release, defaults: null);
-
-    [Theory(Explicit = true)]
-    [EveryRelease(Since = EveryReleaseAttribute.NewDefaults)]
-    public Task Replicas_of_a_release_work_beside_todays_with_the_defaults_of_version_2(Release release) =>
-        ReplaceAllAsync(release, defaults: "2");
-
+    // The tests first build the release, which takes minutes. ReleasedStorageFormatTests is the faster counterpart.
     [Fact(Explicit = true)]
     public async Task Nothing_is_lost_or_doubled_in_an_upgrade_and_a_downgrade_to_the_previous_release()
     {
         string before = Path.Combine(await Release.Previous.BuildAsync(), "Depot.dll");
         await using SharedDatabaseReplicaCluster replicas = new();
-        replicas.Settings["Catga__Defaults"] = "2";
         await replicas.StartAsync(before);
         await using DepotLoadGenerator clients = new(replicas.Nodes);
         await clients.UntilWorkPassesAsync(from: before, to: before);
@@ -50,12 +39,11 @@ public sealed class ReplicaRollingUpgradeTests
         await clients.CheckAsync();
     }
 
-    private static async Task ReplaceAllAsync(Release release, string? defaults)
+    [Fact(Explicit = true)]
+    public async Task Nothing_is_lost_or_doubled_while_replicas_of_the_previous_release_work_beside_todays()
     {
-        string before = Path.Combine(await release.BuildAsync(), "Depot.dll");
+        string before = Path.Combine(await Release.Previous.BuildAsync(), "Depot.dll");
         await using SharedDatabaseReplicaCluster replicas = new();
-        if (defaults is not null)
-            replicas.Settings["Catga__Defaults"] = defaults;
         await replicas.StartAsync(before);
         await using DepotLoadGenerator clients = new(replicas.Nodes);
         await clients.UntilWorkPassesAsync(from: before, to: before);
@@ -70,15 +58,6 @@ public sealed class ReplicaRollingUpgradeTests
         await ReplaceAsync(replicas.Nodes[1]);
         await ReplaceAsync(replicas.Nodes[2]);
         await clients.UntilWorkPassesAsync(from: Today, to: Today);
-
-        // The kills leave unfinished runs of the old defaults to replicas with the new ones.
-        replicas.Settings["Catga__Defaults"] = "2";
-        foreach (UpgradableNode replica in replicas.Nodes)
-        {
-            await replica.KillAsync();
-            await replica.StartAsync(Today);
-            await clients.UntilWorkPassesAsync(from: Today, to: Today);
-        }
 
         await clients.CheckAsync();
 

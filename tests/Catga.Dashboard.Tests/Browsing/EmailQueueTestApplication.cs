@@ -22,9 +22,7 @@ internal sealed class EmailQueueTestApplication(WebApplication application, stri
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    /// <summary>Starts the application with the tables of a version.</summary>
-    public static async Task<EmailQueueTestApplication> StartAsync<TContext>(params string[] settings)
-        where TContext : DbContext
+    public static async Task<EmailQueueTestApplication> StartAsync(params string[] settings)
     {
         string folder = Directory.CreateTempSubdirectory("catga-mailroom-").FullName;
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
@@ -36,23 +34,19 @@ internal sealed class EmailQueueTestApplication(WebApplication application, stri
         builder.Services
             .AddSingleton<MailServer>()
             .AddSingleton<TimeProvider, FastTimerClock>()
-            .AddDbContext<TContext>(options => options.UseSqlite($"Data Source={Path.Combine(folder, "mail.db")}"))
+            .AddDbContext<MailContext>(options => options.UseSqlite($"Data Source={Path.Combine(folder, "mail.db")}"))
             .AddRequestHandler<WriteReport, Unit, WriteReportHandler>()
+            .AddRequestHandler<SendInvoice, Unit, SendInvoiceHandler>()
+            .AddRequestHandler<SendReminder, Unit, SendReminderHandler>()
             .AddNotificationHandler<CustomerJoined, WelcomeMail>()
-            .AddCatgaEntityFramework<TContext>()
+            .AddNotificationHandler<CustomerLeft, FarewellMail>()
+            .AddCatgaEntityFramework<MailContext>()
             .AddOutboxRelay()
             .AddJobs();
-        if (typeof(TContext) == typeof(TablesWithQueues))
-        {
-            builder.Services
-                .AddRequestHandler<SendInvoice, Unit, SendInvoiceHandler>()
-                .AddRequestHandler<SendReminder, Unit, SendReminderHandler>()
-                .AddNotificationHandler<CustomerLeft, FarewellMail>();
-        }
 
         WebApplication application = builder.Build();
         await using (AsyncServiceScope scope = application.Services.CreateAsyncScope())
-            await scope.ServiceProvider.GetRequiredService<TContext>().Database.EnsureCreatedAsync(TestToken);
+            await scope.ServiceProvider.GetRequiredService<MailContext>().Database.EnsureCreatedAsync(TestToken);
         application.MapCatgaDashboard();
         await application.StartAsync(TestToken);
         return new(application, folder);
@@ -78,7 +72,7 @@ internal sealed class EmailQueueTestApplication(WebApplication application, stri
     public async Task ExecuteAsync(string statement)
     {
         await using AsyncServiceScope scope = application.Services.CreateAsyncScope();
-        await scope.ServiceProvider.GetRequiredService<TablesWithQueues>().Database
+        await scope.ServiceProvider.GetRequiredService<MailContext>().Database
             .ExecuteSqlRawAsync(statement, TestToken);
     }
 
@@ -91,14 +85,9 @@ internal sealed class EmailQueueTestApplication(WebApplication application, stri
     }
 }
 
-internal sealed class FirstTables(DbContextOptions<FirstTables> options) : DbContext(options)
+internal sealed class MailContext(DbContextOptions<MailContext> options) : DbContext(options)
 {
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 1);
-}
-
-internal sealed class TablesWithQueues(DbContextOptions<TablesWithQueues> options) : DbContext(options)
-{
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }
 
 /// <summary>Refuses all e-mails until it is repaired.</summary>

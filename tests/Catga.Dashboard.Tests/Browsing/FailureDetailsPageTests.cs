@@ -15,7 +15,7 @@ public sealed class FailureDetailsPageTests(SharedBrowser browser)
     [Fact]
     public async Task A_failed_event_shows_its_handler_and_its_stack_trace_beside_the_plain_error()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<FirstTables>("--Catga:Defaults=2");
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         await mailroom.JoinAsync(["Ann"]);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "outbox?state=retried");
         IPage page = window.Page;
@@ -33,7 +33,7 @@ public sealed class FailureDetailsPageTests(SharedBrowser browser)
     [Fact]
     public async Task Only_a_handler_that_the_process_lacks_can_be_retired()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         await mailroom.LeaveAsync("Ann");
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "runs?state=all");
         await Expect(window.Items("CustomerLeft → FarewellMail").GetByRole(AriaRole.Button))
@@ -54,7 +54,7 @@ public sealed class FailureDetailsPageTests(SharedBrowser browser)
     [Fact]
     public async Task A_run_links_to_its_logs_and_its_trace()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>(
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync(
             """--Catga:DashboardLinks:Logs=https://logs.example/?q={"id":"{id}"}""",
             "--Catga:DashboardLinks:Trace=https://traces.example/{traceId}");
         using Activity request = new Activity("request").Start();
@@ -86,23 +86,19 @@ public sealed class FailureDetailsPageTests(SharedBrowser browser)
         Assert.Contains($"Catga:DashboardLinks:Logs {reason}", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_delayed_run_can_be_started_now(bool isInQueue)
+    [Fact]
+    public async Task A_delayed_run_can_be_started_now()
     {
-        await using EmailQueueTestApplication mailroom =
-            await (isInQueue ? EmailQueueTestApplication.StartAsync<TablesWithQueues>() : EmailQueueTestApplication.StartAsync<FirstTables>());
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         mailroom.Server.IsRepaired = true;
-        ICommand command = isInQueue ? new SendReminder("Bob") : new WriteReport(2025);
         CatgaResult<Guid> id = await mailroom.Jobs.SendAtAsync(
-            command, TimeProvider.System.GetUtcNow().AddDays(1), null, TestContext.Current.CancellationToken);
+            new SendReminder("Bob"), TimeProvider.System.GetUtcNow().AddDays(1), null, TestContext.Current.CancellationToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, $"runs/{id.Value}");
         window.AgreeToAll();
 
         await window.Page.GetByText("Start now").ClickAsync();
 
-        await Expect(window.Page.Locator("#opened-state")).ToHaveTextAsync(isInQueue ? "Succeeded" : "Running");
+        await Expect(window.Page.Locator("#opened-state")).ToHaveTextAsync("Succeeded");
         await Expect(window.Page.Locator("#opened-facts")).Not.ToContainTextAsync("Duein");
         Assert.Empty(window.Errors);
     }

@@ -36,7 +36,6 @@ public sealed class RabbitMQConsumerTestApplication : IAsyncLifetime
         _application = await DashboardTestApplication.StartAsync(
             "Development",
             configure: services => services
-                .UseDefaults(2)
                 .AddSingleton(Door)
                 .AddSingleton<TimeProvider, FastTimerClock>()
                 .AddRequestHandler<StorePart, Unit, StorePartHandler>()

@@ -18,7 +18,7 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
     public async Task An_operator_finds_the_failed_run_of_one_customer_among_a_thousand_reads_why_and_retries_it()
     {
         const long Number = 9_007_199_254_740_993; // A browser would round it.
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         using Activity request = new Activity("Close the month").Start();
         foreach (string customer in Customers(1000))
             _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, Number), null, TestToken);
@@ -51,7 +51,7 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
     [Fact]
     public async Task A_bulk_action_asks_for_confirmation_and_changes_only_the_search_results()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         foreach (string customer in (string[])["Ann Lee", "Bob Lee", "Cem Kaya"])
             _ = await mailroom.Jobs.EnqueueAsync(new SendInvoice(customer, 1), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "runs");
@@ -74,7 +74,7 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
     [Fact]
     public async Task An_operator_sees_e_mails_that_are_being_retried_and_retries_them_now()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         await mailroom.JoinAsync(["Ann"]);
         _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
@@ -103,7 +103,7 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
     [Fact]
     public async Task An_operator_sees_the_progress_of_a_long_run_and_stops_it()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         _ = await mailroom.Jobs.EnqueueAsync(new WriteReport(2025), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
 
@@ -120,9 +120,9 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task The_page_shows_the_run_that_makes_a_job_skip_even_with_the_first_table_version()
+    public async Task The_page_shows_the_run_that_makes_a_job_skip()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<FirstTables>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         await mailroom.Jobs.SaveJobAsync("Report", new WriteReport(2025), new JobSchedule("* * * * * *"), TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
 
@@ -140,7 +140,7 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
     [Trait("Suite", "Full")]
     public async Task The_page_reports_a_queue_whose_command_was_renamed()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<TablesWithQueues>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         _ = await mailroom.Jobs.EnqueueAsync(new SendReminder("Bob"), null, TestToken);
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
         await Expect(window.Page).ToHaveTitleAsync("1 run is being retried");
@@ -157,7 +157,7 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
     [Trait("Suite", "Full")]
     public async Task An_operator_finds_one_waiting_message_among_thousands_and_stops_it()
     {
-        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync<FirstTables>();
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
         await mailroom.JoinAsync(Customers(3000), delay: TimeSpan.FromDays(1));
         await using BrowserWindow window = await browser.OpenAsync(mailroom.Page, "outbox?state=waiting");
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Catga.Jobs;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -88,14 +87,11 @@ public sealed class OpenDashboard : IAsyncLifetime
 {
     internal DashboardTestApplication Application { get; private set; } = null!;
 
-    // As with a database, there is a store for jobs, but it cannot be created while the application has none.
     public async ValueTask InitializeAsync() => Application = await DashboardTestApplication.StartAsync(
         "Development",
         configure: services => services
             .AddSingleton<TimeProvider>(new FakeTimeProvider()) // With a stopped clock, the page waits for every response.
-            .AddSingleton<IFailedDeliveries, NoBroker>()
-            .AddSingleton<IJobStore>(
-                static _ => throw new InvalidOperationException("The database has no tables for jobs.")));
+            .AddSingleton<IFailedDeliveries, NoBroker>());
 
     public ValueTask DisposeAsync() => Application.DisposeAsync();
 }

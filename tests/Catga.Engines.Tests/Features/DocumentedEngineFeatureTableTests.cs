@@ -25,7 +25,7 @@ public sealed partial class DocumentedEngineFeatureTableTests(EngineServersFixtu
         Cluster:Forwarding:MaxRetries Cluster:Forwarding:MaxWaitingForLeader Cluster:Forwarding:ProxyTimeout
         Cluster:Forwarding:ReplyWindow Cluster:Forwarding:RetryDelay Cluster:Forwarding:SendsUser
         Cluster:Forwarding:Timeout Cluster:Forwarding:UserClaims
-        Cluster:Tasks:ClaimDrainRate Cluster:Tasks:EndsFencedClaims Cluster:Tasks:MaxKeys Cluster:Tasks:RefreshInterval
+        Cluster:Tasks:ClaimDrainRate Cluster:Tasks:MaxKeys Cluster:Tasks:RefreshInterval
         Cluster:Tasks:RejectsCommandsWhilePaused Cluster:Tasks:RetryDelay
         IClusterCoordinator.NodeId IClusterCoordinator.IsLeader IClusterCoordinator.LeaderEndpoint
         IClusterCoordinator.Status IClusterCoordinator.Members IClusterCoordinator.LeadershipToken
@@ -46,7 +46,6 @@ public sealed partial class DocumentedEngineFeatureTableTests(EngineServersFixtu
         ["AllowedNetworks:0"] = "127.0.0.0/8",
         ["JoinsExisting"] = "true",
         ["KeepMembersInMemory"] = "true",
-        ["ReformWhenStateLost"] = "true",
         ["Metadata:zone"] = "west",
         ["Lease"] = "00:00:05",
         ["QuickTakeover"] = "true",

@@ -39,13 +39,13 @@ public sealed class EngineServersFixture : IAsyncDisposable
         switch (engine)
         {
             case ElectionEngineKind.Raft:
-                return services => services.AddScoped<IOrderRepository, StoredOrders>().UseReplicatedStore();
+                return services => services.AddScoped<IOrderRepository, StoredOrders>().WithReplicatedStore();
             case ElectionEngineKind.Database:
                 string connection = await CreateDatabaseAsync(name);
                 return services => services
                     .AddScoped<IOrderRepository, DatabaseOrders>()
                     .AddDbContext<ShopContext>(options => options.UseNpgsql(connection))
-                    .UseDatabase<ShopContext>()
+                    .WithDatabase<ShopContext>()
                     .UseLeader();
             case ElectionEngineKind.Etcd:
                 Assert.SkipUnless(EtcdTestCluster.IsInstalled, "eng/install servers installs etcd.");
@@ -64,6 +64,15 @@ public sealed class EngineServersFixture : IAsyncDisposable
         }
     }
 
+    internal async Task<string> CreateDatabaseAsync(string name)
+    {
+        Assert.SkipUnless(PostgresServer.IsInstalled, "eng/install servers installs PostgreSQL.");
+        string connection = $"{(await _postgres.Value).Connection};Database={name};Connection Idle Lifetime=10";
+        await using ShopContext context = new(new DbContextOptionsBuilder<ShopContext>().UseNpgsql(connection).Options);
+        await context.Database.EnsureCreatedAsync();
+        return connection;
+    }
+
     private static Action<IServiceCollection> WithoutStore(Action<IServiceCollection> choose)
     {
         OrdersInMemory orders = new();
@@ -79,15 +88,6 @@ public sealed class EngineServersFixture : IAsyncDisposable
     {
         if (server is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
             await (await server.Value).DisposeAsync();
-    }
-
-    private async Task<string> CreateDatabaseAsync(string name)
-    {
-        Assert.SkipUnless(PostgresServer.IsInstalled, "eng/install servers installs PostgreSQL.");
-        string connection = $"{(await _postgres.Value).Connection};Database={name};Connection Idle Lifetime=10";
-        await using ShopContext context = new(new DbContextOptionsBuilder<ShopContext>().UseNpgsql(connection).Options);
-        await context.Database.EnsureCreatedAsync();
-        return connection;
     }
 
     private async Task<PostgresServer> StartPostgresAsync()

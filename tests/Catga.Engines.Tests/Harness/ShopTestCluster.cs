@@ -44,7 +44,7 @@ internal sealed class ShopTestCluster : IAsyncDisposable
             bool listsMembers = engine is not (ElectionEngineKind.Database or ElectionEngineKind.Etcd or ElectionEngineKind.Kubernetes);
             foreach ((int index, string member) in endpoints.Index().Where(_ => listsMembers))
                 builder.Configuration[$"Cluster:Members:{index}"] = member;
-            register(builder.Services.AddCatga().UseDefaults(2));
+            register(builder.Services.AddCatga());
             builder.Services.AddSingleton<Stocktaking>().AddSingletonTask<SampleSingletonTask>();
             host.Configure(builder);
             configure?.Invoke(number, builder);

@@ -18,8 +18,8 @@ public sealed class InvalidSettingTests(EngineServersFixture servers)
     {
         string[] flags =
         [
-            "Catga:CreatesLogScopes", "Catga:Database:InspectsAllContexts", "Catga:Events:IsolatesKeyedEvents",
-            "Catga:Jobs:HoldsQueuesDuringStop", "Catga:Jobs:RefusesIdsOfFailedRuns", "Cluster:AcceptsShortSecondarySecret",
+            "Catga:CreatesLogScopes", "Catga:Database:SavesNestedCommands", "Catga:Events:IsolatesKeyedEvents",
+            "Catga:Jobs:RefusesRenamedMembers", "Cluster:AcceptsShortSecondarySecret",
         ];
         foreach (string flag in flags)
         {

@@ -36,16 +36,15 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
     }
 
     [Theory]
-    [InlineData(ElectionEngineKind.Raft, HealthStatus.Healthy)]
-    [InlineData(ElectionEngineKind.Etcd, HealthStatus.Degraded)]
-    [InlineData(ElectionEngineKind.DotNext, HealthStatus.Healthy, Explicit = true)]
-    [InlineData(ElectionEngineKind.Kubernetes, HealthStatus.Healthy, Explicit = true)]
-    public async Task The_report_ends_when_a_rolling_deployment_has_added_the_task_to_the_leader(ElectionEngineKind engine, HealthStatus status)
+    [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Etcd)]
+    [InlineData(ElectionEngineKind.DotNext, Explicit = true)]
+    [InlineData(ElectionEngineKind.Kubernetes, Explicit = true)]
+    public async Task The_report_ends_when_a_rolling_deployment_has_added_the_task_to_the_leader(ElectionEngineKind engine)
     {
         bool isUpdated = false;
         await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) =>
         {
-            builder.Configuration["Catga:WarningsAsErrors"] = status == HealthStatus.Degraded ? "CATGA3280" : null;
             if (isUpdated)
                 builder.Services.AddHostedServiceOnLeader<NightlyExport>();
         });
@@ -60,7 +59,7 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
         await shop.RestartAsync(order[1]);
         await shop.RestartAsync(order[2]);
 
-        Assert.Equal((status, "NightlyExport"), (during.Status, during.Data["TasksNotRunning"]));
+        Assert.Equal((HealthStatus.Degraded, "NightlyExport"), (during.Status, during.Data["TasksNotRunning"]));
         await Poll.UntilAsync("the report ends", async () =>
             await first.CheckHealthAsync() is { Status: HealthStatus.Healthy } after && !after.Data.ContainsKey("TasksNotRunning"));
         Assert.Single(first.Warnings, line => line.Contains("CATGA3280"));
@@ -89,20 +88,6 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
         Assert.True((await ManuallyStartedTestCluster.CoordinatorOf(leader).HandOverAsync(cancellationToken: TestContext.Current.CancellationToken)).IsSuccess);
         await nodes.WaitForLeaderAsync();
         Assert.False(outsiderLeads.IsCompleted);
-    }
-
-    [Fact]
-    public async Task A_rejected_leader_with_a_secret_only_warns_by_default()
-    {
-        Action<IServiceCollection> register = await servers.PrepareAsync(ElectionEngineKind.Etcd);
-        await using ManuallyStartedTestCluster nodes = new();
-        await StartAsync(nodes, 0, "the secret of another cluster", register, yields: false);
-        LeadershipTerm term = ManuallyStartedTestCluster.CoordinatorOf(await nodes.WaitForLeaderAsync()).Status.LeadershipTerm!;
-
-        await Task.WhenAll(Enumerable.Range(1, 2).Select(number => StartAsync(nodes, number, "the secret of the fleet", register)));
-
-        await nodes.WaitForLogAsync("CATGA4308");
-        Assert.False(term.Ending.IsCancellationRequested);
     }
 
     [Fact(Explicit = true)] // The test in which a process gives up the leadership is the faster one.
@@ -157,12 +142,11 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
     }
 
     private static Task<WebApplication> StartAsync(
-        ManuallyStartedTestCluster nodes, int number, string? secret, Action<IServiceCollection> register, bool yields = true) =>
+        ManuallyStartedTestCluster nodes, int number, string? secret, Action<IServiceCollection> register) =>
         nodes.StartAsync(number, members: 0, builder =>
         {
             builder.Configuration["Cluster:Secret"] = secret;
-            builder.Configuration["Catga:WarningsAsErrors"] = secret is not null && yields ? "CATGA4308" : null;
-            register(builder.Services.AddCatga().UseDefaults(2));
+            register(builder.Services.AddCatga());
         });
 
     /// <summary>Stands for an application's behavior that must not see a request which the application did not cause.</summary>

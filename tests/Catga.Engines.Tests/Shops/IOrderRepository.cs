@@ -49,7 +49,7 @@ internal sealed class DatabaseOrders(ShopContext database) : IOrderRepository
 internal sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaModel(version: 2).Entity<Order>();
+        modelBuilder.UseCatga().Entity<Order>();
 }
 
 internal sealed class Order

@@ -4,24 +4,37 @@ using Catga.Engines.Tests.Harness;
 
 namespace Catga.Engines.Tests.Values;
 
-/// <summary>A single node warns about values that forwarding would lose.</summary>
+/// <summary>A single node refuses or reports values that forwarding would lose.</summary>
 [Trait("Kind", "Elections")]
 public sealed class ForwardingValueLossWarningTests(EngineServersFixture servers)
 {
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task A_single_node_warns_once_of_an_internal_property_and_of_a_value_that_is_declared_as_object(MediatorLibrary library)
+    public async Task A_single_node_refuses_an_internal_property_with_a_value(MediatorLibrary library)
     {
         await using ShopTestCluster shop = await StartAsync(library);
         (ShopNode node, _) = await shop.ElectAsync();
-        WrapParcel parcel = new(new() { ["gift"] = true }) { Ribbons = 2 };
+
+        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => node.Application.Services.SendAsync(library, new WrapParcel([]) { Ribbons = 2 }));
+
+        Assert.StartsWith("CATGA7118: WrapParcel.Ribbons", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task A_single_node_warns_once_of_a_value_that_is_declared_as_object(MediatorLibrary library)
+    {
+        await using ShopTestCluster shop = await StartAsync(library);
+        (ShopNode node, _) = await shop.ElectAsync();
+        WrapParcel parcel = new(new() { ["gift"] = true });
 
         await node.Application.Services.SendAsync(library, parcel);
         CatgaResult<string> wrapped = await node.Application.Services.SendAsync(library, parcel);
 
-        Assert.Equal("2 True", wrapped.Value);
-        Assert.Single(node.Warnings, line => line.Contains("WrapParcel.Ribbons"));
+        Assert.Equal("0 True", wrapped.Value);
         Assert.Single(node.Warnings, line => line.Contains("WrapParcel.Values") && line.Contains("JsonElement"));
     }
 

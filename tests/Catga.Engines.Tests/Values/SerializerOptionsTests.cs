@@ -29,7 +29,6 @@ public sealed class SerializerOptionsTests
         json => json.Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         json => json.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
         json => json.NumberHandling |= JsonNumberHandling.WriteAsString,
-        json => json.ReferenceHandler = ReferenceHandler.Preserve,
         json => json.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         json => (json.RespectNullableAnnotations, json.RespectRequiredConstructorParameters) = (true, true),
         json => (json.IgnoreReadOnlyProperties, json.AllowDuplicateProperties) = (true, false),
@@ -53,7 +52,7 @@ public sealed class SerializerOptionsTests
         Action<JsonSerializerOptions>[] chosen = [.. Choices.Where(_ => seed < 2 || (seed >= 4 && random.Next(2) == 0))];
         await using ManuallyStartedTestCluster nodes = new();
         WebApplication[] all = await nodes.StartAllAsync(2, builder => builder.Services.AddCatgaCluster()
-            .AddForwarded<EchoDocument, Document, EchoDocumentHandler>(library)
+            .AddForwarded<EchoDocument, Document, EchoDocumentHandler>(library).AsCommands(library)
             .Configure<MessageSerializerOptions>(options => Array.ForEach(chosen, choose => choose(options.Json))));
         WebApplication leader = await nodes.WaitForLeaderAsync();
         WebApplication follower = all.Single(node => node != leader);
@@ -78,17 +77,20 @@ public sealed class SerializerOptionsTests
     [Theory]
     [InlineData("DictionaryKeyPolicy")]
     [InlineData("ReferenceHandler.Preserve")]
-    public async Task An_option_that_changes_or_rejects_values_is_reported(string option)
+    public async Task An_option_that_changes_or_rejects_values_stops_startup(string option)
     {
         await using ManuallyStartedTestCluster nodes = new();
 
-        await nodes.StartAllAsync(1, builder => builder.Services.AddCatgaCluster().Configure<MessageSerializerOptions>(options =>
-        {
-            options.Json.DictionaryKeyPolicy = option == "DictionaryKeyPolicy" ? JsonNamingPolicy.CamelCase : null;
-            options.Json.ReferenceHandler = option == "DictionaryKeyPolicy" ? null : ReferenceHandler.Preserve;
-        }));
+        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAllAsync(
+            1,
+            builder => builder.Services.AddCatgaCluster().Configure<MessageSerializerOptions>(options =>
+            {
+                options.Json.DictionaryKeyPolicy = option == "DictionaryKeyPolicy" ? JsonNamingPolicy.CamelCase : null;
+                options.Json.ReferenceHandler = option == "DictionaryKeyPolicy" ? null : ReferenceHandler.Preserve;
+            })));
 
-        Assert.Contains(option, Assert.Single(nodes.Log.Lines, line => line.Contains("CATGA7928", StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.StartsWith("CATGA7928", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(option, refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task UseMessagesOfCatgaAsync(WebApplication follower, string leader)

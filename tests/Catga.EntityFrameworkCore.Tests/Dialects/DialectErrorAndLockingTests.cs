@@ -153,7 +153,7 @@ public sealed class DialectErrorAndLockingTests(DatabaseServersFixture servers)
     {
         public override DatabaseFacade Database => field ??= new UnknownFacade(this);
 
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
     }
 
     private sealed class UnknownFacade(DbContext context) : DatabaseFacade(context)

@@ -114,12 +114,11 @@ public sealed class SqlServerTests(DatabaseServersFixture servers)
     {
         using IHost host = await CreateAsync();
         IRunStore store = StoreOf(host);
-        foreach (JobRun run in (JobRun[])[CreateRun(), CreateRun() with { Queue = null }])
-        {
-            await store.TryAddAsync(run, TestToken);
-            Assert.Equal(run.Id, Assert.Single(await store.FindRunsAsync([run.Id], TestToken)).Id);
-            AssertHint("(READCOMMITTED)");
-        }
+        JobRun run = CreateRun();
+        await store.TryAddAsync(run, TestToken);
+
+        Assert.Equal(run.Id, Assert.Single(await store.FindRunsAsync([run.Id], TestToken)).Id);
+        AssertHint("(READCOMMITTED)");
 
         Assert.Empty(await store.FindNextJobsAsync(10, TestToken));
         AssertHint("(READCOMMITTED)");
@@ -187,7 +186,7 @@ public sealed class SqlServerTests(DatabaseServersFixture servers)
         Assert.Equal(ends, new SqlServerDialect().EndsTransactionSilently(new DbUpdateException("Not saved.", error)));
     }
 
-    private static IRunStore StoreOf(IHost host) => (IRunStore)host.Services.GetRequiredService<IJobStore>();
+    private static IRunStore StoreOf(IHost host) => host.Services.GetRequiredService<IRunStore>();
 
     private static JobRun CreateRun() =>
         new() { Id = Guid.NewGuid(), Job = "", Message = "mail", Content = "{}", Queue = Queue, DueAt = Noon, StartAt = Noon };
@@ -221,6 +220,6 @@ public sealed class SqlServerTests(DatabaseServersFixture servers)
 
     private sealed class QueueContext(DbContextOptions<QueueContext> options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
     }
 }

@@ -120,14 +120,14 @@ public sealed class ApplicationModelCustomizationTests(DatabaseServersFixture se
 
     private sealed class PlainContext(DbContextOptions<PlainContext> options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
     }
 
     private sealed class RenamingContext(DbContextOptions<RenamingContext> options) : DbContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder)
         {
-            foreach (IMutableEntityType table in modelBuilder.HasDefaultSchema("My Shop").AddCatgaTables().Model.GetEntityTypes())
+            foreach (IMutableEntityType table in modelBuilder.HasDefaultSchema("My Shop").UseCatga().Model.GetEntityTypes())
             {
                 table.SetTableName($"table {table.GetTableName()}");
                 foreach (IMutableProperty column in table.GetProperties())
@@ -139,7 +139,7 @@ public sealed class ApplicationModelCustomizationTests(DatabaseServersFixture se
     private sealed class NumberingContext(DbContextOptions<NumberingContext> options) : DbContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-            NpgsqlModelBuilderExtensions.UseHiLo(modelBuilder).AddCatgaTables();
+            NpgsqlModelBuilderExtensions.UseHiLo(modelBuilder).UseCatga();
     }
 
     private sealed class TenantContext(DbContextOptions<TenantContext> options) : DbContext(options)
@@ -153,7 +153,7 @@ public sealed class ApplicationModelCustomizationTests(DatabaseServersFixture se
 
         protected override void OnModelCreating(ModelBuilder modelBuilder)
         {
-            foreach (IMutableEntityType table in modelBuilder.AddCatgaTables().Model.GetEntityTypes())
+            foreach (IMutableEntityType table in modelBuilder.UseCatga().Model.GetEntityTypes())
                 table.AddProperty("Tenant", typeof(string)).IsNullable = false;
         }
     }
@@ -173,7 +173,7 @@ public sealed class ApplicationModelCustomizationTests(DatabaseServersFixture se
             configurationBuilder.Conventions.Add(_ => new ShortTexts());
         }
 
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
     }
 
     private sealed class ShortTexts : IModelFinalizingConvention

@@ -1,5 +1,4 @@
 using Catga.EntityFrameworkCore.Tests.Databases;
-using Catga.Jobs;
 using Catga.Store;
 using Catga.TestKit.Databases;
 using Microsoft.EntityFrameworkCore;
@@ -16,7 +15,7 @@ public sealed class TableAndStoreRegistrationTests(DatabaseServersFixture server
     [Fact]
     public void All_table_types_are_public_so_that_a_compiled_model_can_reference_them()
     {
-        ModelBuilder model = new ModelBuilder().AddCatgaTables().AddCatgaJobs().AddCatgaLeases();
+        ModelBuilder model = new ModelBuilder().UseCatga();
 
         Type?[] types =
         [
@@ -56,16 +55,6 @@ public sealed class TableAndStoreRegistrationTests(DatabaseServersFixture server
         Assert.Contains("Call modelBuilder.UseCatga() in OnModelCreating", error.Message);
     }
 
-    [Fact]
-    public async Task The_job_store_reports_the_call_that_is_missing_from_the_model()
-    {
-        await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, DatabaseKind.Sqlite);
-
-        InvalidOperationException error = Assert.Throws<InvalidOperationException>(() => database.Get<IJobStore>());
-
-        Assert.Contains("Call modelBuilder.AddCatgaJobs() in OnModelCreating", error.Message);
-    }
-
     [Theory]
     [EveryDatabase]
     public async Task The_tables_can_be_added_to_an_existing_database(DatabaseKind kind)
@@ -93,14 +82,16 @@ public sealed class TableAndStoreRegistrationTests(DatabaseServersFixture server
 
     [Theory]
     [EveryDatabase]
-    public async Task The_tables_are_those_of_the_first_release_so_that_no_migration_is_necessary(DatabaseKind kind)
+    public async Task The_tables_of_the_first_release_are_unchanged_so_that_a_migration_only_adds(DatabaseKind kind)
     {
         await using DatabaseTestApplication database = DatabaseTestApplication.Create(servers, kind);
         using StreamReader first = new(typeof(TableAndStoreRegistrationTests).Assembly.GetManifestResourceStream($"{kind}.sql")!);
 
         string script = await database.ReadAsync(shop => Task.FromResult(shop.GenerateCatgaScript()));
 
-        Assert.Equal(await first.ReadToEndAsync(TestToken), script);
+        Assert.All(
+            (await first.ReadToEndAsync(TestToken)).Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+            statement => Assert.Contains($"{statement};", script));
     }
 
     private sealed class EmptyContext(DbContextOptions<EmptyContext> options) : DbContext(options);

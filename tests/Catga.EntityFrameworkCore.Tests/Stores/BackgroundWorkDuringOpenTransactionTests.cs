@@ -59,7 +59,7 @@ public sealed class BackgroundWorkDuringOpenTransactionTests(DatabaseServersFixt
     [MemberData(nameof(Tables))]
     public Task Old_runs_are_removed(DatabaseKind kind, int count) => RunAsync(kind, count, CreateRun, async (services, context) =>
     {
-        var store = (IRunStore)services.GetRequiredService<IJobStore>();
+        IRunStore store = services.GetRequiredService<IRunStore>();
 
         await store.Queues.RemoveAsync(new("default", RunStage.History, count), kept: 0, TestToken);
 
@@ -120,6 +120,6 @@ public sealed class BackgroundWorkDuringOpenTransactionTests(DatabaseServersFixt
 
     private sealed class AllTables(DbContextOptions<AllTables> options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
     }
 }

@@ -26,7 +26,9 @@ public abstract class DatabaseJobStoreContractTests : JobStoreContractTests, IAs
         _services = services.BuildServiceProvider(validateScopes: true);
     }
 
-    private protected override IJobStore Store => _services.GetRequiredService<IJobStore>();
+    private protected override IRunStore Store => _services.GetRequiredService<IRunStore>();
+
+    private protected override bool KeepsCommitIndex => false;
 
     public async ValueTask InitializeAsync()
     {
@@ -52,7 +54,7 @@ public abstract class DatabaseJobStoreContractTests : JobStoreContractTests, IAs
         JobRun run = CreateRun("", TimeProvider.System.GetUtcNow());
         await using AsyncServiceScope scope = _services.CreateAsyncScope();
 
-        await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync<IJobStore, Unit>(
+        await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync<IRunStore, Unit>(
             typeof(JobContext),
             async (store, token) =>
             {
@@ -69,6 +71,6 @@ public abstract class DatabaseJobStoreContractTests : JobStoreContractTests, IAs
     private sealed class JobContext(DbContextOptions<JobContext> options) : DbContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-            modelBuilder.AddCatgaTables().AddCatgaJobs();
+            modelBuilder.UseCatga();
     }
 }

@@ -18,7 +18,7 @@ public sealed class OutboxReadyMessageQueryTests(DatabaseServersFixture servers)
     {
         await using var older = DatabaseTestApplication.Create(servers, DatabaseKind.Postgres);
         await using var newer = DatabaseTestApplication.Open(
-            DatabaseKind.Postgres, older.Connection, more: services => services.UseDefaults(2).AddOutboxRelay());
+            DatabaseKind.Postgres, older.Connection, more: services => services.AddOutboxRelay());
         IOutboxStore outbox = older.Get<IOutboxStore>();
         await outbox.AppendAsync([.. Enumerable.Range(0, 60).Select(CreateMessage)], TestToken);
         Assert.Null(await ReadAsync(newer, 1));

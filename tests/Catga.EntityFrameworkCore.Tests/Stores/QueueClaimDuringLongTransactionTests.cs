@@ -26,11 +26,10 @@ public sealed class QueueClaimDuringLongTransactionTests(DatabaseServersFixture 
     private readonly string _database = DatabaseTestApplication.NewConnection(servers, DatabaseKind.Postgres);
     private ServiceProvider _services = null!;
     private int _runs;
-    private bool _isMeasuring;
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    private IRunStore Store => (IRunStore)_services.GetRequiredService<IJobStore>();
+    private IRunStore Store => _services.GetRequiredService<IRunStore>();
 
     public async ValueTask InitializeAsync()
     {
@@ -66,7 +65,7 @@ public sealed class QueueClaimDuringLongTransactionTests(DatabaseServersFixture 
         await Store.TryAddAsync(late[2], TestToken);
         Assert.Equal(late[2].Id, Assert.Single(await ClaimAsync(10)).Id);
 
-        await other.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = late[..2] }, TestToken);
+        await other.GetRequiredService<IRunStore>().SaveAsync(new() { Runs = late[..2] }, TestToken);
         await Store.Queues.PeekAsync(Queue, [], TestToken);
         Assert.Equal(late[0].Id, Assert.Single(await ClaimAsync(1)).Id);
         Assert.Equal(late[1].Id, Assert.Single(await ClaimAsync(1)).Id);
@@ -101,7 +100,7 @@ public sealed class QueueClaimDuringLongTransactionTests(DatabaseServersFixture 
         .AddSingleton(TimeProvider.System)
         .AddDbContext<QueueContext>(options =>
         {
-            NpgsqlConnection connection = new(_database + (_isMeasuring ? Explaining : ""));
+            NpgsqlConnection connection = new(_database + Explaining);
             connection.Notice += (_, sent) => _plans.Enqueue(sent.Notice.MessageText);
             options.UseNpgsql(connection, contextOwnsConnection: true);
         })
@@ -113,11 +112,8 @@ public sealed class QueueClaimDuringLongTransactionTests(DatabaseServersFixture 
         for (int passed = 0; passed < after; passed += 100)
             await PassAsync(100);
 
-        // The first statements of a session also read the catalog.
-        _isMeasuring = true;
         await PassAsync(1);
         await PassAsync(1);
-        _isMeasuring = false;
         return _plans.Select(text => JsonElement.Parse(text[text.IndexOf('{', StringComparison.Ordinal)..]).GetProperty("Plan"))
             .Sum(plan => plan.GetProperty("Shared Hit Blocks").GetInt64() + plan.GetProperty("Shared Read Blocks").GetInt64());
     }
@@ -145,6 +141,6 @@ public sealed class QueueClaimDuringLongTransactionTests(DatabaseServersFixture 
 
     private sealed class QueueContext(DbContextOptions<QueueContext> options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
     }
 }

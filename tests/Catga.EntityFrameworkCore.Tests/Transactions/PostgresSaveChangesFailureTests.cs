@@ -83,6 +83,6 @@ public sealed class PostgresSaveChangesFailureTests(DatabaseServersFixture serve
         }
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-            modelBuilder.AddCatgaTables().Entity<Parcel>();
+            modelBuilder.UseCatga().Entity<Parcel>();
     }
 }

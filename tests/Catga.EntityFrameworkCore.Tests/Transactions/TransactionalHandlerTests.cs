@@ -170,7 +170,7 @@ public abstract class TransactionalHandlerTests(DatabaseServersFixture servers, 
     }
 
     [Fact]
-    public async Task A_handler_cannot_succeed_when_a_request_has_failed_in_its_transaction()
+    public async Task A_request_that_fails_in_the_transaction_of_a_handler_is_rolled_back_alone()
     {
         _script.Then = async (_, sender, _) =>
         {
@@ -178,11 +178,10 @@ public abstract class TransactionalHandlerTests(DatabaseServersFixture servers, 
             return "fine";
         };
 
-        InvalidOperationException error = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => Database.SendAsync(new Work(Guid.NewGuid())));
+        CatgaResult<string> result = await Database.SendAsync(new Work(Guid.NewGuid()));
 
-        Assert.Contains("PartOfWork has failed in the same transaction", error.Message);
-        Assert.Empty(await SavedItems());
+        Assert.Equal("fine", result.Value);
+        Assert.Equal(["run 1"], await SavedItems());
     }
 
     [Fact]

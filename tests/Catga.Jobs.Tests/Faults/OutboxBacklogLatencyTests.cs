@@ -45,7 +45,7 @@ public sealed class OutboxBacklogLatencyTests(DatabaseServersFixture servers)
         IOutboxStore outbox = client.Services.GetRequiredService<IOutboxStore>();
         IEffects effects = scope.ServiceProvider.GetRequiredService<IEffects>();
         await using WorkerProcess worker = new(
-            Path.Combine(servers.Folder, $"{_name}.log"), $"ConnectionStrings:Work={connection}", "HasParcels=true", "Catga:Defaults=2");
+            Path.Combine(servers.Folder, $"{_name}.log"), $"ConnectionStrings:Work={connection}", "HasParcels=true");
 
         // Each failing event has its own key or no key. The other events share one key.
         foreach (int[] some in Enumerable.Range(0, count).Chunk(500))

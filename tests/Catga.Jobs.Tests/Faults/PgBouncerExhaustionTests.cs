@@ -66,7 +66,6 @@ public sealed class PgBouncerExhaustionTests(DatabaseServersFixture servers)
 
             // The second half of the events waits in the pooler, and that time counts toward this limit.
             "Catga:Outbox:Timeout=00:01:00",
-            "Catga:Defaults=2",
             "Logging:LogLevel:Microsoft.Hosting=Information",
             $"Catga:Jobs:QueueLimits:default={runs / workers}");
     }

@@ -67,5 +67,5 @@ public sealed class WorkerRateAndHeapLimitTests(DatabaseServersFixture servers)
 
     private WorkerProcess Create(int number, params string[] settings) => new(
         Path.Combine(servers.Folder, $"{_name}-{number}.log"),
-        [$"ConnectionStrings:Work={Connection}", "Catga:Defaults=2", "Logging:LogLevel:Microsoft.Hosting=Information", .. settings]);
+        [$"ConnectionStrings:Work={Connection}", "Logging:LogLevel:Microsoft.Hosting=Information", .. settings]);
 }

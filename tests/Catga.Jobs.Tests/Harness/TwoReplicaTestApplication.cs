@@ -10,7 +10,7 @@ using WorkNode;
 namespace Catga.Jobs.Tests.Harness;
 
 /// <summary>Two replicas of a service on one store. With a database, their clocks move only when the test advances them.</summary>
-internal sealed class TwoReplicaTestApplication(DatabaseServersFixture servers, StoreKind store, int defaults = 1) : IAsyncDisposable
+internal sealed class TwoReplicaTestApplication(DatabaseServersFixture servers, StoreKind store) : IAsyncDisposable
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
@@ -75,11 +75,13 @@ internal sealed class TwoReplicaTestApplication(DatabaseServersFixture servers, 
         int number = Replicas.Count;
         Register(builder.Services, number, options => Connect(options, number));
         IHost host = builder.Build();
-        _hosts.Add(host);
+        lock (_hosts)
+            _hosts.Add(host);
         await using (AsyncServiceScope scope = host.Services.CreateAsyncScope())
             await scope.ServiceProvider.GetRequiredService<WorkContext>().Database.EnsureCreatedAsync(TestToken);
         await host.StartAsync(TestToken);
-        Replicas.Add(host.Services);
+        lock (_hosts)
+            Replicas.Add(host.Services);
         return host;
     }
 
@@ -183,7 +185,6 @@ internal sealed class TwoReplicaTestApplication(DatabaseServersFixture servers, 
     {
         services.AddLogging(logging => logging.ClearProviders().AddProvider(_log).SetMinimumLevel(LogLevel.Warning))
             .AddSingleton(new Script($"replica {number}") { Act = ActAsync })
-            .UseDefaults(defaults)
             .AddWorkshop(database)
             .AddJobs(options => Configure?.Invoke(number, options));
         More?.Invoke(services);

@@ -231,7 +231,7 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
         (await site.Jobs.GetBatchAsync(id, Token)).GetValueOrThrow();
 
     private protected TwoReplicaTestApplication CreateSite(
-        Action<Call>? runItem = null, Action<JobOptions>? configure = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults: 2)
+        Action<Call>? runItem = null, Action<JobOptions>? configure = null, Action<IServiceCollection>? more = null) => new(servers, store)
     {
         More = more,
         Configure = (_, jobs) => configure?.Invoke(jobs),

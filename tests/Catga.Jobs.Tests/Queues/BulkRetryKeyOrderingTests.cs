@@ -31,7 +31,7 @@ public sealed class BulkRetryKeyOrderingTests(DatabaseServersFixture servers)
     [InlineData(StoreKind.Replicated, 5, true)]
     public async Task The_oldest_run_gets_the_key_that_the_last_failure_still_holds(StoreKind store, int count, bool isInTransaction)
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 0) };
+        await using TwoReplicaTestApplication site = new(servers, store) { Configure = static (_, jobs) => jobs.AddQueue("default", 0) };
         await site.StartAsync(replicas: 1);
         DateTimeOffset then = site.Clock.GetUtcNow().AddHours(-1);
         JobRun[] failed =
@@ -43,7 +43,7 @@ public sealed class BulkRetryKeyOrderingTests(DatabaseServersFixture servers)
                 HoldsKey = step == count - 1,
             }),
         ];
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = failed }, TestToken));
+        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().SaveAsync(new() { Runs = failed }, TestToken));
         site.Act = async call => Assert.Equal(
             count, (await call.Services.GetRequiredService<IJobScheduler>().RetryRunsAsync(new(), TestToken)).GetValueOrThrow());
 
@@ -69,7 +69,7 @@ public sealed class BulkRetryKeyOrderingTests(DatabaseServersFixture servers)
 
     private async Task FailAndRetryAsync(StoreKind store, int count, int keys)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         Ship[] steps = [.. Enumerable.Range(0, count).Select(step => new Ship($"{step % keys}", step))];
         ConcurrentQueue<string> retried = [];
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The carrier is closed."));

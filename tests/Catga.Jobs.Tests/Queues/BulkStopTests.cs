@@ -7,8 +7,7 @@ namespace Catga.Jobs.Tests.Queues;
 
 public sealed class BulkStopTests(DatabaseServersFixture servers)
 {
-    private const int Runs = 3_000;
-    private const int WorkersPerReplica = 4;
+    private const int Runs = 20_000;
 
     private static readonly RunSearch Mails = new() { Name = typeof(Mail).FullName };
 
@@ -21,11 +20,7 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
     [InlineData(StoreKind.Replicated, Traits = ["Suite", "Full"])]
     public async Task Busy_workers_do_not_outrun_a_bulk_stop(StoreKind store)
     {
-        await using TwoReplicaTestApplication site = new(servers, store)
-        {
-            Configure = static (_, jobs) => jobs.AddQueue("mails", WorkersPerReplica).HoldsQueuesDuringStop = true,
-            Act = WorkAsync,
-        };
+        await using TwoReplicaTestApplication site = new(servers, store) { Act = WorkAsync };
         await site.StartAsync();
         Guid[] ids = [.. Enumerable.Range(0, Runs).Select(_ => Guid.NewGuid())];
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
@@ -39,12 +34,14 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
 
         await site.UntilAsync("the end of all runs", async () => await site.ReadQueueAsync("mails") is { Waiting: 0, Running: 0 });
         int started = site.Calls.Count - before;
-        int stopped = await CountAsync(site, JobRunState.Cancelled);
+        int stopped = 0;
+        foreach (Guid[] some in ids.Chunk(500))
+            stopped += (await site.Replicas[0].GetRequiredService<IRunStore>().FindRunsAsync(some, Token)).Count(run => run.State == JobRunState.Cancelled);
         TestContext.Current.TestOutputHelper!.WriteLine($"{started} started after the call; {reported} reported, {stopped} stopped");
         Assert.InRange(started, 0, 200);
 
         // A handler without a transaction can still succeed after it was asked to stop.
-        Assert.InRange(reported - stopped, 0, started + (2 * WorkersPerReplica));
+        Assert.InRange(reported - stopped, 0, started + (2 * JobOptions.DefaultConcurrencyLimit));
         Assert.Equal(Runs, stopped + await CountAsync(site, JobRunState.Succeeded));
         Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
     }
@@ -54,10 +51,7 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
     [InlineData(StoreKind.Replicated)]
     public async Task A_bulk_stop_does_not_resume_a_paused_queue(StoreKind store)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store)
-        {
-            Configure = static (_, jobs) => jobs.HoldsQueuesDuringStop = true,
-        }.StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
         await site.EnqueueAsync(new Mail("wrong"));
 
@@ -66,20 +60,18 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
         Assert.True((await site.ReadQueueAsync("mails")).IsPaused);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_large_stop_warns_unless_it_may_hold_the_queue(bool holds)
+    [Fact]
+    public async Task A_large_stop_outside_a_transaction_needs_no_warning()
     {
         await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Replicated)
         {
-            Configure = (_, jobs) => jobs.AddQueue("mails", 0).HoldsQueuesDuringStop = holds,
+            Configure = static (_, jobs) => jobs.AddQueue("mails", 0),
         }.StartAsync();
         (await site.Jobs.EnqueueManyAsync(Enumerable.Repeat(new Mail("wrong"), 201), null, Token)).GetValueOrThrow();
 
         Assert.Equal(201, (await site.Jobs.StopRunsAsync(Mails, Token)).GetValueOrThrow());
 
-        Assert.Equal(!holds, site.Log.Contains("CATGA7616", StringComparison.Ordinal));
+        Assert.DoesNotContain("CATGA7616", site.Log, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -87,7 +79,7 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
     {
         await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Replicated)
         {
-            Configure = static (_, jobs) => jobs.AddQueue("mails", 0).HoldsQueuesDuringStop = true,
+            Configure = static (_, jobs) => jobs.AddQueue("mails", 0),
             More = static services => services.Configure<StoreOptions>(static store => store.MaxStoreBytes = 1024 * 1024),
         }.StartAsync();
         int enqueued = 0;
@@ -143,15 +135,10 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
 
     private static async Task WorkAsync(Call call)
     {
-        using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));
+        using PeriodicTimer work = new(TimeSpan.FromMilliseconds(5));
         await work.WaitForNextTickAsync(call.Cancelled);
     }
 
-    private static async Task<int> CountAsync(TwoReplicaTestApplication site, JobRunState state)
-    {
-        int count = 0;
-        while (await site.FindAsync(Mails with { State = state, Skip = count, Max = 1_000 }) is { Count: > 0 } page)
-            count += page.Count;
-        return count;
-    }
+    private static async Task<int> CountAsync(TwoReplicaTestApplication site, JobRunState state) =>
+        (await site.FindAsync(Mails with { State = state, Max = 1_000 })).Count;
 }

@@ -14,7 +14,7 @@ public sealed class ClaimNextRunOnCommitTests(DatabaseServersFixture servers)
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
     public async Task A_busy_key_does_not_overtake_older_runs_of_its_queue(StoreKind store)
     {
-        await using TwoReplicaTestApplication site = await StartAsync(new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("default", 1) });
+        await using TwoReplicaTestApplication site = await StartAsync(new(servers, store) { Configure = static (_, jobs) => jobs.AddQueue("default", 1) });
         ICommand[] commands = [new Ship("a", 0), new Ship("a", 1), new Ship("a", 2), new Book("plain"), new Ship("a", 3), new Ship("b", 0), new Ship("a", 4)];
         (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
         (await site.Jobs.EnqueueManyAsync(commands, null, TestToken)).GetValueOrThrow();
@@ -33,7 +33,7 @@ public sealed class ClaimNextRunOnCommitTests(DatabaseServersFixture servers)
     [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
     public async Task Pausing_the_queue_stops_a_busy_key_and_a_stopped_run_does_not_hand_over_its_key(StoreKind store)
     {
-        await using TwoReplicaTestApplication site = await StartAsync(new(servers, store, defaults: 2));
+        await using TwoReplicaTestApplication site = await StartAsync(new(servers, store));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 4);
 
         (await site.Jobs.StopRunAsync(ids[0], TestToken)).GetValueOrThrow();
@@ -51,7 +51,7 @@ public sealed class ClaimNextRunOnCommitTests(DatabaseServersFixture servers)
     [Fact]
     public async Task Replacing_a_canceled_run_that_holds_a_key_gives_the_key_to_the_next_run()
     {
-        await using TwoReplicaTestApplication site = await StartAsync(new(servers, StoreKind.Replicated, defaults: 2));
+        await using TwoReplicaTestApplication site = await StartAsync(new(servers, StoreKind.Replicated));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 3);
         (await site.Jobs.PauseQueueAsync("default", TestToken)).GetValueOrThrow();
         site.Gate.SetResult();
@@ -59,7 +59,7 @@ public sealed class ClaimNextRunOnCommitTests(DatabaseServersFixture servers)
 
         // No worker learns of this cancellation, so the run still holds its key when it is replaced.
         JobRun canceled = Planning.JobPlanner.Cancel(await site.FindAsync(ids[1]), site.Clock.GetUtcNow());
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [canceled] }, TestToken));
+        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().SaveAsync(new() { Runs = [canceled] }, TestToken));
         await site.EnqueueAsync(new Book("replacement"), ids[1]);
 
         Assert.True((await site.FindAsync(ids[2])).HoldsKey);
@@ -69,7 +69,7 @@ public sealed class ClaimNextRunOnCommitTests(DatabaseServersFixture servers)
     [Trait("Suite", "Full")]
     public async Task On_PostgreSQL_only_the_first_run_of_a_key_needs_a_claim()
     {
-        await using TwoReplicaTestApplication site = await StartAsync(new(servers, StoreKind.Postgres, defaults: 2));
+        await using TwoReplicaTestApplication site = await StartAsync(new(servers, StoreKind.Postgres));
         IReadOnlyList<Guid> ids = await BlockAsync(site, count: 20);
 
         site.Gate.SetResult();

@@ -145,7 +145,7 @@ public sealed class ClaimOnEnqueueTests(DatabaseServersFixture servers)
 
     private async Task<TwoReplicaTestApplication> StartAsync(int limit)
     {
-        TwoReplicaTestApplication site = new(servers, StoreKind.Postgres, defaults: 2) { Configure = (_, jobs) => jobs.AddQueue("default", limit) };
+        TwoReplicaTestApplication site = new(servers, StoreKind.Postgres) { Configure = (_, jobs) => jobs.AddQueue("default", limit) };
         site.Act = _ => site.Gate.Task;
         await site.StartAsync(replicas: 1);
         await site.UntilAsync("a free slot", () => Task.FromResult(FindSlot(site) is not null));

@@ -31,7 +31,7 @@ public sealed class ConcurrentDuplicateEnqueueTests(DatabaseServersFixture serve
     [OnRealSqlServer(StoreKind.SqlServer, "caller")]
     public async Task Concurrent_requests_that_add_the_same_run_all_succeed_and_store_it_once(StoreKind store, string transaction)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
         Guid[] ids = [.. Enumerable.Range(0, 5).Select(_ => Guid.NewGuid())];
         (await site.Jobs.CancelAsync(await site.EnqueueAsync(new Mail("canceled"), ids[2]), TestToken)).GetValueOrThrow();

@@ -11,7 +11,7 @@ public sealed class FailoverBeforeHandlerTests : IAsyncDisposable
     private readonly TwoReplicaTestApplication _site;
     private volatile bool _hasFailedOver;
 
-    public FailoverBeforeHandlerTests(DatabaseServersFixture servers) => _site = new(servers, StoreKind.Replicated, defaults: 2)
+    public FailoverBeforeHandlerTests(DatabaseServersFixture servers) => _site = new(servers, StoreKind.Replicated)
     {
         More = services =>
             services.AddSingleton(this).AddPipelineBehavior<Book, Unit, FailOver>(BehaviorOrder.Forward - 1),

@@ -6,7 +6,7 @@ using WorkNode;
 namespace Catga.Jobs.Tests.Queues;
 
 /// <summary>Tests the events for runs that have failed permanently, on every store.</summary>
-public abstract class FailureEventContractTests(DatabaseServersFixture servers, StoreKind store, int defaults = 2)
+public abstract class FailureEventContractTests(DatabaseServersFixture servers, StoreKind store)
 {
     private readonly ConcurrentQueue<object> _events = [];
 
@@ -116,7 +116,7 @@ public abstract class FailureEventContractTests(DatabaseServersFixture servers, 
         Assert.True((await site.Jobs.RetryRunAsync(unreadable.Id, TestToken)).IsSuccess);
     }
 
-    private protected TwoReplicaTestApplication CreateSite(Func<bool>? hasHandlers = null, Action<IServiceCollection>? more = null) => new(servers, store, defaults)
+    private protected TwoReplicaTestApplication CreateSite(Func<bool>? hasHandlers = null, Action<IServiceCollection>? more = null) => new(servers, store)
     {
         More = services =>
         {
@@ -203,6 +203,3 @@ public sealed class PostgresFailureEventTests(DatabaseServersFixture servers) : 
 
 [Trait("Suite", "Combinations")]
 public sealed class MariaDbFailureEventTests(DatabaseServersFixture servers) : FailureEventContractTests(servers, StoreKind.MariaDb);
-
-[Trait("Suite", "Combinations")]
-public sealed class SqliteVersion1FailureEventTests(DatabaseServersFixture servers) : FailureEventContractTests(servers, StoreKind.Sqlite, defaults: 1);

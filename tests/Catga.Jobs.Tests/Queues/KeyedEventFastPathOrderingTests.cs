@@ -110,7 +110,7 @@ public sealed class KeyedEventFastPathOrderingTests(DatabaseServersFixture serve
     private Task WaitForAsync(TwoReplicaTestApplication site, string text) =>
         site.UntilAsync(text, () => Task.FromResult(_bus.Attempts.Any(message => TextOf(message) == text)));
 
-    private Task<TwoReplicaTestApplication> StartAsync() => new TwoReplicaTestApplication(servers, StoreKind.Postgres, defaults: 2)
+    private Task<TwoReplicaTestApplication> StartAsync() => new TwoReplicaTestApplication(servers, StoreKind.Postgres)
     {
         Act = static call => Task.FromResult(
             call.Services.GetRequiredService<IOutbox>().Enqueue(new Notice(call.Text), key: call.Text.Split(':')[0])),

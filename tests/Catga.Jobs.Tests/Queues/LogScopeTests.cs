@@ -148,7 +148,7 @@ public sealed class LogScopeTests(DatabaseServersFixture servers)
     private static void Log(IServiceProvider services, string text) =>
         services.GetRequiredService<ILogger<Work>>().Log(LogLevel.Warning, default, text, null, static (line, _) => line);
 
-    private Task<TwoReplicaTestApplication> StartAsync(ScopeRecorder log, Action<IServiceCollection>? more = null) => new TwoReplicaTestApplication(servers, StoreKind.Sqlite, defaults: 2)
+    private Task<TwoReplicaTestApplication> StartAsync(ScopeRecorder log, Action<IServiceCollection>? more = null) => new TwoReplicaTestApplication(servers, StoreKind.Sqlite)
     {
         More = services =>
         {

@@ -14,37 +14,27 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
     [Theory]
     [InlineData(StoreKind.Sqlite)]
     [InlineData(StoreKind.Replicated)]
-    public async Task A_command_that_postpones_itself_warns_unless_it_has_a_new_id(StoreKind store)
+    public async Task A_command_can_postpone_itself_only_with_a_new_id(StoreKind store)
     {
         await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.AddRequestHandler<Settle, Unit, SettleHandler>());
 
         (await EnqueueManyContractTests.SendAsync(site, new Settle(Guid.NewGuid(), "new id"))).GetValueOrThrow();
         await site.RunUntilIdleAsync();
         Assert.Equal(["ready"], await site.ReadEffectsAsync());
-        Assert.DoesNotContain("CATGA7611", site.Log, StringComparison.Ordinal);
+        foreach (string way in (string[])["delay", "timer"])
+        {
+            Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(async () =>
+                await site.Replicas[0].CreateScope().ServiceProvider.GetRequiredService<ISender>().SendAsync(new Settle(Guid.NewGuid(), way), TestToken));
+            Assert.StartsWith("CATGA7611", refusal.Message, StringComparison.Ordinal);
+        }
 
-        await site.EnqueueAsync(new Settle(Guid.NewGuid(), "delay"));
-        Assert.Empty(await site.RunUntilIdleAsync());
-        Assert.Contains("CATGA7611", site.Log, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task As_an_error_the_warning_rejects_a_timer_with_the_id_of_its_handler()
-    {
-        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Sqlite, static services => services
-            .AddRequestHandler<Settle, Unit, SettleHandler>().Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7611")));
-
-        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => EnqueueManyContractTests.SendAsync(site, new Settle(Guid.NewGuid(), "timer")));
-
-        Assert.StartsWith("CATGA7611", refusal.Message, StringComparison.Ordinal);
-        Assert.Empty(await site.FindAsync(new RunSearch()));
+        Assert.Single(await site.FindAsync(new RunSearch()));
     }
 
     [Theory]
     [InlineData(StoreKind.Sqlite)]
     [InlineData(StoreKind.Replicated)]
-    public async Task The_id_of_a_failed_run_is_a_duplicate_until_the_run_is_discarded(StoreKind store)
+    public async Task The_id_of_a_failed_run_is_refused_until_the_run_is_discarded(StoreKind store)
     {
         await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.AddNotificationHandler<RunFailed<Book>, Listener>());
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
@@ -52,9 +42,9 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
         await site.RunUntilIdleAsync();
         site.Act = static _ => Task.CompletedTask;
 
-        await site.EnqueueAsync(new Book("charge"), id);
+        CatgaResult<Guid> again = await site.Jobs.EnqueueAsync(new Book("charge"), id, TestToken);
 
-        Assert.DoesNotContain("was not added", site.Log, StringComparison.Ordinal);
+        Assert.Equal(RunErrorCodes.IdOfFailedRun, again.Error?.Code);
         Assert.Equal(JobRunState.Failed, (await site.FindAsync(id)).State);
         (await site.Jobs.DiscardRunAsync(id, TestToken)).GetValueOrThrow();
         await site.EnqueueAsync(new Book("charge"), id);
@@ -65,9 +55,9 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
     [Theory]
     [InlineData(StoreKind.Sqlite)]
     [InlineData(StoreKind.Replicated)]
-    public async Task The_id_of_a_failed_run_can_be_refused_without_keeping_other_commands_out(StoreKind store)
+    public async Task The_id_of_a_failed_run_keeps_no_other_command_out(StoreKind store)
     {
-        await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.WithSafetyLevel(1));
+        await using TwoReplicaTestApplication site = await StartAsync(store);
         site.Act = static call => Task.FromResult(call.Error = CatgaError.Permanent("The card was declined."));
         Guid id = await site.EnqueueAsync(new Book("charge"), Guid.NewGuid());
         await site.RunUntilIdleAsync();
@@ -127,20 +117,29 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
     }
 
     [Theory]
-    [InlineData("open", true)]
-    [InlineData("closed", true)]
-    [InlineData("also applied", false)]
-    public async Task A_behavior_that_is_only_registered_under_its_interface_warns_at_startup(string registration, bool warns)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_behavior_that_is_only_registered_under_its_interface_fails_startup(bool isOpen)
     {
-        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Sqlite, services => _ = registration switch
+        await using TwoReplicaTestApplication site = new(servers, StoreKind.Sqlite)
         {
-            "open" => services.AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>)),
-            "closed" => services.AddScoped<IPipelineBehavior<Book, Unit>, AccessCheck<Book, Unit>>(),
-            _ => services.AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>)).AddPipelineBehavior<Book, Unit, AccessCheck<Book, Unit>>(),
-        });
+            More = services => _ = isOpen
+                ? services.AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>))
+                : services.AddScoped<IPipelineBehavior<Book, Unit>, AccessCheck<Book, Unit>>(),
+        };
 
-        Assert.Equal(warns, (await EnqueueManyContractTests.SendAsync(site, new Book("secret"))).IsSuccess);
-        Assert.Equal(warns, site.Log.Contains("CATGA7116", StringComparison.Ordinal));
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => site.StartAsync(replicas: 1));
+
+        Assert.StartsWith("CATGA7116", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_behavior_that_is_also_applied_can_be_registered_under_its_interface()
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Sqlite, static services => services
+            .AddTransient(typeof(IPipelineBehavior<,>), typeof(AccessCheck<,>)).AddPipelineBehavior<Book, Unit, AccessCheck<Book, Unit>>());
+
+        Assert.False((await EnqueueManyContractTests.SendAsync(site, new Book("secret"))).IsSuccess);
     }
 
     [Theory]
@@ -165,7 +164,7 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
     }
 
     private Task<TwoReplicaTestApplication> StartAsync(StoreKind store, Action<IServiceCollection>? more = null) =>
-        new TwoReplicaTestApplication(servers, store, defaults: 2) { More = more }.StartAsync(replicas: store == StoreKind.Replicated ? 2 : 1);
+        new TwoReplicaTestApplication(servers, store) { More = more }.StartAsync(replicas: store == StoreKind.Replicated ? 2 : 1);
 
     internal sealed record Settle(Guid MessageId, string Way) : ICommand, IIdentified;
 

@@ -19,7 +19,7 @@ public sealed class OverlappingTimerTests(DatabaseServersFixture servers)
     [Fact]
     public async Task A_warning_names_the_command_whose_runs_pile_up_and_a_cancellation_warns_of_them()
     {
-        await using TwoReplicaTestApplication site = await StartAsync(detaches: true);
+        await using TwoReplicaTestApplication site = await StartAsync();
         await FireAsync(site, times: 9);
         Assert.DoesNotContain("pile up", site.Log, StringComparison.Ordinal);
 
@@ -32,21 +32,6 @@ public sealed class OverlappingTimerTests(DatabaseServersFixture servers)
         await site.RunUntilIdleAsync();
         Assert.Contains("CATGA7612: A run of WorkNode.Mail is retried", site.Log, StringComparison.Ordinal);
         await WaitForHandlersAsync(site);
-    }
-
-    [Fact]
-    public async Task Without_detaching_other_commands_keep_running_and_no_call_begins_after_the_cancellation()
-    {
-        await using TwoReplicaTestApplication site = await StartAsync(detaches: false);
-
-        await FireAsync(site, times: 12);
-        await site.WaitForStateAsync(await site.EnqueueAsync(new Mail("unrelated")), JobRunState.Succeeded);
-        (await site.Jobs.CancelTimerAsync("feed/7", "poll", TestToken)).GetValueOrThrow();
-        site.Gate.SetResult();
-
-        await WaitForHandlersAsync(site);
-        Assert.True(await site.ReadQueueAsync("mails") is { Waiting: 0, Retried: 0, Running: 0, Failed: 0 });
-        Assert.Equal(12, _partnerCalls.Count);
     }
 
     private static Task WaitForHandlersAsync(TwoReplicaTestApplication site) => site.AdvanceUntilAsync(
@@ -68,12 +53,9 @@ public sealed class OverlappingTimerTests(DatabaseServersFixture servers)
         }
     }
 
-    private async Task<TwoReplicaTestApplication> StartAsync(bool detaches)
+    private async Task<TwoReplicaTestApplication> StartAsync()
     {
-        TwoReplicaTestApplication site = new(servers, StoreKind.Sqlite, defaults: 2)
-        {
-            Configure = (_, jobs) => jobs.DetachesTimerRuns = detaches,
-        };
+        TwoReplicaTestApplication site = new(servers, StoreKind.Sqlite);
         site.Act = async call =>
         {
             if (call.Text != "poll")

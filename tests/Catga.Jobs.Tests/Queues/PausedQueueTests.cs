@@ -58,21 +58,4 @@ public sealed class PausedQueueTests(DatabaseServersFixture servers)
         Assert.Equal(CatgaErrorCodes.NotFound, error?.Code);
         Assert.Contains("mails", error!.Message, StringComparison.Ordinal);
     }
-
-    [Fact]
-    public async Task A_replica_that_ignores_the_pause_is_reported()
-    {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
-        (await site.Jobs.PauseQueueAsync("mails", TestToken)).GetValueOrThrow();
-        JobRun run = await site.FindAsync(await site.EnqueueAsync(new Mail("hello")));
-
-        // An older release stores this after it has claimed the run.
-        DateTimeOffset later = run.DueAt.AddSeconds(10);
-        JobRun ended = run with { State = JobRunState.Succeeded, Starts = 1, Node = "old-pod", BeganAt = later, EndedAt = later };
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [ended] }, TestToken));
-
-        await site.AdvanceUntilAsync(
-            "the warning", () => Task.FromResult(site.Log.Contains("is paused, but old-pod has started", StringComparison.Ordinal)), steps: 4);
-        Assert.Contains("older release", (await site.ReadQueueAsync("mails")).Problem, StringComparison.Ordinal);
-    }
 }

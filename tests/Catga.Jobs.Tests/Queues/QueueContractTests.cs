@@ -5,15 +5,15 @@ using WorkNode;
 
 namespace Catga.Jobs.Tests.Queues;
 
-/// <summary>What an enqueued command does on every store, with two replicas and either version of the defaults.</summary>
-public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKind store, int defaults = 2)
+/// <summary>What an enqueued command does on every store, with two replicas.</summary>
+public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKind store)
 {
     private static CancellationToken TestToken => TwoReplicaTestApplication.TestToken;
 
     [Fact]
     public async Task Commands_belong_to_the_transaction_that_enqueues_them_and_take_effect_once()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         site.Act = async call =>
         {
             IJobScheduler jobs = call.Services.GetRequiredService<IJobScheduler>();
@@ -34,7 +34,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task The_tenant_and_the_trace_of_an_endpoint_reach_the_handler_also_on_a_retry()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         List<string> seen = [];
         site.Act = call =>
         {
@@ -59,7 +59,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Both_replicas_respect_the_per_replica_and_total_concurrency_limits()
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults)
+        await using TwoReplicaTestApplication site = new(servers, store)
         {
             Configure = static (_, jobs) => jobs.AddQueue("mails", perReplica: 2, total: 3),
         };
@@ -82,7 +82,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Runs_with_the_same_key_keep_their_order_after_a_failure_and_do_not_block_other_keys()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         site.Act = call => call.Text == "ship a 0" && !site.Gate.Task.IsCompleted
             ? throw new TimeoutException()
             : Task.CompletedTask;
@@ -106,7 +106,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Identical_waiting_commands_are_merged_into_one_run_that_starts_after_the_last_enqueue()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
         await site.EnqueueAsync(new Reindex("shoes"));
         await site.WaitForCallsAsync(1);
@@ -125,7 +125,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task An_id_stays_reserved_for_its_command_after_the_history_is_trimmed()
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults) { Configure = static (_, jobs) => jobs.KeptDelayedCommands = 1 };
+        await using TwoReplicaTestApplication site = new(servers, store) { Configure = static (_, jobs) => jobs.KeptDelayedCommands = 1 };
         await site.StartAsync();
         var id = Guid.NewGuid();
         await Task.WhenAll(site.EnqueueAsync(new Book("first"), id), site.EnqueueAsync(new Book("first"), id));
@@ -149,7 +149,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task An_exception_is_retried_but_a_permanent_error_is_not_and_an_operator_can_find_retry_or_discard_the_runs()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         site.Act = call =>
         {
             call.Error =
@@ -180,7 +180,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task A_search_ignores_the_case_of_letters_that_JSON_escapes()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         await site.EnqueueAsync(new Book("Ömer Müller"));
         await site.RunUntilIdleAsync();
 
@@ -192,7 +192,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Another_replica_sees_the_progress_of_a_run_and_stops_it()
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults)
+        await using TwoReplicaTestApplication site = new(servers, store)
         {
             Configure = static (number, jobs) => jobs.AddQueue("mails", 1 - number),
         };
@@ -216,7 +216,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task A_command_that_is_too_large_is_refused_and_many_large_ones_run()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
 
         CatgaResult<Guid> refused =
             await site.Jobs.EnqueueAsync(new Mail(new('x', 300_000)), cancellationToken: TestToken);
@@ -230,7 +230,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Jobs_and_delayed_commands_use_the_queue_of_their_handler()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         DateTimeOffset soon = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddSeconds(2);
 
         Guid later = (await site.Jobs.SendAtAsync(new Export("later"), soon, cancellationToken: TestToken)).Value;
@@ -251,7 +251,7 @@ public abstract class QueueContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task A_handler_that_takes_too_long_is_cancelled_and_its_run_fails()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
 
         Guid id = await site.EnqueueAsync(new Ping());
@@ -277,9 +277,3 @@ public sealed class SqlServerQueueTests(DatabaseServersFixture servers) : QueueC
 
 [Trait("Suite", "Full")]
 public sealed class ReplicatedStoreQueueTests(DatabaseServersFixture servers) : QueueContractTests(servers, StoreKind.Replicated);
-
-[Trait("Suite", "Full")]
-public sealed class PostgresVersion1QueueTests(DatabaseServersFixture servers) : QueueContractTests(servers, StoreKind.Postgres, defaults: 1);
-
-[Trait("Suite", "Combinations")]
-public sealed class ReplicatedStoreVersion1QueueTests(DatabaseServersFixture servers) : QueueContractTests(servers, StoreKind.Replicated, defaults: 1);

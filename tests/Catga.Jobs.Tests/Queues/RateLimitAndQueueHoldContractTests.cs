@@ -15,7 +15,7 @@ public abstract class RateLimitAndQueueHoldContractTests(DatabaseServersFixture 
     {
         // The clock of a cluster also runs by itself, so a stall could use up a second.
         TimeSpan unit = store == StoreKind.Replicated ? TimeSpan.FromMinutes(1) : TimeSpan.FromSeconds(1);
-        await using TwoReplicaTestApplication site = new(servers, store, defaults: 2)
+        await using TwoReplicaTestApplication site = new(servers, store)
         {
             Configure = (_, jobs) => jobs.LimitRate("mails", 6, per: unit * 60),
         };
@@ -34,7 +34,7 @@ public abstract class RateLimitAndQueueHoldContractTests(DatabaseServersFixture 
     [Fact]
     public async Task A_handler_holds_its_queue_on_all_replicas_without_using_an_attempt()
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        await using TwoReplicaTestApplication site = new(servers, store) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
         await site.StartAsync();
         site.Act = call =>
         {
@@ -61,7 +61,7 @@ public abstract class RateLimitAndQueueHoldContractTests(DatabaseServersFixture 
     [InlineData("event")]
     public async Task A_hold_is_neither_retried_nor_logged_as_a_failure_and_an_operator_can_end_it(string kind)
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults: 2)
+        await using TwoReplicaTestApplication site = new(servers, store)
         {
             More = static services => services.AddNotificationHandler<Ordered, PartnerHandler>()
                 .AddRequestHandler<CallPartner, Unit, RetriedPartnerHandler>()
@@ -92,7 +92,7 @@ public abstract class RateLimitAndQueueHoldContractTests(DatabaseServersFixture 
     [Fact]
     public async Task A_run_that_always_holds_its_queue_does_not_block_the_others()
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
+        await using TwoReplicaTestApplication site = new(servers, store) { Configure = static (_, jobs) => jobs.AddQueue("mails", 1) };
         site.Act = call => Task.FromResult(
             call.Error = call.Text == "rejected" ? call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.Zero) : null);
         await site.StartAsync(replicas: 1);
@@ -106,7 +106,7 @@ public abstract class RateLimitAndQueueHoldContractTests(DatabaseServersFixture 
     [Fact]
     public async Task The_end_of_a_hold_does_not_end_the_pause_of_an_operator()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         site.Act = call => Task.FromResult(call.Error = call.Services.GetRequiredService<CurrentRun>().HoldQueue(TimeSpan.FromSeconds(5)));
         await site.EnqueueAsync(new Mail("held"));
         await site.RunUntilIdleAsync();
@@ -123,7 +123,7 @@ public abstract class RateLimitAndQueueHoldContractTests(DatabaseServersFixture 
     [Fact]
     public async Task The_log_says_whether_a_queue_pause_requested_by_a_handler_was_committed()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         site.Act = async call =>
         {
             (await call.Services.GetRequiredService<IJobScheduler>().PauseQueueAsync(call.Text)).GetValueOrThrow();

@@ -14,7 +14,7 @@ public abstract class RunResultContractTests(DatabaseServersFixture servers, Sto
     [InlineData(false)]
     public async Task Every_replica_can_read_the_result_of_a_run_or_the_reason_why_it_has_none(bool hasTransaction)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         CatgaError invalid = CatgaError.Invalid(new Dictionary<string, IReadOnlyList<string>> { ["Text"] = ["Too \"rude\"."] });
         site.Act = call =>
         {
@@ -60,7 +60,7 @@ public abstract class RunResultContractTests(DatabaseServersFixture servers, Sto
     [Fact]
     public async Task Waiting_for_a_result_ends_on_cancellation_or_when_the_run_is_stopped_and_throws_in_a_transaction()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         DateTimeOffset later = site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow().AddDays(1);
         Guid id = (await site.Jobs.SendAtAsync(new Quote("later", 0), later, null, TestToken)).GetValueOrThrow();
         site.Act = call => Assert.ThrowsAsync<InvalidOperationException>(

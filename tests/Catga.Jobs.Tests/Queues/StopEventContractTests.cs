@@ -98,7 +98,7 @@ public abstract class StopEventContractTests(DatabaseServersFixture servers, Sto
             .SendAtAsync(new Mail(text), site.Clock.GetUtcNow().AddDays(1), null, TestToken)).GetValueOrThrow();
     });
 
-    private Task<TwoReplicaTestApplication> StartAsync(int replicas = 2) => new TwoReplicaTestApplication(servers, store, defaults: 2)
+    private Task<TwoReplicaTestApplication> StartAsync(int replicas = 2) => new TwoReplicaTestApplication(servers, store)
     {
         More = static services => services.AddNotificationHandler<RunStopped<Mail>, EndRecorder>()
             .AddNotificationHandler<RunStopped<Export>, EndRecorder>()

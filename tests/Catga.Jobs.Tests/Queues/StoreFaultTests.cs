@@ -42,7 +42,7 @@ public sealed class StoreFaultTests(DatabaseServersFixture servers)
         await site.UntilAsync("the job", async () => (await site.Jobs.ReadJobsAsync(null, 1, TestToken)).GetValueOrThrow().Count == 1);
         await ExecuteAsync(site, """DELETE FROM "CatgaJobs" """);
         DeclaredJobs declared = site.Replicas[0].GetRequiredService<DeclaredJobs>();
-        IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
+        IRunStore store = site.Replicas[0].GetRequiredService<IRunStore>();
 
         await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => declared.SaveAsync(store, declared.Names, TestToken)));
 

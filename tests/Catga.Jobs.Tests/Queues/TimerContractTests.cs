@@ -13,7 +13,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Timers_are_set_moved_and_canceled_with_the_transaction()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         DateTimeOffset now = NowOf(site);
         foreach (string name in (string[])["moved", "canceled", "kept"])
             (await site.Jobs.SetTimerAsync("order/7", name, new Book(name), now.AddSeconds(20), TestToken)).GetValueOrThrow();
@@ -48,7 +48,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task A_handler_can_set_its_own_timer_again_and_each_firing_has_its_own_id()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         ConcurrentDictionary<Guid, bool> ids = new();
         site.Act = async call =>
         {
@@ -71,7 +71,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [InlineData(false)]
     public async Task A_timer_that_is_changed_while_its_handler_runs_has_no_effect(bool isMoved)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         site.Act = call => call.Text == "old" ? site.Gate.Task : Task.CompletedTask;
         (await site.Jobs.SetTimerAsync("order/7", "payment", new Book("old"), NowOf(site), TestToken)).GetValueOrThrow();
         await site.WaitForCallsAsync(1);
@@ -92,7 +92,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [InlineData(true, Traits = ["Suite", "Full"])]
     public async Task A_nontransactional_timer_run_continues_while_later_firings_run_and_its_retry_does_not_revive_the_timer(bool isSetByCommand)
     {
-        await using TwoReplicaTestApplication site = new(servers, store, defaults: 2) { Configure = static (_, jobs) => jobs.AddQueue("mails", 4) };
+        await using TwoReplicaTestApplication site = new(servers, store) { Configure = static (_, jobs) => jobs.AddQueue("mails", 4) };
         await site.StartAsync(replicas: isSetByCommand ? 1 : 2);
         ConcurrentDictionary<string, Guid> ids = new();
         ConcurrentQueue<string> ends = [];
@@ -137,7 +137,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Rescheduling_a_timer_conflicts_with_the_next_firing_that_a_running_handler_has_planned()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         Guid[] ids = Planning.RunIds.OfTimer("feed/7", "poll");
         site.Act = _ => site.Gate.Task;
         (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site), TestToken)).GetValueOrThrow();
@@ -146,13 +146,13 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
 
         (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("moved"), NowOf(site).AddDays(1), TestToken)).GetValueOrThrow();
 
-        Assert.False(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [planned] }, TestToken));
+        Assert.False(await site.Replicas[0].GetRequiredService<IRunStore>().SaveAsync(new() { Runs = [planned] }, TestToken));
     }
 
     [Fact]
     public async Task A_timer_run_on_a_worker_of_an_earlier_release_is_not_copied_so_that_the_worker_cannot_repeat_it()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         Guid[] ids = Planning.RunIds.OfTimer("feed/7", "poll");
         (await site.Jobs.SetTimerAsync("feed/7", "poll", new Mail("old"), NowOf(site).AddDays(1), TestToken)).GetValueOrThrow();
         JobRun waiting = await site.FindAsync(ids[0]);
@@ -164,7 +164,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
         site.Act = async call => (await call.Services.GetRequiredService<IJobScheduler>()
             .SetTimerAsync("feed/7", "poll", new Mail("next"), NowOf(site).AddDays(1), call.Cancelled)).GetValueOrThrow();
 
-        Assert.True(await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = runs }, TestToken));
+        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().SaveAsync(new() { Runs = runs }, TestToken));
 
         await site.WaitForStateAsync(ids[1], JobRunState.Succeeded);
         Assert.Equal(ids.Order(), (await site.FindAsync(new RunSearch { Queue = "mails" })).Select(run => run.Id).Order());
@@ -175,7 +175,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [InlineData(false)]
     public async Task A_handler_without_a_transaction_cannot_undo_a_move_or_a_cancellation_of_its_timer(bool moves)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         TaskCompletionSource<CatgaResult<Unit>> setAgain = new(TaskCreationOptions.RunContinuationsAsynchronously);
         site.Act = async call =>
         {
@@ -200,7 +200,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [Fact]
     public async Task Moving_a_timer_warns_that_its_running_handler_without_a_transaction_can_still_cancel_it()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         TaskCompletionSource<CatgaResult<Unit>> canceled = new(TaskCreationOptions.RunContinuationsAsynchronously);
         site.Act = async call =>
         {
@@ -223,7 +223,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [InlineData(false)]
     public async Task TryCancelTimer_returns_false_after_the_handler_has_started_and_the_run_continues(bool hasTransaction)
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync();
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync();
         site.Act = _ => site.Gate.Task;
         ICommand command = hasTransaction ? new Book("expired") : new Mail("expired");
         (await site.Jobs.SetTimerAsync("order/7", "payment", command, NowOf(site), TestToken)).GetValueOrThrow();
@@ -241,7 +241,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     [Trait("Suite", "Full")]
     public async Task An_order_that_races_with_its_timeout_is_either_paid_or_expired()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         site.Act = async call =>
         {
             if (call.Text.Split(' ') is [var order, "paid"]

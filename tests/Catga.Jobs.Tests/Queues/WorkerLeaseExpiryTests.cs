@@ -8,16 +8,13 @@ namespace Catga.Jobs.Tests.Queues;
 [Trait("Suite", "Full")]
 public sealed class WorkerLeaseExpiryTests(DatabaseServersFixture servers)
 {
-    [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, true)]
-    public async Task Only_the_version_2_defaults_delay_the_takeover_of_a_run_until_a_long_lease_expires(int defaults, bool waits)
+    [Fact]
+    public async Task The_takeover_of_a_run_waits_until_a_long_lease_expires()
     {
-        TimeSpan lease = waits ? TimeSpan.FromSeconds(30) : TimeSpan.FromDays(1);
+        TimeSpan lease = TimeSpan.FromSeconds(30);
         await using TwoReplicaTestApplication site = new(servers, StoreKind.Postgres)
         {
-            More = services => services.UseDefaults(defaults)
-                .PostConfigure<EntityFrameworkOptions>(options => options.RelayLease = lease),
+            More = services => services.PostConfigure<EntityFrameworkOptions>(options => options.RelayLease = lease),
         };
         await site.StartAsync(replicas: 1);
         site.Act = call => call.Replica == "replica 0" ? site.Gate.Task : Task.CompletedTask;
@@ -28,14 +25,14 @@ public sealed class WorkerLeaseExpiryTests(DatabaseServersFixture servers)
 
         await site.WaitForStateAsync(id, JobRunState.Succeeded, only: 1);
 
-        Assert.Equal(waits, clock.GetElapsedTime(start) > lease);
+        Assert.InRange(clock.GetElapsedTime(start), lease, TimeSpan.MaxValue);
     }
 
     // Other replicas release the leases that a crashed process has recorded. The clock is stopped, so no periodic heartbeat records them.
     [Fact]
     public async Task A_process_records_its_leases_as_soon_as_it_acquires_them()
     {
-        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Postgres, defaults: 2).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Postgres).StartAsync(replicas: 1);
 
         await site.UntilAsync("the rows of the process name both leases", () => site.InScopeAsync(async services =>
             await services.GetRequiredService<WorkContext>().Database

@@ -109,7 +109,7 @@ public sealed class WorkerRecoveryTests(DatabaseServersFixture servers)
         await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, store).StartAsync(replicas: 1);
         JobRun[] unknown = [.. Enumerable.Range(0, 30).Select(_ => Stored("default", "Old.Name"))];
         JobRun moved = Stored("old-queue", "WorkNode.Book");
-        await site.Replicas[0].GetRequiredService<IJobStore>()
+        await site.Replicas[0].GetRequiredService<IRunStore>()
             .SaveAsync(new() { Runs = [.. unknown, moved] }, TestToken);
 
         await site.WaitForStateAsync(await site.EnqueueAsync(new Book("new")), JobRunState.Succeeded);
@@ -167,7 +167,7 @@ public sealed class WorkerRecoveryTests(DatabaseServersFixture servers)
         site.Act = call => site.Gate.Task.WaitAsync(call.Cancelled);
         JobRun[] suspects =
             [.. Enumerable.Range(0, 3).Select(_ => Stored("mails", "WorkNode.Mail") with { Starts = 2 })];
-        await site.Replicas[0].GetRequiredService<IJobStore>().SaveAsync(new() { Runs = suspects }, TestToken);
+        await site.Replicas[0].GetRequiredService<IRunStore>().SaveAsync(new() { Runs = suspects }, TestToken);
 
         await site.EnqueueAsync(new Mail("innocent"));
         await site.WaitForCallsAsync(2);

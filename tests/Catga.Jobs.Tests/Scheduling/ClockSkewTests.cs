@@ -16,7 +16,7 @@ public sealed class ClockSkewTests(DatabaseServersFixture servers)
     public async Task The_job_continues_and_each_due_time_runs_once(string schedule, JobRunState early)
     {
         await using TwoReplicaTestApplication site = await StartAsync(schedule);
-        IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
+        IRunStore store = site.Replicas[0].GetRequiredService<IRunStore>();
         JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
         DateTimeOffset ahead = site.Clock.GetUtcNow().AddSeconds(125);
         Assert.True(JobTiming.TryRead(job.Schedule, job.TimeZone, ahead, out JobTiming? timing, out _));
@@ -42,7 +42,7 @@ public sealed class ClockSkewTests(DatabaseServersFixture servers)
     public async Task A_next_run_that_is_later_than_the_schedule_only_logs_a_warning_if_no_run_was_missed()
     {
         await using TwoReplicaTestApplication site = await StartAsync("00:00:10");
-        IJobStore store = site.Replicas[0].GetRequiredService<IJobStore>();
+        IRunStore store = site.Replicas[0].GetRequiredService<IRunStore>();
         JobRecord job = Assert.Single(await store.FindJobsAsync(["sweep"], TestToken));
         Assert.True(await store.SaveAsync(new() { Jobs = [job with { NextRun = job.NextRun!.Value.AddHours(2) }] }, TestToken));
 
@@ -54,7 +54,7 @@ public sealed class ClockSkewTests(DatabaseServersFixture servers)
 
     private async Task<TwoReplicaTestApplication> StartAsync(string schedule)
     {
-        TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Sqlite, defaults: 2).StartAsync(replicas: 1);
+        TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Sqlite).StartAsync(replicas: 1);
         JobSchedule times = new(schedule);
         (await site.Jobs.SaveJobAsync("sweep", new Book("sweep"), times, TestToken)).GetValueOrThrow();
         return site;

@@ -21,23 +21,22 @@ public sealed class SchedulerResilienceTests(DatabaseServersFixture servers)
         await office.SendLaterAsync(new Note("known"));
 
         await office.WaitForAsync("known", step: 1);
-        await office.WaitForLogAsync(
-            "Runs of office.old wait in the scheduler, but this replica has no handler", step: 5);
+        await office.WaitForLogAsync("Runs of office.old wait in the queue", step: 5);
         Assert.Equal(150, await office.CountAsync(JobRunState.Waiting));
     }
 
     [Fact]
-    public async Task A_process_reports_a_job_that_the_process_with_the_scheduler_does_not_declare()
+    public async Task A_job_runs_although_the_process_with_the_scheduler_does_not_declare_it()
     {
         int node = 0;
         await using SchedulerTestApplication office = new(Sqlite)
         {
-            More = services => services.AddSchedule(new Note("tick"), TimeSpan.FromDays(1), $"job{node++}"),
+            More = services => services.AddSchedule(new Note($"tick{node}"), TimeSpan.FromMinutes(1), $"job{node++}"),
         };
 
         await office.StartClusterAsync();
 
-        await office.WaitForLogAsync("This process declares jobs that no process runs: job1.", step: 15);
+        await office.WaitForAsync("tick1", step: 1);
     }
 
     [Fact]
@@ -45,7 +44,7 @@ public sealed class SchedulerResilienceTests(DatabaseServersFixture servers)
     {
         await using SchedulerTestApplication office = new(null)
         {
-            More = static services => services.AddJobs(jobs => jobs.MaxParallelRuns = 100),
+            More = static services => services.AddJobs(jobs => jobs.AddQueue(BackgroundAttribute.DefaultQueue, 100)),
         };
         await office.StartClusterAsync();
         string mail = new('x', 20_000);
@@ -67,13 +66,13 @@ public sealed class SchedulerResilienceTests(DatabaseServersFixture servers)
         office.Act = static (_, _) => throw new InvalidOperationException(new('ü', 2_000_000));
 
         CatgaResult<Guid> larger = await office.Jobs.SendAtAsync(
-            new Note(new('x', 600_000)), office.Clock.GetUtcNow(), cancellationToken: TestToken);
-        Guid id = await office.SendLaterAsync(new Note(new('x', (512 * 1024) - 500)));
+            new Note(new('x', 300_000)), office.Clock.GetUtcNow(), cancellationToken: TestToken);
+        Guid id = await office.SendLaterAsync(new Note(new('x', (256 * 1024) - 500)));
         await office.UntilAsync(
-            "the failure", async () => await office.FindAsync(id) is { State: JobRunState.Failed }, step: 5);
+            "the failure", async () => await office.FindAsync(id) is { State: JobRunState.Failed }, step: 600);
 
         Assert.Equal(ClusterErrorCodes.TooLarge, larger.Error?.Code);
-        Assert.True(await office.FindAsync(id) is { Failures: 3, Content.Length: > 500_000 });
+        Assert.True(await office.FindAsync(id) is { Failures: 10, Content.Length: > 260_000 });
     }
 
     [Fact]
@@ -103,14 +102,9 @@ public sealed class SchedulerResilienceTests(DatabaseServersFixture servers)
     }
 
     [Fact]
-    public async Task Only_commands_within_the_concurrency_limit_count_as_running_and_a_job_does_not_wait_behind_them()
+    public async Task Only_commands_within_the_concurrency_limit_count_as_running()
     {
-        await using SchedulerTestApplication office = new(Sqlite)
-        {
-            More = static services => services.AddSchedule(new Note("tick"), TimeSpan.FromSeconds(1), "tick"),
-        };
-        await office.StartAsync();
-        await office.WaitForAsync("tick", step: 0.2);
+        await using SchedulerTestApplication office = await new SchedulerTestApplication(Sqlite).StartAsync();
         await office.Store.SaveAsync(
             new()
             {
@@ -118,11 +112,9 @@ public sealed class SchedulerResilienceTests(DatabaseServersFixture servers)
             },
             TestToken);
 
-        await office.WaitForAsync("long", times: 9, step: 0.2);
-        int running = await office.CountAsync(JobRunState.Running);
-        await office.WaitForAsync("tick", office.CallLog.Count(entry => entry == "tick") + 3, step: 0.2);
+        await office.WaitForAsync("long", times: 10, step: 0.2);
 
-        Assert.InRange(running, 9, 10);
+        Assert.Equal(10, await office.CountAsync(JobRunState.Running));
     }
 
     [Fact]

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Jobs.Tests.Scheduling;
 
-/// <summary>An application with the individual calls, and the tables of the first release that had jobs.</summary>
+/// <summary>An application with the individual calls.</summary>
 internal sealed class SchedulerTestApplication(Action<DbContextOptionsBuilder>? database) : IAsyncDisposable
 {
     private readonly LogLineRecorder _log = new();
@@ -38,7 +38,7 @@ internal sealed class SchedulerTestApplication(Action<DbContextOptionsBuilder>? 
 
     internal IJobScheduler Jobs => Services.GetRequiredService<IJobScheduler>();
 
-    internal IJobStore Store => (_host?.Services ?? Cluster.Leader.Services).GetRequiredService<IJobStore>();
+    internal IRunStore Store => (_host?.Services ?? Cluster.Leader.Services).GetRequiredService<IRunStore>();
 
     internal string Log => string.Join('\n', _log.Lines);
 
@@ -81,6 +81,7 @@ internal sealed class SchedulerTestApplication(Action<DbContextOptionsBuilder>? 
     {
         Id = Guid.NewGuid(),
         Job = "",
+        Queue = BackgroundAttribute.DefaultQueue,
         Message = message,
         Content = content,
         DueAt = Clock.GetUtcNow().AddMinutes(-1),
@@ -139,7 +140,7 @@ internal sealed class SchedulerTestApplication(Action<DbContextOptionsBuilder>? 
 
 internal sealed class OfficeContext(DbContextOptions<OfficeContext> options) : DbContext(options)
 {
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables().AddCatgaJobs();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }
 
 /// <summary>A command without a transaction.</summary>

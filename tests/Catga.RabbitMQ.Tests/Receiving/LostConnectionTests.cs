@@ -7,7 +7,6 @@ using Catga.TestKit.Brokers;
 using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
-using OutboxShop;
 
 namespace Catga.RabbitMQ.Tests.Receiving;
 
@@ -27,7 +26,7 @@ public sealed class LostConnectionTests(RabbitMqFixture broker) : IDisposable
             broker,
             bus =>
             {
-                bus.NameOf = type => type == typeof(PackParcel) ? typeof(OrderPlaced).FullName! : type.FullName!;
+                bus.NameOf = type => type == typeof(PackParcel) ? typeof(TeaOrdered).FullName! : type.FullName!;
                 bus.MaxParallelMessages = 4;
                 bus.RetryDelays = [TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1)];
             },
@@ -45,7 +44,7 @@ public sealed class LostConnectionTests(RabbitMqFixture broker) : IDisposable
                 placed = number;
             }
 
-            Assert.True((await SendAsync(shop, new PlaceOrder(Guid.NewGuid(), "tea"))).IsSuccess);
+            Assert.True((await SendAsync(shop, new OrderTea(Guid.NewGuid()))).IsSuccess);
         }
 
         await Poll.UntilAsync("every order has a parcel", async () => await CountParcelsAsync(shop) >= orders);
@@ -58,13 +57,11 @@ public sealed class LostConnectionTests(RabbitMqFixture broker) : IDisposable
     private void AddDatabase(IServiceCollection services)
     {
         string connection = $"Data Source={Path.Combine(_folder, "shop.db")}";
-        services.AddShop("Sqlite", connection).AddOutboxRelay();
+        services.AddDbContext<ParcelContext>(options => options.UseSqlite(connection)).AddCatgaEntityFramework<ParcelContext>().AddOutboxRelay();
         services.Configure<OutboxRelayOptions>(relay => relay.FirstRetryDelay = TimeSpan.FromMilliseconds(50));
 
-        using ServiceProvider provider =
-            new ServiceCollection().AddLogging().AddCatga().AddShop("Sqlite", connection).BuildServiceProvider();
-        using IServiceScope scope = provider.CreateScope();
-        _ = scope.ServiceProvider.GetRequiredService<ShopContext>().Database.EnsureCreated();
+        using ParcelContext context = new(new DbContextOptionsBuilder<ParcelContext>().UseSqlite(connection).Options);
+        _ = context.Database.EnsureCreated();
     }
 
     private static async Task InterruptAsync(TestService shop)
@@ -73,7 +70,7 @@ public sealed class LostConnectionTests(RabbitMqFixture broker) : IDisposable
         session.End(new IOException("A test has interrupted the connection."));
     }
 
-    private static async Task<CatgaResult<Unit>> SendAsync(TestService shop, PlaceOrder order)
+    private static async Task<CatgaResult<Unit>> SendAsync(TestService shop, OrderTea order)
     {
         await using AsyncServiceScope scope = shop.Services.CreateAsyncScope();
         return await scope.ServiceProvider.GetRequiredService<IMediator>().SendAsync(order, TestToken);
@@ -82,7 +79,36 @@ public sealed class LostConnectionTests(RabbitMqFixture broker) : IDisposable
     private static async Task<int> CountParcelsAsync(TestService shop)
     {
         await using AsyncServiceScope scope = shop.Services.CreateAsyncScope();
-        return await scope.ServiceProvider.GetRequiredService<ShopContext>().Parcels.CountAsync(TestToken);
+        return await scope.ServiceProvider.GetRequiredService<ParcelContext>().Parcels.CountAsync(TestToken);
+    }
+}
+
+internal sealed class ParcelContext(DbContextOptions<ParcelContext> options) : DbContext(options)
+{
+    public DbSet<Parcel> Parcels => Set<Parcel>();
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
+}
+
+internal sealed class Parcel
+{
+    public int Id { get; init; }
+
+    public Guid OrderId { get; init; }
+}
+
+internal sealed record OrderTea(Guid OrderId) : ICommand;
+
+internal sealed record TeaOrdered(Guid OrderId) : INotification;
+
+[Transactional]
+[UsesOutbox]
+internal sealed class OrderTeaHandler(IOutbox outbox) : IRequestHandler<OrderTea, Unit>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(OrderTea request, CancellationToken cancellationToken)
+    {
+        outbox.Enqueue(new TeaOrdered(request.OrderId));
+        return new(Unit.Value);
     }
 }
 
@@ -91,7 +117,7 @@ public sealed class LostConnectionTests(RabbitMqFixture broker) : IDisposable
 internal sealed record PackParcel(Guid OrderId) : ICommand;
 
 [Transactional]
-internal sealed class PackParcelHandler(ShopContext shop) : IRequestHandler<PackParcel, Unit>
+internal sealed class PackParcelHandler(ParcelContext shop) : IRequestHandler<PackParcel, Unit>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(PackParcel request, CancellationToken cancellationToken)
     {

@@ -6,6 +6,7 @@ using Catga.RabbitMQ.Tests.Broker;
 using Catga.RabbitMQ.Tests.Receiving;
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Waiting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RabbitMQ.Client;
 
@@ -51,9 +52,9 @@ public sealed class SendingTests(RabbitMqFixture broker)
                 bus.ExchangeType = "direct";
                 bus.ExchangeIsDurable = false;
                 bus.NameOf = type => type.Name;
-                bus.UsesDeclaredNames = true;
             },
-            name: exchange);
+            services => services.Configure<MessageSerializerOptions>(messages => messages.UsesDeclaredNames = true),
+            exchange);
         await using ExternalConsumerQueue receiver = await ExternalConsumerQueue.StartAsync(broker, shop, nameof(OrderPlaced));
 
         await shop.PublishAsync(new OrderPlaced(7, 9.99m));

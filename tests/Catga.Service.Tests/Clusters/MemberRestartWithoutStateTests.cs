@@ -13,29 +13,27 @@ public sealed class MemberRestartWithoutStateTests(TestDatabaseFixture databases
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData(false, HealthStatus.Healthy)]
-    [InlineData(true, HealthStatus.Degraded)]
-    public async Task It_reports_that_its_former_cluster_calls_it(bool hasLevel, HealthStatus health)
+    [Fact]
+    public async Task It_reports_that_its_former_cluster_calls_it()
     {
         IReadOnlyList<int> ports = FreePorts.Choose(2);
-        await using TestService other = Create(ports[0], ports, hasLevel);
-        await using (TestService member = Create(ports[1], ports, hasLevel))
+        await using TestService other = Create(ports[0], ports);
+        await using (TestService member = Create(ports[1], ports))
         {
             await Task.WhenAll(other.StartAsync(), member.StartAsync());
             await other.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
         }
 
-        await using TestService lone = await Create(ports[1], members: [], hasLevel).StartAsync();
+        await using TestService lone = await Create(ports[1], members: []).StartAsync();
 
         await Poll.UntilAsync("the warning", () => lone.CountWarnings("CATGA2025") > 0);
         HealthCheckService checks = lone.Services.Get<HealthCheckService>();
-        await Poll.UntilAsync($"the status {health}", async () => (await checks.CheckHealthAsync(TestToken)).Status == health);
+        await Poll.UntilAsync("the degraded status", async () => (await checks.CheckHealthAsync(TestToken)).Status == HealthStatus.Degraded);
         Assert.Equal(1, lone.CountWarnings("CATGA2025"));
         Assert.Equal(0, other.CountWarnings("CATGA2025"));
     }
 
-    private TestService Create(int port, IReadOnlyList<int> members, bool hasLevel)
+    private TestService Create(int port, IReadOnlyList<int> members)
     {
         string address = $"http://localhost:{port}";
         TestService node = new(
@@ -45,7 +43,7 @@ public sealed class MemberRestartWithoutStateTests(TestDatabaseFixture databases
             .. members.Select((member, index) => $"Cluster:Members:{index}=http://localhost:{member}"),
         ])
         {
-            Register = services => (hasLevel ? services.WithSafetyLevel(1) : services).AddWork().WithReplicatedStore(),
+            Register = services => services.AddWork().WithReplicatedStore(),
         };
         node.Http.BaseAddress = new(address);
         return node;

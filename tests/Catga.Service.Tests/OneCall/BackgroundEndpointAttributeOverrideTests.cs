@@ -14,12 +14,12 @@ public sealed class BackgroundEndpointAttributeOverrideTests(TestDatabaseFixture
     [Fact]
     public async Task An_attribute_that_overrides_a_convention_of_MapBackground_itself_still_applies_and_is_reported()
     {
-        await using TestService web = await new TestService("Catga:Defaults=2", "Catga:Http:Attributes=Override")
+        await using TestService web = await new TestService("Catga:Http:Attributes=Override")
         {
             Register = services => services.AddDbContext<ExportContext>(databases.Create(isPostgres: false))
                 .AddRequestHandler<Open, string, JsonIgnoredMemberStartupWarningTests.QueuedHandler<Open>>()
                 .AddAuthorization(static options => options.FallbackPolicy = options.DefaultPolicy)
-                .UseDatabase<ExportContext>(),
+                .WithDatabase<ExportContext>(),
             Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
             Map = static app =>
             {

@@ -114,7 +114,7 @@ public sealed class BackgroundEndpointAuthorizationTests(TestDatabaseFixture dat
     public Task The_status_requires_a_claim_that_the_command_binds() => AssertRequiredAsync<ClaimReport>("office=7");
 
     [Fact]
-    public Task The_status_endpoint_has_the_attributes_that_a_middleware_checks() => AssertRequiredAsync<PaidReport>("plan=paid");
+    public Task The_status_endpoint_has_the_metadata_that_a_middleware_checks() => AssertRequiredAsync<PaidReport>("plan=paid");
 
     [Fact]
     public Task A_policy_for_the_request_gets_the_stored_command() => AssertRequiredAsync<FormatReport>("format=csv");
@@ -192,10 +192,10 @@ public sealed class BackgroundEndpointAuthorizationTests(TestDatabaseFixture dat
     }
 
     private TestService Create<TCommand>(bool hasTenants = true)
-        where TCommand : ICommand<string> => new("Catga:Defaults=2")
+        where TCommand : ICommand<string> => new()
         {
             Register = services => Add<TCommand>(services, hasTenants)
-                .AddDbContext<ExportContext>(databases.Create(isPostgres: false)).UseDatabase<ExportContext>(),
+                .AddDbContext<ExportContext>(databases.Create(isPostgres: false)).WithDatabase<ExportContext>(),
             Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
             Map = Map<TCommand>,
         };
@@ -244,7 +244,7 @@ public sealed class BackgroundEndpointAuthorizationTests(TestDatabaseFixture dat
             context.GetEndpoint()?.Metadata.GetMetadata<PaidAttribute>() is null || context.User.HasClaim("plan", "paid") ? next(context)
             : context.User.Identity?.IsAuthenticated == true ? context.ForbidAsync()
             : context.ChallengeAsync());
-        app.MapBackground<TCommand>("/reports");
+        app.MapBackground<TCommand>("/reports").WithMetadata(typeof(TCommand) == typeof(PaidReport) ? [new PaidAttribute()] : []);
     }
 
     [Authorize(Roles = "clerk")]
@@ -254,7 +254,6 @@ public sealed class BackgroundEndpointAuthorizationTests(TestDatabaseFixture dat
 
     internal sealed record ClaimReport(string Format, [FromUserClaim("office")] int Office) : ICommand<string>;
 
-    [Paid]
     internal sealed record PaidReport(string Format) : ICommand<string>;
 
     [Authorize(Policy = "format")]

@@ -41,12 +41,12 @@ public sealed class BackgroundEndpointLastErrorTests(TestDatabaseFixture databas
 
         TestService CreateNode(int port) => new(
         [
-            "Catga:Defaults=2", $"Cluster:LocalNodeEndpoint=http://localhost:{port}", "Cluster:Forwarding:Timeout=00:01:30",
+            $"Cluster:LocalNodeEndpoint=http://localhost:{port}", "Cluster:Forwarding:Timeout=00:01:30",
             $"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}",
             .. ports.Select((member, place) => $"Cluster:Members:{place}=http://localhost:{member}"),
         ])
         {
-            Register = static services => services.AddRequestHandler<Close, string, CloseHandler>().UseReplicatedStore(),
+            Register = static services => services.AddRequestHandler<Close, string, CloseHandler>().WithReplicatedStore(),
             Map = Map,
         };
     }
@@ -69,7 +69,7 @@ public sealed class BackgroundEndpointLastErrorTests(TestDatabaseFixture databas
     public async Task At_safety_level_1_a_repeated_request_gets_the_location_of_its_failed_run()
     {
         await using TestService web = await BackgroundEndpointTestApplication.Create(
-            databases.Create(), static services => services.AddRequestHandler<Close, string, RefusingHandler>().WithSafetyLevel(1), Map).StartAsync();
+            databases.Create(), static services => services.AddRequestHandler<Close, string, RefusingHandler>(), Map).StartAsync();
         Reply first = await web.PostAsync("/days", "{}", key: "monday");
         Assert.Equal("failed", (await web.WaitForEndAsync(first)).Text("state"));
 
@@ -82,9 +82,9 @@ public sealed class BackgroundEndpointLastErrorTests(TestDatabaseFixture databas
     public async Task An_error_that_is_too_large_for_the_store_does_not_end_the_run()
     {
         string folder = Directory.CreateDirectory(Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")).FullName;
-        await using TestService web = await new TestService("Catga:Defaults=2", $"contentRoot={folder}", "Catga:Store:MaxTransactionBytes=20000")
+        await using TestService web = await new TestService($"contentRoot={folder}", "Catga:Store:MaxTransactionBytes=20000")
         {
-            Register = static services => services.AddRequestHandler<Close, string, VerboseHandler>().UseReplicatedStore(),
+            Register = static services => services.AddRequestHandler<Close, string, VerboseHandler>().WithReplicatedStore(),
             Map = Map,
         }.StartAsync();
         Reply accepted = await web.PostAsync("/days", "{}");

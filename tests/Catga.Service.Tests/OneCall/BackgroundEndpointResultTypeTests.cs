@@ -12,7 +12,6 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class BackgroundEndpointResultTypeTests(TestDatabaseFixture databases)
 {
-    private const string Unwraps = "Catga:Http:UnwrapsBackgroundResults=true";
     private const string Succeeds = """{"succeeds":true}""";
     private const string Fails = """{"succeeds":false}""";
 
@@ -21,55 +20,36 @@ public sealed class BackgroundEndpointResultTypeTests(TestDatabaseFixture databa
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task An_ErrorOr_is_reported_as_MapPost_returns_it() => CompareAsync<ErrorOr<Price>>(Tea, Error.NotFound(), Unwraps);
+    public Task An_ErrorOr_is_reported_as_MapPost_returns_it() => CompareAsync<ErrorOr<Price>>(Tea, Error.NotFound());
 
     [Fact]
-    public Task An_ErrorOr_without_a_value_is_reported_as_null() => CompareAsync<ErrorOr<Success>>(Result.Success, Error.NotFound(), Unwraps);
+    public Task An_ErrorOr_without_a_value_is_reported_as_null() => CompareAsync<ErrorOr<Success>>(Result.Success, Error.NotFound());
 
     [Fact]
     public Task An_Ardalis_result_is_reported_as_MapPost_returns_it() =>
-        CompareAsync<Ardalis.Result.Result<Price>>(Tea, Ardalis.Result.Result<Price>.NotFound(), Unwraps);
+        CompareAsync<Ardalis.Result.Result<Price>>(Tea, Ardalis.Result.Result<Price>.NotFound());
 
     [Fact]
     public Task A_FluentResults_result_is_reported_as_MapPost_returns_it() =>
-        CompareAsync(FluentResults.Result.Ok(3), FluentResults.Result.Fail<int>("There is no tea."), Unwraps);
+        CompareAsync(FluentResults.Result.Ok(3), FluentResults.Result.Fail<int>("There is no tea."));
 
     [Fact]
-    public Task A_union_needs_no_setting_because_it_cannot_be_serialized() =>
+    public Task A_union_is_reported_as_MapPost_returns_it() =>
         CompareAsync<OneOf<Price, OneOf.Types.NotFound>>(Tea, default(OneOf.Types.NotFound));
 
     [Fact]
-    public Task A_functional_result_needs_no_setting_because_it_cannot_be_serialized() => CompareAsync(
+    public Task A_functional_result_is_reported_as_MapPost_returns_it() => CompareAsync(
         CSharpFunctionalExtensions.Result.Success(Tea), CSharpFunctionalExtensions.Result.Failure<Price>("There is no tea."));
 
-    [Theory]
-    [InlineData("", 1)]
-    [InlineData("false", 0)]
-    public async Task Without_the_setting_a_success_keeps_the_whole_object_and_a_failure_has_no_result(string setting, int warnings)
+    [Fact]
+    public async Task A_missing_number_is_null()
     {
-        await using TestService web = await Create<ErrorOr<Price>>(
-            Tea, Error.NotFound(), setting is "" ? [] : [$"Catga:Http:UnwrapsBackgroundResults={setting}"]).StartAsync();
-
-        JsonElement success = await web.WaitForEndAsync(await web.PostAsync("/later", Succeeds));
-        JsonElement failure = await web.WaitForEndAsync(await web.PostAsync("/later", Fails));
-
-        Assert.Equal("tea", success.GetProperty("result").GetProperty("value").Text("item"));
-        Assert.Equal(("failed", "null"), (failure.Text("state"), failure.Raw("result")));
-        Assert.Equal(warnings, web.CountWarnings("CATGA7512"));
-    }
-
-    [Theory]
-    [InlineData("Catga:Http:RetryAfterSeconds=1", "0", typeof(BackgroundStatus<int>))]
-    [InlineData(Unwraps, "null", typeof(BackgroundStatus<int?>))]
-    public async Task A_missing_number_is_null_only_with_the_setting(string setting, string expected, Type described)
-    {
-        await using TestService web = await Create(3, 0, setting, "Catga:Jobs:QueueLimits:default=0").StartAsync();
+        await using TestService web = await Create(3, 0, "Catga:Jobs:QueueLimits:default=0").StartAsync();
 
         JsonElement status = await web.ReadStatusAsync(await web.PostAsync("/later", Succeeds));
 
-        Assert.Equal($$"""{"state":"waiting","progress":null,"result":{{expected}},"error":null}""", status.GetRawText());
-        Assert.Equal(0, web.CountWarnings("CATGA7512"));
-        Assert.Contains(described, web.Services.Get<EndpointDataSource>().Endpoints
+        Assert.Equal("""{"state":"waiting","progress":null,"result":null,"error":null}""", status.GetRawText());
+        Assert.Contains(typeof(BackgroundStatus<int?>), web.Services.Get<EndpointDataSource>().Endpoints
             .SelectMany(endpoint => endpoint.Metadata.OfType<IProducesResponseTypeMetadata>()).Select(response => response.Type));
     }
 
@@ -110,9 +90,9 @@ public sealed class BackgroundEndpointResultTypeTests(TestDatabaseFixture databa
         Assert.Contains("CATGA7610: BackgroundEndpointResultTypeTests.SkippingHandler has both", web.Warnings, StringComparison.Ordinal);
     }
 
-    private async Task CompareAsync<TResponse>(TResponse success, TResponse failure, params string[] settings)
+    private async Task CompareAsync<TResponse>(TResponse success, TResponse failure)
     {
-        await using TestService web = await Create(success, failure, settings).StartAsync();
+        await using TestService web = await Create(success, failure).StartAsync();
         (Reply value, Reply problem) = (await web.PostAsync("/now", Succeeds), await web.PostAsync("/now", Fails));
         (Reply first, Reply second) = (await web.PostAsync("/later", Succeeds), await web.PostAsync("/later", Fails));
 
@@ -125,7 +105,7 @@ public sealed class BackgroundEndpointResultTypeTests(TestDatabaseFixture databa
         Assert.Equal(
             problem.Json.Text("code"),
             (await web.Services.Get<IJobScheduler>().WaitForResultAsync<TResponse>(second.RunId, TestToken)).Error?.Code);
-        Assert.Equal((0, 0), (web.CountWarnings("CATGA7512"), web.CountWarnings("CATGA7610")));
+        Assert.Equal(0, web.CountWarnings("CATGA7610"));
     }
 
     private TestService Create<TResponse>(TResponse success, TResponse failure, params string[] settings) => BackgroundEndpointTestApplication.Create(

@@ -14,12 +14,12 @@ internal static class BackgroundEndpointTestApplication
 
     internal static TestService Create(
         Action<DbContextOptionsBuilder> database, Action<IServiceCollection> register, Action<WebApplication> map, params string[] settings) =>
-        new(["Catga:Defaults=2", .. settings])
+        new(settings)
         {
             Register = services =>
             {
                 register(services.AddDbContext<ExportContext>(database));
-                services.UseDatabase<ExportContext>();
+                services.WithDatabase<ExportContext>();
             },
             Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
             Map = map,

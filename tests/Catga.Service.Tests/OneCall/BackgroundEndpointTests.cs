@@ -53,7 +53,7 @@ public sealed class BackgroundEndpointTests(TestDatabaseFixture databases)
     {
         await using TestService web = new()
         {
-            Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres: false)).AddShop().UseDatabase<ShopContext>(),
+            Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres: false)).AddShop().WithDatabase<ShopContext>(),
             Map = static app => app.MapBackground<CloseDay>("/days"),
         };
 
@@ -92,10 +92,10 @@ public sealed class BackgroundEndpointTests(TestDatabaseFixture databases)
         }
     }
 
-    private TestService Create(TaskCompletionSource gate) => new("Catga:Defaults=2")
+    private TestService Create(TaskCompletionSource gate) => new()
     {
         Register = services => services.AddSingleton(gate).AddDbContext<ExportContext>(databases.Create(isPostgres: false))
-            .AddRequestHandler<Export, string, ExportHandler>().UseDatabase<ExportContext>(),
+            .AddRequestHandler<Export, string, ExportHandler>().WithDatabase<ExportContext>(),
         Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
         Map = static app =>
         {

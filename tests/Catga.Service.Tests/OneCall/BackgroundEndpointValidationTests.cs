@@ -16,17 +16,15 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databases)
 {
-    private const string Validates = "Catga:Http:ValidatesBeforeEnqueue=true";
-
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("""{"title":"tea","copies":0}""")]
     [InlineData("""{"title":"","copies":1}""")]
     [InlineData("""{"title":"secret","copies":1}""")]
-    public async Task With_the_setting_an_invalid_command_gets_the_response_of_MapPost_and_is_not_enqueued(string json)
+    public async Task An_invalid_command_gets_the_response_of_MapPost_and_is_not_enqueued(string json)
     {
-        await using TestService web = await CreatePrinter(Validates).StartAsync();
+        await using TestService web = await CreatePrinter().StartAsync();
 
         (Reply now, Reply later) = (await web.PostAsync("/now", json), await web.PostAsync("/later", json));
 
@@ -40,42 +38,13 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
     [Fact]
     public async Task The_validation_runs_neither_the_handler_nor_other_behaviors()
     {
-        await using TestService web = await CreatePrinter(Validates).StartAsync();
+        await using TestService web = await CreatePrinter().StartAsync();
 
         JsonElement status = await web.WaitForEndAsync(await web.PostAsync("/later", """{"title":"tea","copies":1}"""));
 
         Assert.Equal("succeeded", status.Text("state"));
         Assert.Equal(["audit", "handler"], web.CallLog, StringComparer.Ordinal);
-        Assert.Equal(0, web.CountWarnings("CATGA7511"));
-    }
-
-    [Theory]
-    [InlineData("Catga:Http:RetryAfterSeconds=1", 1)]
-    [InlineData("Catga:Http:ValidatesBeforeEnqueue=false", 0)]
-    public async Task Without_the_setting_an_invalid_command_is_accepted_and_fails_later(string setting, int warnings)
-    {
-        await using TestService web = await CreatePrinter(setting).StartAsync();
-
-        JsonElement status = await web.WaitForEndAsync(await web.PostAsync("/later", """{"title":"tea","copies":0}"""));
-
-        Assert.Equal(CatgaErrorCodes.Invalid, status.GetProperty("error").Text("code"));
-        Assert.Equal(warnings, web.CountWarnings("CATGA7511"));
-    }
-
-    [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 1)]
-    public async Task Only_a_command_with_validation_rules_causes_a_warning(bool hasValidator, int warnings)
-    {
-        await using TestService web = await Create<Required<string>>(register: services =>
-        {
-            services.AddPipelineBehavior<Required<string>, string, FluentValidationBehavior<Required<string>, string>>(BehaviorOrder.Validation);
-            if (hasValidator)
-                services.AddSingleton<IValidator<Required<string>>>(new InlineValidator<Required<string>>());
-        }).StartAsync();
-
-        Assert.Equal((warnings, 0), (web.CountWarnings("CATGA7511"), web.CountWarnings("CATGA7510")));
-    }
+        }
 
     [Fact]
     public async Task A_member_that_would_make_every_request_fail_is_rejected_at_startup()
@@ -94,10 +63,17 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
     [Fact]
     public async Task A_member_that_can_be_empty_causes_a_warning_and_requests_without_it_still_work()
     {
-        await WarnAsync<OptionalFile>("CATGA7510");
-        await WarnAsync<Required<IFormFile[]>>("CATGA7510");
-        await WarnAsync<NestedFile>("CATGA7510");
-        await WarnAsync<IgnoredFile>("CATGA7107");
+        await WarnAsync<OptionalFile>();
+        await WarnAsync<Required<IFormFile[]>>();
+        await WarnAsync<NestedFile>();
+        }
+
+    [Fact]
+    public async Task A_file_that_is_not_stored_with_its_command_stops_startup()
+    {
+        await using TestService web = Create<IgnoredFile>();
+
+        Assert.Contains("CATGA7107", await web.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -141,14 +117,14 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
         Assert.Equal(1, prepared.CountWarnings("CATGA7510"));
     }
 
-    private async Task WarnAsync<TCommand>(string code)
+    private async Task WarnAsync<TCommand>()
         where TCommand : ICommand<string>
     {
         await using TestService web = await Create<TCommand>().StartAsync();
         using MultipartFormDataContent form = CreateForm(hasFile: false);
 
         Assert.Equal("succeeded", (await web.WaitForEndAsync(await web.PostAsync("/later", form))).Text("state"));
-        Assert.Equal(1, web.CountWarnings(code));
+        Assert.Equal(1, web.CountWarnings("CATGA7510"));
     }
 
     private static MultipartFormDataContent CreateForm(bool hasFile) => hasFile
@@ -165,7 +141,7 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
         },
         app => app.MapBackground("/later", prepare).DisableAntiforgery());
 
-    private TestService CreatePrinter(string setting) => BackgroundEndpointTestApplication.Create(
+    private TestService CreatePrinter() => BackgroundEndpointTestApplication.Create(
         databases.Create(),
         static services => services.AddRequestHandler<Print, string, CallLoggingHandler<Print>>()
             .AddScoped<IValidator<Print>>(static _ => new InlineValidator<Print> { rules => rules.RuleFor(print => print.Title).NotEmpty() })
@@ -176,8 +152,7 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
         {
             app.MapPost<Print>("/now");
             app.MapBackground<Print>("/later");
-        },
-        setting);
+        });
 
     internal sealed record Print(string Title, [Range(1, 9)] int Copies) : ICommand<string>;
 

@@ -21,7 +21,7 @@ public sealed class DefaultPipelineBehaviorTests(TestDatabaseFixture databases)
     {
         await using TestService service = await new TestService($"environment={environment}")
         {
-            Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres)).AddShop().UseDatabase<ShopContext>(),
+            Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres)).AddShop().WithDatabase<ShopContext>(),
             Map = static app => app.MapPost<PlaceOrder>("/orders"),
         }.StartAsync();
         PlaceOrder order = new(Guid.NewGuid(), "tea");
@@ -99,7 +99,7 @@ public sealed class DefaultPipelineBehaviorTests(TestDatabaseFixture databases)
         {
             Register = services => services
                 .AddDbContext<ShopContext>(options => options.UseNpgsql(connection).AddInterceptors(hasInterceptor ? [new Watcher()] : []))
-                .AddWork().UseDatabase<ShopContext>(),
+                .AddWork().WithDatabase<ShopContext>(),
         }.StartAsync();
 
         DbUpdateException failure = await Assert.ThrowsAsync<DbUpdateException>(() => service.SendAsync(Work.Of(static async services =>
@@ -137,7 +137,7 @@ public sealed class DefaultPipelineBehaviorTests(TestDatabaseFixture databases)
 
         OutboxMessage dead = await Poll.UntilAsync("a dead letter", async () =>
             await service.Services.Get<IOutboxDeadLetters>().GetDeadAsync(1, TestToken) is [{ } letter] ? letter : null);
-        Assert.Contains("did not save their changes in ShopContext", dead.LastError, StringComparison.Ordinal);
+        Assert.Contains("did not save its changes in ShopContext", dead.LastError, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class DefaultPipelineBehaviorTests(TestDatabaseFixture databases)
 
     private TestService With(Func<IServiceCollection, IServiceCollection> handlers, params string[] settings) => new(settings)
     {
-        Register = services => handlers(services.AddDbContext<ShopContext>(databases.Create())).UseDatabase<ShopContext>(),
+        Register = services => handlers(services.AddDbContext<ShopContext>(databases.Create())).WithDatabase<ShopContext>(),
     };
 
     private sealed class Watcher : DbCommandInterceptor;

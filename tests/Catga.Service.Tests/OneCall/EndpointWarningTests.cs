@@ -12,40 +12,33 @@ namespace Catga.Service.Tests.OneCall;
 /// <summary>Endpoints that do something other than their code suggests.</summary>
 public sealed class EndpointWarningTests(TestDatabaseFixture databases)
 {
-    [Theory]
-    [InlineData("Catga:Defaults=2", 2, 1)]
-    [InlineData("Catga:Http:CopiesAttributesToStatus=true", 2, 0)]
-    [InlineData("Catga:Http:CopiesAttributesToStatus=false", 1, 0)]
-    public async Task The_status_endpoint_gets_own_attributes_with_a_warning_unless_the_application_chooses(
-        string setting, int metered, int warnings)
+    [Fact]
+    public async Task The_status_endpoint_gets_the_authorization_of_its_command_but_not_the_own_attributes()
     {
         await using TestService web = await BackgroundEndpointTestApplication.Create(
             databases.Create(),
             static services => services.AddAuthorization().AddRequestHandler<Export, Unit, Handler<Export>>(),
-            static app => app.MapBackground<Export>("/exports"),
-            setting).StartAsync();
+            static app => app.MapBackground<Export>("/exports")).StartAsync();
 
         IReadOnlyList<Endpoint> endpoints = web.Services.Get<EndpointDataSource>().Endpoints;
 
-        Assert.Equal(metered, endpoints.Count(each => each.Metadata.GetMetadata<MeteredAttribute>() is not null));
+        Assert.Equal(1, endpoints.Count(each => each.Metadata.GetMetadata<MeteredAttribute>() is not null));
         Assert.Equal(2, endpoints.Count(each => each.Metadata.GetMetadata<AuthorizeAttribute>() is not null));
-        Assert.Equal(warnings, web.CountWarnings("CATGA7515"));
-        Assert.Equal(warnings > 0, web.Warnings.Contains("also has [Metered], so", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task A_route_parameter_that_only_resembles_a_member_is_reported()
+    [Theory]
+    [InlineData("/journeys", "/{journey-id}/name", "{journey-id}")]
+    [InlineData("/trips/{journey_id}", "/name", "{journey_id}")]
+    public async Task A_route_parameter_that_only_resembles_a_member_is_refused(string group, string route, string parameter)
     {
-        await using TestService web = await Create(static app =>
-        {
-            app.MapPut<Rename>("/journeys/{journey-id}/name");
-            app.MapGroup("/trips/{journey_id}").MapPut<Rename>("/name");
-        }).StartAsync();
+        await using TestService web = Create(app => app.MapGroup(group).MapPut<Rename>(route));
 
-        Assert.NotEmpty(web.Services.Get<EndpointDataSource>().Endpoints);
+        // Only the complete endpoint knows the parameters of its group.
+        string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(
+            async () => _ = (await web.StartAsync()).Services.Get<EndpointDataSource>().Endpoints)).Message;
 
-        Assert.Equal(2, web.CountWarnings("CATGA7516"));
-        Assert.Contains("JourneyId of Rename does not come from the route parameter {journey-id}", web.Warnings, StringComparison.Ordinal);
+        Assert.StartsWith("CATGA7516", refusal, StringComparison.Ordinal);
+        Assert.Contains($"JourneyId of Rename does not come from the route parameter {parameter}", refusal, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -10,34 +10,53 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class JsonIgnoredMemberStartupWarningTests(TestDatabaseFixture databases)
 {
-    [Fact]
-    public async Task An_ignored_member_that_an_endpoint_can_set_is_reported_at_startup_if_the_command_is_queued_or_forwarded()
+    [Theory]
+    [InlineData("Queued.Tenant")]
+    [InlineData("Forwarded.Tenant")]
+    [InlineData("Bound.Region")]
+    [InlineData("Bound.Shop")]
+    [InlineData("WithHeader.Tenant")]
+    public async Task An_ignored_member_that_an_endpoint_can_set_stops_startup_if_the_command_is_queued_or_forwarded(string member)
     {
-        await using TestService web = await new TestService("Catga:Defaults=2")
+        await using TestService web = Create(app => _ = member switch
+        {
+            "Queued.Tenant" => app.MapBackground<Queued>("/", static (command, _) => command with { Tenant = "north" }),
+            "Forwarded.Tenant" => app.MapPost<Forwarded>("/", static (command, _) => command with { Tenant = "north" }),
+            "Bound.Region" => app.MapGroup("/{region}").MapBackground<Bound>("/bound"),
+            "Bound.Shop" => app.MapBackground<Bound>("/{shop}"),
+            _ => app.MapBackground<WithHeader>("/"),
+        });
+
+        Assert.StartsWith($"CATGA7107: {nameof(JsonIgnoredMemberStartupWarningTests)}.{member} ", await web.FailToStartAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_ignored_member_is_accepted_if_no_endpoint_sets_it_or_the_command_stays_in_the_process()
+    {
+        await using TestService web = await Create(static app =>
+        {
+            app.MapBackground<Unprepared>("/unprepared");
+            app.MapPost<Local>("/local", static (command, _) => command with { Tenant = "north" });
+        }).StartAsync();
+
+        Assert.Equal(0, web.CountWarnings("CATGA7107"));
+    }
+
+    private TestService Create(Action<WebApplication> map) =>
+        new()
         {
             Register = services => services.AddDbContext<ExportContext>(databases.Create(isPostgres: false))
                 .AddRequestHandler<Queued, string, QueuedHandler<Queued>>()
                 .AddRequestHandler<Bound, string, QueuedHandler<Bound>>()
+                .AddRequestHandler<WithHeader, string, QueuedHandler<WithHeader>>()
                 .AddRequestHandler<Unprepared, string, QueuedHandler<Unprepared>>()
                 .AddRequestHandler<Local, string, QueuedHandler<Local>>()
                 .AddRequestHandler<Forwarded, string, QueuedHandler<Forwarded>>()
                 .AddPipelineBehavior<Forwarded, string, ForwardToLeaderBehavior<Forwarded, string>>(BehaviorOrder.Forward)
-                .UseDatabase<ExportContext>(),
+                .WithDatabase<ExportContext>(),
             Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestContext.Current.CancellationToken),
-            Map = static app =>
-            {
-                app.MapBackground<Queued>("/queued", static (command, _) => command with { Tenant = "north" });
-                app.MapPost<Forwarded>("/forwarded", static (command, _) => command with { Tenant = "north" });
-                app.MapGroup("/{region}").MapBackground<Bound>("/bound/{shop}");
-                app.MapBackground<Unprepared>("/unprepared");
-                app.MapPost<Local>("/local", static (command, _) => command with { Tenant = "north" });
-            },
-        }.StartAsync();
-
-        IEnumerable<string> members = web.Warnings.Split($"CATGA7107: {nameof(JsonIgnoredMemberStartupWarningTests)}.").Skip(1).Select(warning => warning.Split(' ')[0]);
-
-        Assert.Equal(["Bound.Region", "Bound.Shop", "Bound.Tenant", "Forwarded.Tenant", "Queued.Tenant"], members.Order(StringComparer.Ordinal));
-    }
+            Map = map,
+        };
 
     internal sealed record Queued(string Format) : ICommand<string>
     {
@@ -50,8 +69,15 @@ public sealed class JsonIgnoredMemberStartupWarningTests(TestDatabaseFixture dat
 
     internal sealed record Forwarded([property: JsonIgnore] Guid MessageId, [property: JsonIgnore] string? Tenant) : ICommand<string>, IIdentified;
 
-    internal sealed record Bound(
-        [property: JsonIgnore] string Region, [property: JsonIgnore] int Shop, [property: JsonIgnore][FromHeader] string? Tenant) : ICommand<string>;
+    internal sealed record Bound(string Format) : ICommand<string>
+    {
+        [JsonIgnore]
+        public string? Region { get; init; }
+        [JsonIgnore]
+        public int Shop { get; init; }
+    }
+
+    internal sealed record WithHeader([property: JsonIgnore][FromHeader] string? Tenant) : ICommand<string>;
 
     internal sealed record Unprepared(string Format, [property: JsonIgnore] string? Note) : ICommand<string>;
 

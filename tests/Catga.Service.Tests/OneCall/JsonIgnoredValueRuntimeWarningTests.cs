@@ -16,26 +16,29 @@ namespace Catga.Service.Tests.OneCall;
 /// <summary>Checks the values that an endpoint sets where the mapping cannot see them.</summary>
 public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture databases)
 {
-    private const string Refuses = "Catga:WarningsAsErrors=CATGA7514";
-
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task Each_lost_member_is_reported_once_and_a_service_from_an_older_template_still_accepts_the_command()
+    [Theory]
+    [InlineData("/nested/north", "Scope.Tenant")]
+    [InlineData("/items/north", "Line.Shop")]
+    [InlineData("/filtered", "Filtered.Tenant")]
+    [InlineData("/reset/tenant", "Seat.Tenant")]
+    [InlineData("/reset/shop", "Seat.Shop")]
+    public async Task The_refusal_names_the_lost_member_but_not_its_value(string path, string member)
     {
-        await using TestService web = await Create("Catga:WarningsAsErrors=CATGA7107").StartAsync();
+        await using TestService web = await Create().StartAsync();
 
-        foreach (string path in (string[])["/nested/north", "/nested/south", "/items/north", "/filtered"])
-            Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, path));
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, path));
 
-        Assert.Equal(["Scope.Tenant", "Line.Shop", "Filtered.Tenant"], ReportedBy(web));
-        Assert.DoesNotContain("north", web.Warnings, StringComparison.Ordinal);
+        string refusal = Assert.Single(web.CallLog);
+        Assert.StartsWith($"CATGA7514: {nameof(JsonIgnoredValueRuntimeWarningTests)}.{member} ", refusal, StringComparison.Ordinal);
+        Assert.DoesNotContain("north", refusal, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task As_an_error_the_warning_refuses_only_the_commands_that_lose_a_value()
+    public async Task Only_the_commands_that_lose_a_value_are_refused()
     {
-        await using TestService web = await Create(Refuses).StartAsync();
+        await using TestService web = await Create().StartAsync();
 
         Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/intact"));
         Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, "/nested/north"));
@@ -61,8 +64,6 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         await using TestService web = await Create().StartAsync();
 
         Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/wrapped"));
-
-        Assert.Empty(ReportedBy(web));
     }
 
     [Fact]
@@ -73,53 +74,22 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/numbered"));
 
         Assert.Equal(2, new Ticket().Number);
-        Assert.Equal(["Ticket.Shop", "Ticket.Tenant"], ReportedBy(web).Order(StringComparer.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_suppressed_warning_neither_reports_nor_refuses_a_command()
-    {
-        await using TestService web = await Create(Refuses, "Catga:NoWarn=CATGA7514").StartAsync();
-
-        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/nested/north"));
-
-        Assert.Empty(ReportedBy(web));
-    }
-
-    [Fact]
-    [Trait("Kind", "Elections")]
-    public async Task A_follower_reports_the_value_that_it_does_not_forward_or_enqueue()
-    {
-        IReadOnlyList<int> ports = FreePorts.Choose(2);
-        TestService[] nodes = [.. ports.Select(port => CreateNode(port, ports))];
-        await using TestService first = nodes[0], second = nodes[1];
-        await Task.WhenAll(nodes.Select(node => node.StartAsync()));
-        await Task.WhenAll(nodes.Select(async node => await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken)));
-
-        foreach (TestService node in nodes)
-        {
-            Assert.Equal(HttpStatusCode.OK, await PostAsync(node, "/sent/north"));
-            Assert.Equal(HttpStatusCode.Accepted, await PostAsync(node, "/items/north"));
         }
 
-        Assert.Contains(nodes, node => ReportedBy(node) is ["Scope.Tenant", "Line.Shop"]);
-    }
-
     [Fact]
     [Trait("Kind", "Elections")]
-    public async Task A_command_that_a_follower_refuses_has_certainly_failed()
+    public async Task A_follower_refuses_to_forward_or_enqueue_a_command_that_would_lose_a_value()
     {
         IReadOnlyList<int> ports = FreePorts.Choose(2);
-        await using TestService leader = CreateNode(ports[0], ports, Refuses);
-        await using TestService follower = CreateNode(ports[1], ports, Refuses, "Cluster:Standby=true");
+        await using TestService leader = CreateNode(ports[0], ports);
+        await using TestService follower = CreateNode(ports[1], ports, "Cluster:Standby=true");
         await Task.WhenAll(leader.StartAsync(), follower.StartAsync());
         await follower.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
 
         Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(follower, "/sent/north"));
+        Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(follower, "/items/north"));
+        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(follower, "/intact"));
     }
-
-    private static string[] ReportedBy(TestService web) =>
-        [.. web.Warnings.Split($"CATGA7514: {nameof(JsonIgnoredValueRuntimeWarningTests)}.").Skip(1).Select(warning => warning.Split(' ')[0])];
 
     private static async Task<HttpStatusCode> PostAsync(TestService web, string path)
     {
@@ -127,9 +97,9 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         return response.StatusCode;
     }
 
-    private TestService Create(params string[] settings) => new(["Catga:Defaults=2", .. settings])
+    private TestService Create(params string[] settings) => new(settings)
     {
-        Register = services => Add(services).AddDbContext<ExportContext>(databases.Create(isPostgres: false)).UseDatabase<ExportContext>(),
+        Register = services => Add(services).AddDbContext<ExportContext>(databases.Create(isPostgres: false)).WithDatabase<ExportContext>(),
         Prepare = static services => services.Get<ExportContext>().Database.EnsureCreatedAsync(TestToken),
         Map = Map,
     };
@@ -161,6 +131,18 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
 
     private static void Map(WebApplication app)
     {
+        app.Use(static async (context, next) =>
+        {
+            try
+            {
+                await next(context);
+            }
+            catch (InvalidOperationException refusal)
+            {
+                context.RequestServices.Get<CallLog>().Enqueue(refusal.Message);
+                throw;
+            }
+        });
         app.MapPost<Nested>("/sent/{name}", WithTenant);
         app.MapBackground<Nested>("/nested/{name}", WithTenant);
         app.MapBackground<Nested>("/items/{name}", static (command, _) =>
@@ -178,7 +160,9 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
             Graph = Enumerable.Range(0, 50).Aggregate(new Fork(null, null), (shared, _) => new(shared, shared)),
         });
         app.MapBackground<Numbered>("/numbered", static (command, _) =>
-            command with { Ticket = new() { Tenant = "north", Shop = "tea", Floor = 7, Owner = 7 } });
+            command with { Ticket = new() { Floor = 7, Owner = 7 } });
+        app.MapBackground<Numbered>("/reset/tenant", static (command, _) => command with { Seat = new() { Tenant = "north" } });
+        app.MapBackground<Numbered>("/reset/shop", static (command, _) => command with { Seat = new() { Shop = "north" } });
         app.MapBackground<Wrapped>("/wrapped", static (command, _) => command with { Lines = Array.AsReadOnly<Line>([new(1, 7)]) });
         app.MapBackground<Filtered>("/filtered").AddEndpointFilter(static (invocation, next) =>
         {
@@ -205,7 +189,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         [property: JsonConverter(typeof(FileConverter))] string? File = null,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] Fork? Graph = null) : ICommand<string>;
 
-    internal sealed record Numbered(string Format, Ticket? Ticket = null) : ICommand<string>;
+    internal sealed record Numbered(string Format, Ticket? Ticket = null, Seat? Seat = null) : ICommand<string>;
 
     internal sealed record Wrapped(string Format, IReadOnlyList<Line>? Lines = null) : ICommand<string>;
 
@@ -223,7 +207,10 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
 
         [JsonIgnore]
         public int Number { get; init; } = Interlocked.Increment(ref Issued.Value);
+    }
 
+    internal sealed class Seat
+    {
         [JsonIgnore]
         public string Tenant { get; init; } = "";
 

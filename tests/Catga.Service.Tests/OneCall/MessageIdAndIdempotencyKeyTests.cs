@@ -6,28 +6,13 @@ namespace Catga.Service.Tests.OneCall;
 
 public sealed class MessageIdAndIdempotencyKeyTests(TestDatabaseFixture databases)
 {
-    private const string Refuses = "Catga:WarningsAsErrors=CATGA7509";
-
-    [Theory]
-    [InlineData("/now", HttpStatusCode.OK, HttpStatusCode.OK)]
-    [InlineData("/later", HttpStatusCode.Accepted, HttpStatusCode.UnprocessableEntity)]
-    public async Task A_message_id_that_differs_from_the_key_is_kept_and_reported_once(string path, HttpStatusCode first, HttpStatusCode retry)
-    {
-        await using TestService web = await Create<Positional>().StartAsync();
-
-        HttpStatusCode[] statuses = [(await web.PostAsync(path, WithNewId(), "one")).Status, (await web.PostAsync(path, WithNewId(), "one")).Status];
-
-        Assert.Equal([first, retry], statuses);
-        Assert.Equal(1, web.CountWarnings("CATGA7509"));
-    }
-
     [Theory]
     [InlineData("/now")]
     [InlineData("/later")]
-    public async Task Conflicting_ids_reject_the_request_before_the_command_runs_if_the_warning_is_treated_as_an_error(string path)
+    public async Task Conflicting_ids_reject_the_request_before_the_command_runs(string path)
     {
-        await using TestService positional = await Create<Positional>(Refuses).StartAsync();
-        await using TestService derived = await Create<Derived>(Refuses).StartAsync();
+        await using TestService positional = await Create<Positional>().StartAsync();
+        await using TestService derived = await Create<Derived>().StartAsync();
 
         foreach (TestService web in (TestService[])[positional, derived])
         {
@@ -45,9 +30,9 @@ public sealed class MessageIdAndIdempotencyKeyTests(TestDatabaseFixture database
     [InlineData("/later")]
     public async Task A_request_with_one_id_is_accepted(string path)
     {
-        await using TestService positional = await Create<Positional>(Refuses).StartAsync();
-        await using TestService derived = await Create<Derived>(Refuses).StartAsync();
-        await using TestService random = await Create<Generated>(Refuses).StartAsync();
+        await using TestService positional = await Create<Positional>().StartAsync();
+        await using TestService derived = await Create<Derived>().StartAsync();
+        await using TestService random = await Create<Generated>().StartAsync();
         string key = $"{Guid.NewGuid()}";
 
         Reply[] replies =
@@ -64,7 +49,7 @@ public sealed class MessageIdAndIdempotencyKeyTests(TestDatabaseFixture database
 
     private static string WithNewId() => $$"""{"messageId":"{{Guid.NewGuid()}}","invoice":7}""";
 
-    private TestService Create<TCommand>(params string[] settings)
+    private TestService Create<TCommand>()
         where TCommand : ICommand<string> => BackgroundEndpointTestApplication.Create(
         databases.Create(),
         static services => services.AddRequestHandler<TCommand, string, BackgroundEndpointValidationTests.CallLoggingHandler<TCommand>>(),
@@ -72,8 +57,7 @@ public sealed class MessageIdAndIdempotencyKeyTests(TestDatabaseFixture database
         {
             app.MapPost<TCommand>("/now");
             app.MapBackground<TCommand>("/later");
-        },
-        settings);
+        });
 
     internal sealed record Positional(Guid MessageId, int Invoice) : ICommand<string>, IIdentified;
 

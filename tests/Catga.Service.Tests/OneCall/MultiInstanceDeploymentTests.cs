@@ -3,6 +3,7 @@ using Catga.EntityFrameworkCore;
 using Catga.Service.Tests.Shop;
 using Catga.Store;
 using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 
@@ -29,10 +30,12 @@ public sealed class MultiInstanceDeploymentTests(TestDatabaseFixture databases)
 
         Guid second = (await web.SendAsync(new PlaceOrder(Guid.NewGuid(), "coffee"))).Value;
 
-        await worker.WaitForAsync($"placed {second}", $"reminded {second}");
-        Assert.Equal((4, 0, ""), (worker.CallLog.Count, web.CallLog.Count, worker.Warnings + web.Warnings));
+        await worker.WaitForAsync($"placed {second}");
+        await Poll.UntilAsync("either process has sent the reminder", () => worker.CallLog.Concat(web.CallLog).Contains($"reminded {second}", StringComparer.Ordinal));
 
-        void Register(IServiceCollection services) => services.AddDbContext<ShopContext>(database).AddShop().UseDatabase<ShopContext>();
+        Assert.Equal((4, ""), (worker.CallLog.Count + web.CallLog.Count, worker.Warnings + web.Warnings));
+
+        void Register(IServiceCollection services) => services.AddDbContext<ShopContext>(database).AddShop().WithDatabase<ShopContext>();
     }
 
     [Fact]
@@ -51,7 +54,7 @@ public sealed class MultiInstanceDeploymentTests(TestDatabaseFixture databases)
 
         void Register(IServiceCollection services) => services.AddDbContext<ShopContext>(database).AddShop()
             .AddPipelineBehavior<PlaceOrder, Guid, ForwardToLeaderBehavior<PlaceOrder, Guid>>(BehaviorOrder.Forward)
-            .UseDatabase<ShopContext>();
+            .WithDatabase<ShopContext>();
     }
 
     [Fact]
@@ -135,14 +138,14 @@ public sealed class MultiInstanceDeploymentTests(TestDatabaseFixture databases)
 
     private static void AddVisits(IServiceCollection services) => services
         .AddRequestHandler<CountVisit, int, CountVisitHandler>().AddRequestHandler<ReadVisits, int, ReadVisitsHandler>()
-        .AddNotificationHandler<OrderPlaced, CallLogHandler>().UseReplicatedStore();
+        .AddNotificationHandler<OrderPlaced, CallLogHandler>().WithReplicatedStore();
 
     private static TestService WithStore(string setting, bool isWorker) => new(setting) { Register = AddVisits, IsWorker = isWorker };
 
     private static TestService Create<TContext>(Action<DbContextOptionsBuilder> database, params string[] settings)
         where TContext : DbContext => new(settings)
         {
-            Register = services => services.AddDbContext<TContext>(database).AddWork().UseDatabase<TContext>(),
+            Register = services => services.AddDbContext<TContext>(database).AddWork().WithDatabase<TContext>(),
             Prepare = static services => services.Get<TContext>() is PrefixedContext second
                 ? second.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(TestToken)
                 : services.Get<TContext>().Database.EnsureCreatedAsync(TestToken),
@@ -150,7 +153,7 @@ public sealed class MultiInstanceDeploymentTests(TestDatabaseFixture databases)
 
     private sealed class PrefixedContext(DbContextOptions<PrefixedContext> options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(prefix: "Billing");
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga(prefix: "Billing");
     }
 
     private sealed record CountVisit(Guid MessageId) : ICommand<int>, IIdentified;

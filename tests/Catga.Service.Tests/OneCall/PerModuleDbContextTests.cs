@@ -78,7 +78,7 @@ public sealed class PerModuleDbContextTests(TestDatabaseFixture databases)
         {
             Register = services => services.AddDbContext<ShopContext>(database).AddDbContext<StockContext>(database)
                 .AddWork().AddNotificationHandler<OrderPlaced, ReservingHandler>()
-                .UseDatabase<ShopContext>(options => options.PublishDomainEvents<Order>(_ => events, _ => events.Clear())),
+                .WithDatabase<ShopContext>(options => options.PublishDomainEvents<Order>(_ => events, _ => events.Clear())),
             Prepare = CreateTablesAsync,
         }.StartAsync();
 
@@ -102,7 +102,7 @@ public sealed class PerModuleDbContextTests(TestDatabaseFixture databases)
                     .AddScoped<IShop>(static scope => new ShopContext(scope.Get<DbContextOptions<ShopContext>>())),
                 _ => services.AddDbContext<ShopContext>(databases.Create(), ServiceLifetime.Transient, ServiceLifetime.Singleton)
                     .AddTransient<IShop>(static scope => scope.Get<ShopContext>()),
-            }).AddWork().UseDatabase<ShopContext>(),
+            }).AddWork().WithDatabase<ShopContext>(),
         }.StartAsync();
 
         await service.SendAsync(Work.That(static services => services.Get<IShop>().Orders.Add(new() { Item = "tea" })));
@@ -118,12 +118,15 @@ public sealed class PerModuleDbContextTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task A_data_source_and_a_connection_string_with_different_keywords_share_a_transaction()
+    public async Task A_data_source_and_a_connection_string_with_different_keywords_share_a_transaction_if_a_setting_allows_it()
     {
         string connection = $"{databases.CreateOnPostgres().Replace("Username", "User ID", StringComparison.Ordinal)};Password=secret";
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(connection);
         await using TestService service =
-            await Create(options => options.UseNpgsql(connection), options => options.UseNpgsql(source)).StartAsync();
+            await Create(
+                options => options.UseNpgsql(connection),
+                options => options.UseNpgsql(source),
+                settings: "Catga:Database:SharesDespiteInterceptors=true").StartAsync();
 
         await service.SendAsync(Work.That(AddRows));
 
@@ -143,10 +146,10 @@ public sealed class PerModuleDbContextTests(TestDatabaseFixture databases)
     }
 
     private static TestService Create(
-        Action<DbContextOptionsBuilder> shop, Action<DbContextOptionsBuilder> stock, bool isPooled = false) => new()
+        Action<DbContextOptionsBuilder> shop, Action<DbContextOptionsBuilder> stock, bool isPooled = false, params string[] settings) => new(settings)
         {
             Register = services => (isPooled ? services.AddDbContextPool<StockContext>(stock) : services.AddDbContext<StockContext>(stock))
-                .AddDbContext<ShopContext>(shop).AddWork().UseDatabase<ShopContext>(),
+                .AddDbContext<ShopContext>(shop).AddWork().WithDatabase<ShopContext>(),
             Prepare = CreateTablesAsync,
         };
 

@@ -20,6 +20,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
     [InlineData("DROP TABLE \"CatgaLeases\"", "CatgaLeases", false)]
     [InlineData("DROP TABLE \"CatgaJobs\"", "CatgaJobs", false)]
     [InlineData("DROP TABLE \"CatgaJobRuns\"", "CatgaJobRuns", true)]
+    [InlineData("DROP TABLE \"CatgaWork\"", "CatgaWork", false)]
     [InlineData("ALTER TABLE \"CatgaReplies\" DROP COLUMN \"Digest\"", "Digest", false)]
     [InlineData("ALTER TABLE \"CatgaReplies\" DROP COLUMN \"Digest\"", "Digest", true)]
     public async Task A_missing_table_or_column_of_Catga_stops_startup(string change, string name, bool isPostgres)
@@ -41,11 +42,11 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
     [InlineData("no AddCatga", "Call AddCatga()")]
     [InlineData("no context", "Call AddDbContext<ShopContext>()")]
     [InlineData("no model", "Call modelBuilder.UseCatga()")]
-    [InlineData("late context", "handler transactions: StockContext. Register them before you call UseDatabase")]
+    [InlineData("late context", "handler transactions: StockContext. Register them before you call WithDatabase")]
     [InlineData("late interface", "handler transactions: IShop")]
     [InlineData("singleton", "All handlers would share one ShopContext")]
     [InlineData("own cluster", "Call UseLeader() instead of AddCatgaCluster()")]
-    [InlineData("two stores", "calls UseReplicatedStore after UseDatabase")]
+    [InlineData("two stores", "calls WithReplicatedStore after WithDatabase")]
     [InlineData("broker", "do not receive them: OrderPlaced. Add [FromBus]")]
     public async Task A_mistake_in_the_registration_stops_startup(string mistake, string text)
     {
@@ -54,14 +55,14 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         {
             Register = services => _ = mistake switch
             {
-                "no AddCatga" => services.AddDbContext<ShopContext>(database).UseDatabase<ShopContext>(),
-                "no context" => services.AddShop().UseDatabase<ShopContext>(),
-                "no model" => services.AddDbContext<StockContext>(database).AddWork().UseDatabase<StockContext>(),
+                "no AddCatga" => services.AddDbContext<ShopContext>(database).WithDatabase<ShopContext>(),
+                "no context" => services.AddShop().WithDatabase<ShopContext>(),
+                "no model" => services.AddDbContext<StockContext>(database).AddWork().WithDatabase<StockContext>(),
                 "late context" => Whole(services).AddDbContext<StockContext>(database),
                 "late interface" => Whole(services).AddScoped<IShop, ShopContext>(),
                 "singleton" => Whole(services.AddDbContext<ShopContext>(database, ServiceLifetime.Singleton)),
                 "own cluster" => Whole(services).AddCatgaCluster(),
-                "two stores" => Whole(services).UseReplicatedStore(),
+                "two stores" => Whole(services).WithReplicatedStore(),
                 _ => Whole(services).UseRabbitMq(),
             },
         };
@@ -69,11 +70,11 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         Assert.Contains(text, await service.FailToStartAsync(), StringComparison.Ordinal);
 
         IServiceCollection Whole(IServiceCollection services) =>
-            services.AddDbContext<ShopContext>(database).AddShop().UseDatabase<ShopContext>();
+            services.AddDbContext<ShopContext>(database).AddShop().WithDatabase<ShopContext>();
     }
 
     [Theory]
-    [InlineData("Jobs:MaxParallelRuns=abc", "Jobs:MaxParallelRuns is 'abc'")]
+    [InlineData("Catga:Jobs:KeptRuns=abc", "Catga:Jobs:KeptRuns is 'abc'")]
     [InlineData("Catga:Outbox:Speed=9", "no settings with these names: Catga:Outbox:Speed")]
     [InlineData("Catga:Database:IsolationLevel=7", "it must be one of")]
     [InlineData("Cluster:Forwarding:MaxRetry=5", "no settings with these names: Cluster:Forwarding:MaxRetry")]
@@ -84,7 +85,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         await using TestService service = new($"Catga:RabbitMq:Broker=amqp://localhost:{FreePorts.Choose(1)[0]}", setting)
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddWork()
-                .UseDatabase<ShopContext>().UseLeader().UseRabbitMq(),
+                .WithDatabase<ShopContext>().UseLeader().UseRabbitMq(),
         };
 
         Assert.Contains(text, await service.FailToStartAsync(), StringComparison.Ordinal);
@@ -98,7 +99,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         await using TestService service = await new TestService($"ConnectionStrings:messaging={broker}")
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddWork()
-                .AddRequestHandler<Pay, Unit, PayHandler>().UseDatabase<ShopContext>().UseRabbitMq(static bus => bus.Queue = "shop"),
+                .AddRequestHandler<Pay, Unit, PayHandler>().WithDatabase<ShopContext>().UseRabbitMq(static bus => bus.Queue = "shop"),
         }.StartAsync();
 
         Assert.Equal(new(broker), service.Services.Get<IOptions<RabbitMqOptions>>().Value.Broker);
@@ -116,7 +117,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         await using TestService service = await new TestService($"Cluster:LocalNodeEndpoint={address}", $"Cluster:Members:0={address}")
         {
             Register = services => (isChosenBefore ? services.AddCatgaCluster() : services)
-                .AddDbContext<ShopContext>(databases.Create()).AddWork().UseDatabase<ShopContext>().UseLeader(),
+                .AddDbContext<ShopContext>(databases.Create()).AddWork().WithDatabase<ShopContext>().UseLeader(),
         }.StartAsync();
 
         Assert.Contains(text, service.Log, StringComparison.Ordinal);
@@ -128,7 +129,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         await using TestService service = await new TestService()
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create())
-                .AddRequestHandler<Work, Unit, WorkHandler>().AddMessage<OrderPlaced>().UseDatabase<ShopContext>(),
+                .AddRequestHandler<Work, Unit, WorkHandler>().AddMessage<OrderPlaced>().WithDatabase<ShopContext>(),
         }.StartAsync();
 
         Assert.Contains("has no handlers for these events: OrderPlaced", service.Warnings, StringComparison.Ordinal);
@@ -139,7 +140,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
     {
         await using TestService service = new("Catga:Database:StartTimeout=00:00:01")
         {
-            Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres: true)).AddWork().UseDatabase<ShopContext>(),
+            Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres: true)).AddWork().WithDatabase<ShopContext>(),
             Prepare = static _ => Task.CompletedTask,
         };
 
@@ -152,7 +153,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         await using TestService service = new()
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create())
-                .AddRequestHandler<Find, Unit, FindHandler>().UseDatabase<ShopContext>(),
+                .AddRequestHandler<Find, Unit, FindHandler>().WithDatabase<ShopContext>(),
             Map = static app => app.MapGet<Find>("/find"),
         };
 
@@ -160,18 +161,18 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public void The_first_version_of_the_model_keeps_its_tables()
+    public void The_model_keeps_its_tables()
     {
-        using FirstVersion first = new(new DbContextOptionsBuilder().UseSqlite().Options);
+        using OnlyCatga context = new(new DbContextOptionsBuilder().UseSqlite().Options);
 
         Assert.Equal(
-            "CatgaFences 3, CatgaJobRuns 15, CatgaJobs 14, CatgaLeases 6, CatgaOutbox 15, CatgaReplies 7",
-            string.Join(", ", first.Model.GetRelationalModel().Tables.Select(table => $"{table.Name} {table.Columns.Count()}").Order(StringComparer.Ordinal)));
+            "CatgaFences 3, CatgaJobRuns 15, CatgaJobs 14, CatgaLeases 6, CatgaOutbox 15, CatgaReplies 7, CatgaWork 25, CatgaWorkers 4",
+            string.Join(", ", context.Model.GetRelationalModel().Tables.Select(table => $"{table.Name} {table.Columns.Count()}").Order(StringComparer.Ordinal)));
     }
 
     private TestService Changed(string change, bool isPostgres) => new()
     {
-        Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres)).AddShop().UseDatabase<ShopContext>(),
+        Register = services => services.AddDbContext<ShopContext>(databases.Create(isPostgres)).AddShop().WithDatabase<ShopContext>(),
         Prepare = async services =>
         {
             await services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken);
@@ -179,9 +180,9 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
         },
     };
 
-    private sealed class FirstVersion(DbContextOptions options) : DbContext(options)
+    private sealed class OnlyCatga(DbContextOptions options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel();
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
     }
 
     private sealed class Find : IQuery<Unit>

@@ -30,7 +30,7 @@ public sealed class StreamValidationTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task Without_the_behaviors_a_stream_runs_as_before_and_both_kinds_of_rules_are_reported()
+    public async Task Without_the_behaviors_a_stream_runs_and_both_kinds_of_rules_are_reported()
     {
         await using TestService web = await Create(static _ => { }).StartAsync();
 

@@ -17,65 +17,47 @@ public sealed class UnserializedMemberWarningTests(TestDatabaseFixture databases
     [InlineData(Way.Stored)]
     [InlineData(Way.Enqueued)]
     [InlineData(Way.Published)]
-    public async Task An_internal_member_with_a_value_is_reported_once(Way way)
+    public async Task An_internal_member_with_a_value_rolls_its_command_back(Way way)
     {
-        await using TestService node = await Create(hasLevel: false).StartAsync();
-        (await node.SendAsync(new Save(way, Total: 0))).GetValueOrThrow();
-        Assert.Equal(0, node.CountWarnings("CATGA7118"));
-
-        (await node.SendAsync(new Save(way, Total: 6))).GetValueOrThrow();
-        (await node.SendAsync(new Save(way, Total: 7))).GetValueOrThrow();
-
-        Assert.Equal(1, node.CountWarnings("CATGA7118"));
-        Assert.Contains("Cart.Total is not part of the JSON", node.Warnings, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(Way.Stored)]
-    [InlineData(Way.Enqueued)]
-    [InlineData(Way.Published)]
-    public async Task At_level_1_an_internal_member_with_a_value_rolls_its_command_back(Way way)
-    {
-        await using TestService node = await Create(hasLevel: true).StartAsync();
+        await using TestService node = await Create().StartAsync();
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => node.SendAsync(new Save(way, Total: 6)));
 
         Assert.StartsWith("CATGA7118", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Cart.Total is not part of the JSON", refusal.Message, StringComparison.Ordinal);
         Assert.False((await node.Services.Get<IReplicatedStore>().ReadAsync(cancellationToken: TestToken)).GetValueOrThrow().TryGet("saved", out int _));
         Assert.Null((await node.SendAsync(new Save(way, Total: 0))).Error);
     }
 
     [Theory]
-    [InlineData(Way.Stored, 0)]
-    [InlineData(Way.Published, 0)]
-    [InlineData(Way.Enqueued, 1)]
-    public async Task An_ignored_member_is_reported_only_in_a_command(Way way, int expected)
+    [InlineData(Way.Stored)]
+    [InlineData(Way.Published)]
+    public async Task An_ignored_member_is_accepted_in_a_stored_value_and_in_an_event(Way way)
     {
-        await using TestService node = await Create(hasLevel: false).StartAsync();
+        await using TestService node = await Create().StartAsync();
 
-        (await node.SendAsync(new Save(way, Total: 0, Tenant: "north"))).GetValueOrThrow();
-
-        Assert.Equal(expected, node.CountWarnings("CATGA7119"));
-        Assert.DoesNotContain("north", node.Warnings, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("Catga:NoWarn=CATGA7118;CATGA7119")]
-    [InlineData("Catga:NoWarn=CATGA7118;CATGA7514")]
-    public async Task NoWarn_overrides_the_level(string setting)
-    {
-        await using TestService node = await Create(hasLevel: true, setting).StartAsync();
-
-        Assert.Null((await node.SendAsync(new Save(Way.Enqueued, Total: 6, Tenant: "north"))).Error);
+        Assert.Null((await node.SendAsync(new Save(way, Total: 0, Tenant: "north"))).Error);
     }
 
     [Fact]
-    public async Task At_level_1_the_leader_and_a_follower_refuse_to_forward_a_value_that_would_be_lost()
+    public async Task An_ignored_member_of_an_enqueued_command_is_refused_without_showing_its_value()
+    {
+        await using TestService node = await Create().StartAsync();
+
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => node.SendAsync(new Save(Way.Enqueued, Total: 0, Tenant: "north")));
+
+        Assert.StartsWith("CATGA7119", refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("north", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_leader_and_a_follower_refuse_to_forward_a_value_that_would_be_lost()
     {
         IReadOnlyList<int> ports = FreePorts.Choose(2);
         string[] members = [.. ports.Select((port, index) => $"Cluster:Members:{index}=http://localhost:{port}")];
-        await using TestService first = Create(hasLevel: true, [.. members, .. AddressOf(ports[0])]);
-        await using TestService second = Create(hasLevel: true, [.. members, .. AddressOf(ports[1])]);
+        await using TestService first = Create([.. members, .. AddressOf(ports[0])]);
+        await using TestService second = Create([.. members, .. AddressOf(ports[1])]);
         await Task.WhenAll(first.StartAsync(), second.StartAsync());
 
         foreach (TestService node in (TestService[])[first, second])
@@ -92,19 +74,14 @@ public sealed class UnserializedMemberWarningTests(TestDatabaseFixture databases
     private static async Task<string> RefusalOfAsync(TestService node, Cart cart) =>
         (await Assert.ThrowsAsync<InvalidOperationException>(() => node.SendAsync(new Order([cart])))).Message;
 
-    private TestService Create(bool hasLevel, params string[] settings) => new(
+    private TestService Create(params string[] settings) => new(
     [
         $"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}", "Cluster:Forwarding:Timeout=00:01:30",
         .. settings,
     ])
     {
-        Register = services =>
-        {
-            services.AddRequestHandler<Save, Unit, SaveHandler>().AddRequestHandler<Order, Unit, OrderHandler>()
-                .AddNotificationHandler<Saved, OrderHandler>().WithReplicatedStore();
-            if (hasLevel)
-                services.WithSafetyLevel(1);
-        },
+        Register = static services => services.AddRequestHandler<Save, Unit, SaveHandler>().AddRequestHandler<Order, Unit, OrderHandler>()
+            .AddNotificationHandler<Saved, OrderHandler>().WithReplicatedStore(),
     };
 
     public enum Way

@@ -43,18 +43,6 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task A_key_is_formatted_once_if_the_warning_about_its_culture_is_suppressed()
-    {
-        await using TestService web = await StartAsync("Catga:NoWarn=CATGA7115");
-        CultureInfo.CurrentCulture = new("de-DE");
-        Depot depot = new();
-
-        (await web.SendAsync(new Sort(depot))).GetValueOrThrow();
-
-        Assert.Equal(1, depot.Calls);
-    }
-
-    [Fact]
     public async Task A_context_whose_change_detection_throws_does_not_fail_the_end_of_its_scope()
     {
         await using TestService web = await StartAsync();
@@ -119,13 +107,7 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
 
     internal sealed class Depot
     {
-        internal int Calls { get; private set; }
-
-        public override string ToString()
-        {
-            Calls++;
-            return new RegionInfo(CultureInfo.CurrentCulture.Name).Name;
-        }
+        public override string ToString() => new RegionInfo(CultureInfo.CurrentCulture.Name).Name;
     }
 
     internal readonly record struct Label(string Text)

@@ -23,7 +23,7 @@ internal static class GuideSamples
     {
         builder.Services.AddDbContextPool<ShopContext>(options =>
             options.UseNpgsql(connection, postgres => postgres.EnableRetryOnFailure()));
-        builder.Services.AddCatga().WithDatabase<ShopContext>().WithSafetyLevel(1);
+        builder.Services.AddCatga().WithDatabase<ShopContext>();
     }
 
     internal static void SetUpDomainEvents(WebApplicationBuilder builder)
@@ -34,12 +34,12 @@ internal static class GuideSamples
 
     internal static void SetUpRabbitMq(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().WithDatabase<ShopContext>().WithSafetyLevel(1).UseRabbitMq(bus => bus.Queue = "shop");
+        builder.Services.AddCatga().WithDatabase<ShopContext>().UseRabbitMq(bus => bus.Queue = "shop");
     }
 
     internal static void SetUpRabbitMqWithSingleCalls(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().WithSafetyLevel(1);
+        builder.Services.AddCatga();
         builder.Services.AddCatgaEntityFramework<ShopContext>();
         builder.Services.AddOutboxRelay();
         builder.Services.AddRabbitMq(bus => (bus.Broker, bus.Queue) = (new("amqp://shop:secret@broker"), "shop"));
@@ -59,12 +59,12 @@ internal static class GuideSamples
 
     internal static void SetUpLeader(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().WithDatabase<ShopContext>().WithSafetyLevel(1).UseLeader();
+        builder.Services.AddCatga().WithDatabase<ShopContext>().UseLeader();
     }
 
     internal static void SetUpLeaderWithSingleCalls(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().WithSafetyLevel(1);
+        builder.Services.AddCatga();
         builder.Services.AddCatgaEntityFramework<ShopContext>();
         builder.Services.AddDatabaseEngine();
         builder.Services.AddCatgaCluster();
@@ -74,7 +74,7 @@ internal static class GuideSamples
 
     internal static void SetUpStoreWithSingleCalls(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().WithCluster().WithSafetyLevel(1);
+        builder.Services.AddCatga().WithCluster();
         builder.Services.AddReplicatedStore();
         builder.Services.AddOutboxProcessor();
     }
@@ -87,7 +87,7 @@ internal static class GuideSamples
 
     internal static void SetUpKubernetes(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().WithSafetyLevel(1);
+        builder.Services.AddCatga();
         builder.Services.AddKubernetesEngine("shop");
         builder.Services.AddCatgaCluster();
         builder.Services.AddHealthChecks().AddClusterHealthCheck();
@@ -95,7 +95,7 @@ internal static class GuideSamples
 
     internal static void SetUpStore(WebApplicationBuilder builder)
     {
-        builder.Services.AddCatga().WithReplicatedStore().WithSafetyLevel(1);
+        builder.Services.AddCatga().WithReplicatedStore();
     }
 
     internal static void SetUpStatusCodes(WebApplicationBuilder builder)

@@ -1,94 +1,34 @@
-using System.Globalization;
-using System.Reflection;
-using Catga.AspNetCore;
-using Catga.Cluster;
-using Catga.Cluster.DependencyInjection;
-using Catga.EntityFrameworkCore;
-using Catga.Jobs;
-using Catga.Messaging;
-using Catga.RabbitMQ;
+using Catga.Service.Tests.OneCall;
 using Catga.Service.Tests.Shop;
-using Catga.Store;
 using Catga.TestKit.Network;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Service.Tests.Settings;
 
 public sealed class SafetyLevelTests(TestDatabaseFixture databases)
 {
-    // A released level never changes, so neither do these lists.
-    private static readonly int[] ErrorsOfLevel1 =
+    private static readonly string[] Codes =
     [
-        1902, 2023, 2025, 3280, 4308, 4807, 4838, 4839, 7103, 7104, 7105, 7106, 7107, 7114, 7115, 7116, 7117, 7118, 7119, 7206,
-        7402, 7405, 7414, 7417, 7427, 7430, 7509, 7514, 7516, 7611, 7905, 7907, 7908, 7910, 7922, 7928, 7955, 7962, 7964,
-    ];
-
-    private static readonly string[] SettingsOfLevel1 =
-    [
-        "CatgaHttpOptions.CopiesAttributesToStatus=False", "CatgaHttpOptions.UnwrapsBackgroundResults=True",
-        "CatgaHttpOptions.ValidatesBeforeEnqueue=True", "CatgaOptions.Defaults=2", "EntityFrameworkOptions.InspectsAllContexts=False",
-        "JobOptions.HoldsQueuesDuringStop=True", "JobOptions.RefusesIdsOfFailedRuns=True", "KeyedTaskOptions.EndsFencedClaims=True",
-        "MessageSerializerOptions.RefusesIncompleteMessages=True", "StoreOptions.MaxTurnDuration=00:00:00.1000000",
+        "CATGA7103", "CATGA7104", "CATGA7105", "CATGA7106", "CATGA7117", "CATGA7430", "CATGA7910", "CATGA7922", "CATGA7955", "CATGA7964",
     ];
 
     [Fact]
-    public void Level_1_makes_exactly_these_warnings_errors()
+    public void Level_1_makes_exactly_this_advice_errors()
     {
         using ServiceProvider services = new ServiceCollection().WithSafetyLevel(1).WithSafetyLevel(1).BuildServiceProvider();
 
-        Assert.Equal(
-            ErrorsOfLevel1.Select(code => FormattableString.Invariant($"CATGA{code}")),
-            OptionsOf<CatgaOptions>(services).WarningsAsErrors.Order(StringComparer.Ordinal),
-            StringComparer.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Level_1_changes_exactly_these_settings_in_any_order_of_calls(bool isFirst)
-    {
-        Func<IServiceCollection, IServiceCollection>[] stores =
-            [static services => services.AddReplicatedStore(), static services => services.AddCatgaEntityFramework<ShopContext>()];
-
-        IEnumerable<string> changed = stores.SelectMany(addStore =>
-        {
-            IServiceCollection services = AddOtherParts(addStore(isFirst ? new ServiceCollection().WithSafetyLevel(1) : new ServiceCollection()));
-            return ReadSettings(isFirst ? services : services.WithSafetyLevel(1))
-                .Except(ReadSettings(AddOtherParts(addStore(new ServiceCollection()))), StringComparer.Ordinal);
-        });
-
-        Assert.Equal(SettingsOfLevel1, changed.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal), StringComparer.Ordinal);
+        Assert.Equal(Codes, services.Get<IOptions<CatgaOptions>>().Value.WarningsAsErrors.Order(StringComparer.Ordinal), StringComparer.Ordinal);
     }
 
     [Fact]
-    public async Task Code_and_configuration_override_a_level_that_is_selected_later()
+    public void Level_1_registers_nothing_but_its_list_of_codes()
     {
-        await using TestService service = await new TestService("Catga:Http:ValidatesBeforeEnqueue=false")
-        {
-            Register = services => services
-                .Configure<JobOptions>(options => options.RefusesIdsOfFailedRuns = false)
-                .AddShop().AddDbContext<ShopContext>(databases.Create())
-                .WithDatabase<ShopContext>(options => options.InspectsAllContexts = true).WithSafetyLevel(1),
-        }.StartAsync();
+        IServiceCollection services = new ServiceCollection().AddOptions();
+        ServiceDescriptor[] before = [.. services];
 
-        Assert.False(OptionsOf<CatgaHttpOptions>(service.Services).ValidatesBeforeEnqueue);
-        Assert.False(OptionsOf<JobOptions>(service.Services).RefusesIdsOfFailedRuns);
-        Assert.True(OptionsOf<EntityFrameworkOptions>(service.Services).InspectsAllContexts);
-        Assert.True(OptionsOf<CatgaHttpOptions>(service.Services).UnwrapsBackgroundResults);
-        Assert.Empty(service.Warnings);
-    }
+        services.WithSafetyLevel(1);
 
-    [Fact]
-    public void The_level_does_not_displace_a_setup_class_that_is_added_only_if_there_is_none()
-    {
-        IServiceCollection services = new ServiceCollection().AddCatgaExceptionHandler().WithSafetyLevel(1);
-
-        services.TryAddSingleton<IConfigureOptions<CatgaHttpOptions>>(
-            new ConfigureOptions<CatgaHttpOptions>(options => options.ValidatesBeforeEnqueue = false));
-
-        using ServiceProvider provider = services.BuildServiceProvider();
-        Assert.False(OptionsOf<CatgaHttpOptions>(provider).ValidatesBeforeEnqueue);
+        Assert.Equal(typeof(IConfigureOptions<CatgaOptions>), Assert.Single(services.Except(before)).ServiceType);
     }
 
     [Theory]
@@ -98,13 +38,28 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
         Assert.Throws<ArgumentOutOfRangeException>(() => new ServiceCollection().WithSafetyLevel(level));
 
     [Fact]
-    public async Task A_service_that_receives_messages_must_name_its_queue()
+    public async Task Advice_of_the_level_is_a_warning_without_it()
     {
-        await using TestService service = Create(services => services
-            .AddNotificationHandler<Paid, PaidHandler>()
-            .UseRabbitMq(bus => bus.Broker = new($"amqp://localhost:{FreePorts.Choose(1)[0]}")));
+        await using TestService service = await Create(AddUnnamedQueue).StartAsync();
+
+        Assert.Contains("CATGA7955: The RabbitMQ queue has no name", service.Warnings, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Advice_of_the_level_stops_startup()
+    {
+        await using TestService service = Create(static services => AddUnnamedQueue(services.WithSafetyLevel(1)));
 
         Assert.Contains("CATGA7955: The RabbitMQ queue has no name", await service.FailToStartAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task NoWarn_overrides_the_level()
+    {
+        await using TestService service =
+            await Create(static services => AddUnnamedQueue(services.WithSafetyLevel(1)), "Catga:NoWarn=CATGA7955").StartAsync();
+
+        Assert.Equal(0, service.CountWarnings("CATGA7955"));
     }
 
     [Theory]
@@ -114,7 +69,7 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
     {
         await using TestService service = await Create(services =>
         {
-            services.AddRequestHandler<Charge, Unit, PaidHandler>().AddContextHeaders("x-tenant-id");
+            services.WithSafetyLevel(1).AddRequestHandler<Charge, Unit, PaidHandler>().AddContextHeaders("x-tenant-id");
             if (hasCaller)
                 services.AddSingleton<Inbox.IInboxCaller, Tenant>();
         }).StartAsync();
@@ -122,34 +77,14 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
         Assert.Equal(!hasCaller, service.Warnings.Contains("CATGA7120", StringComparison.Ordinal));
     }
 
-    private static IServiceCollection AddOtherParts(IServiceCollection services) =>
-        services.AddCatgaExceptionHandler().AddJobs().AddRabbitMq().AddSingletonTasks<IdleTask>(keys: ["a"]);
+    private static void AddUnnamedQueue(IServiceCollection services) => services
+        .AddNotificationHandler<Paid, PaidHandler>()
+        .UseRabbitMq(static bus => bus.Broker = new($"amqp://localhost:{FreePorts.Choose(1)[0]}"));
 
-    private static string[] ReadSettings(IServiceCollection services)
+    private TestService Create(Action<IServiceCollection> register, params string[] settings) => new(settings)
     {
-        using ServiceProvider provider = services.AddLogging().BuildServiceProvider();
-        object[] all =
-        [
-            OptionsOf<CatgaOptions>(provider), OptionsOf<CatgaHttpOptions>(provider), OptionsOf<EntityFrameworkOptions>(provider),
-            OptionsOf<EventOptions>(provider), OptionsOf<JobOptions>(provider), OptionsOf<KeyedTaskOptions>(provider),
-            OptionsOf<MessageSerializerOptions>(provider), OptionsOf<OutboxRelayOptions>(provider),
-            OptionsOf<RabbitMqOptions>(provider), OptionsOf<StoreOptions>(provider),
-        ];
-        return
-        [
-            .. from options in all
-               from property in options.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
-               select string.Create(CultureInfo.InvariantCulture, $"{options.GetType().Name}.{property.Name}={property.GetValue(options)}"),
-        ];
-    }
-
-    private static T OptionsOf<T>(IServiceProvider services)
-        where T : class => services.Get<IOptions<T>>().Value;
-
-    private TestService Create(Action<IServiceCollection> register) => new()
-    {
-        Register = services => register(
-            services.AddShop().AddDbContext<ShopContext>(databases.Create()).WithDatabase<ShopContext>().WithSafetyLevel(1)),
+        Register = services => register(services
+            .AddRequestHandler<Work, Unit, WorkHandler>().AddDbContext<ShopContext>(databases.Create()).WithDatabase<ShopContext>()),
     };
 
     [FromBus]
@@ -167,10 +102,5 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
     private sealed class Tenant : Inbox.IInboxCaller
     {
         public string Name => "north/ann";
-    }
-
-    private sealed class IdleTask : IKeyedTask
-    {
-        public Task RunAsync(string key, FencingToken fencingToken, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -38,7 +38,7 @@ public sealed class SettingsDocumentationTests
         string[] indirect =
         [
             "NodeId", "LocalEndpoint", "Members", "JoinsExisting", "IsStandby", "IsObserver", "Metadata", "ElectionTimeout",
-            "HeartbeatInterval", "PersistentStatePath", "Secret", "SecondarySecret", "ReformWhenStateLost",
+            "HeartbeatInterval", "PersistentStatePath", "Secret", "SecondarySecret",
         ];
         HashSet<PropertyInfo> settings = [.. FindSettings().Values.Select(setting => setting.Property)];
 
@@ -116,8 +116,8 @@ public sealed class SettingsDocumentationTests
     };
 
     private static IEnumerable<SettingsSection> FindSections() =>
-        new ServiceCollection().UseDatabase<ShopContext>().UseLeader().UseRabbitMq()
-            .Concat(new ServiceCollection().UseReplicatedStore().AddMessageBroadcast().AddSingletonTasks<IKeyedTask>([]))
+        new ServiceCollection().WithDatabase<ShopContext>().UseLeader().UseRabbitMq()
+            .Concat(new ServiceCollection().WithReplicatedStore().AddMessageBroadcast().AddSingletonTasks<IKeyedTask>([]))
             .Concat(new ServiceCollection().AddInMemoryInbox().AddInMemoryOutbox().AddEtcdEngine("http://127.0.0.1:2379"))
             .Where(service => service.ServiceType == typeof(SettingsSection))
             .Select(service => (SettingsSection)service.ImplementationInstance!)

@@ -1,5 +1,7 @@
 using Catga.Cluster.DependencyInjection;
+using Catga.Jobs;
 using Catga.Service.Tests.Shop;
+using Catga.Store;
 
 namespace Catga.Service.Tests.Settings;
 
@@ -7,7 +9,7 @@ public sealed class WarningsAsErrorsTests
 {
     [Theory]
     [InlineData("CATGA7004: Catga:RabbitMq has no effect", "Catga:WarningsAsErrors:0=CATGA7004")]
-    [InlineData("CATGA7003: Catga has no settings with these names", "Catga:WarningsAsErrors=CATGA7907, catga7003")]
+    [InlineData("CATGA7005: Catga does not read Jobs:MaxConcurrency", "Catga:WarningsAsErrors=CATGA7907, catga7005")]
     [InlineData("CATGA3901: ", "Catga:WarningsAsErrors=CATGA3901")]
     public async Task A_listed_warning_stops_the_startup_with_its_message(string expected, string setting)
     {
@@ -22,11 +24,11 @@ public sealed class WarningsAsErrorsTests
     [Fact]
     public async Task Codes_in_the_options_are_combined_with_those_in_the_configuration()
     {
-        await using TestService service = WithThreeMistakes(["Catga:WarningsAsErrors=CATGA7003"], inCode: "CATGA7004");
+        await using TestService service = WithThreeMistakes(["Catga:WarningsAsErrors=CATGA7005"], inCode: "CATGA7004");
 
         string error = await service.FailToStartAsync();
 
-        Assert.Equal(["CATGA7003", "CATGA7004"], error.Split('\n').Select(line => line.Split(':')[0]), StringComparer.Ordinal);
+        Assert.Equal(["CATGA7004", "CATGA7005"], error.Split('\n').Select(line => line.Split(':')[0]).Order(StringComparer.Ordinal), StringComparer.Ordinal);
     }
 
     [Fact]
@@ -49,8 +51,8 @@ public sealed class WarningsAsErrorsTests
     }
 
     private static TestService WithThreeMistakes(string[] settings, string inCode = "") =>
-        new(["Catga:Theme=dark", "Catga:RabbitMq:Queue=shop", $"Cluster:Secret={new string('s', 40)} ", .. settings])
+        new(["Jobs:MaxConcurrency=3", "Catga:RabbitMq:Queue=shop", $"Cluster:Secret={new string('s', 40)} ", .. settings])
         {
-            Register = services => services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(inCode)).AddCatgaCluster(),
+            Register = services => services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(inCode)).AddCatgaCluster().AddReplicatedStore().AddJobs(),
         };
 }

@@ -22,7 +22,7 @@ internal class ShopContext : DbContext, IShop
     public DbSet<Order> Orders => Set<Order>();
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaLeases().AddCatgaJobs();
+        modelBuilder.UseCatga();
 }
 
 /// <summary>The context of another module, without the tables of Catga.</summary>

@@ -11,53 +11,59 @@ namespace Catga.Service.Tests.SingleCalls;
 public sealed class ConfigurationBindingTests(TestDatabaseFixture databases)
 {
     [Theory]
-    [InlineData("Catga:Jobs:MaxParallelRuns=abc", "Catga:Jobs:MaxParallelRuns is 'abc'; it must be a whole number")]
-    [InlineData("Catga:Jobs:MaxParallelRuns=0", "MaxParallelRuns must be between 1 and 1,000")]
+    [InlineData("Catga:Jobs:KeptRuns=abc", "Catga:Jobs:KeptRuns is 'abc'; it must be a whole number")]
+    [InlineData("Catga:Jobs:KeptRuns=0", "KeptRuns must be between 1 and 1,000")]
     [InlineData("Catga:Jobs:KeptRuns:0=3", "Catga:Jobs:KeptRuns contains nested settings")]
     [InlineData("Catga:Job:KeptRuns=3", "Catga has no settings with these names: Catga:Job")]
     [InlineData("Catga:Jobs=3", "Catga:Jobs has a value")]
     [InlineData("Catga:Store:MaxStoreByte=9", "Did you mean Catga:Store:MaxStoreBytes")]
     [InlineData("Catga:Store:ReplyWindow=36:00:00", "Catga:Store:ReplyWindow is '36:00:00'; it must be a time span")]
-    [InlineData("Catga:RabbitMq:Queue=shop", "Catga:RabbitMq has no effect")]
-    [InlineData("Cluster:Lease=00:00:05", "Cluster:Lease has no effect")]
     [InlineData("Cluster:Locks:TimeToLive=5", "Cluster:Locks:TimeToLive is '5'")]
     [InlineData("Cluster:Forwarding:MaxRetry=5", "Cluster:Forwarding:MaxRetry")]
-    [InlineData("Jobs:MaxParallelRuns=abc", "Jobs:MaxParallelRuns is 'abc'")]
-    [InlineData("Store:MaxStoreByte=9", "Did you mean Store:MaxStoreBytes")]
-    [InlineData("Store:ReplyWindow=36:00:00", "Store:ReplyWindow is '36:00:00'")]
-    public async Task Startup_reports_an_invalid_setting(string setting, string text)
+    [InlineData("Jobs:KeptRuns=3", "CATGA7006: Catga does not read Jobs:KeptRuns. Rename it to Catga:Jobs:KeptRuns.")]
+    [InlineData("Store:MaxStoreBytes=2000000", "CATGA7006: Catga does not read Store:MaxStoreBytes.")]
+    public async Task An_invalid_setting_stops_startup(string setting, string text)
     {
         await using TestService service = WithStore(setting);
 
-        Exception? refusal = await Record.ExceptionAsync(service.StartAsync);
+        Assert.Contains(text, await service.FailToStartAsync(), StringComparison.Ordinal);
+    }
 
-        Assert.Contains(text, refusal?.Message ?? service.Warnings, StringComparison.Ordinal);
+    [Theory]
+    [InlineData("Catga:RabbitMq:Queue=shop", "Catga:RabbitMq has no effect")]
+    [InlineData("Cluster:Lease=00:00:05", "Cluster:Lease has no effect")]
+    public async Task A_setting_of_an_unused_part_causes_a_warning(string setting, string text)
+    {
+        await using TestService service = await WithStore(setting).StartAsync();
+
+        Assert.Contains(text, service.Warnings, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Application_sections_named_like_Catga_sections_do_not_stop_startup()
     {
         await using TestService service =
-            await WithStore("Store:Name=Bakery", "Jobs:0=baker", "Outbox:BatchSize=all", "Catga:Theme=dark").StartAsync();
+            await WithStore("Store:Name=Bakery", "Jobs:0=baker", "Outbox:BatchSize=all", "Jobs:KeptRuns=3", "Catga:Jobs:KeptRuns=4").StartAsync();
 
-        Assert.Equal("Warning: CATGA7003: Catga has no settings with these names: Catga:Theme. Correct or remove them.", service.Warnings);
+        Assert.StartsWith(
+            "Warning: CATGA7005: Catga does not read Outbox:BatchSize.", Assert.Single(service.Warnings.Split('\n')), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_setting_overrides_the_value_set_in_code()
     {
         await using TestService service = await new TestService(
-            "Jobs:MaxParallelRuns=3", "Catga:Jobs:KeptRuns=4", "Cluster:Lease=00:00:30", "Catga:Database:IsolationLevel=serializable")
+            "Catga:Jobs:KeptRuns=4", "Cluster:Lease=00:00:30", "Catga:Database:IsolationLevel=serializable")
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddCatgaEntityFramework<ShopContext>()
                 .AddCatgaCluster().AddDatabaseEngine().AddJobs(static jobs => (jobs.KeptRuns, jobs.KeptDelayedCommands) = (5, 6)),
         }.StartAsync();
 
         JobOptions jobs = service.Services.Get<IOptions<JobOptions>>().Value;
-        Assert.Equal((3, 4, 6), (jobs.MaxParallelRuns, jobs.KeptRuns, jobs.KeptDelayedCommands));
+        Assert.Equal((4, 6), ( jobs.KeptRuns, jobs.KeptDelayedCommands));
         Assert.Equal(TimeSpan.FromSeconds(30), service.Services.Get<IOptions<DatabaseEngineOptions>>().Value.Lease);
         Assert.Equal(System.Data.IsolationLevel.Serializable, service.Services.Get<IOptions<EntityFrameworkOptions>>().Value.IsolationLevel);
-        Assert.StartsWith("Warning: CATGA7007: Catga uses Jobs:MaxParallelRuns", Assert.Single(service.Warnings.Split('\n')), StringComparison.Ordinal);
+        Assert.Empty(service.Warnings);
     }
 
     private static TestService WithStore(params string[] settings) => new(settings)

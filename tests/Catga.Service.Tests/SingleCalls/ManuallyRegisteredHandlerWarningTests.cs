@@ -8,18 +8,20 @@ namespace Catga.Service.Tests.SingleCalls;
 public sealed class ManuallyRegisteredHandlerWarningTests(TestDatabaseFixture databases)
 {
     [Fact]
-    public async Task The_behaviors_that_attributes_declare_are_reported_if_they_do_not_run()
+    public async Task The_behaviors_that_attributes_declare_stop_startup_if_they_would_not_run()
     {
         // Swedish formats negative numbers with a Unicode minus sign, which is not valid in C#.
         using CultureScope swedish = new("sv-SE");
-        await using TestService service = await new TestService
+        await using TestService service = new()
         {
             Register = services => services.AddRequestHandler<Close, Unit, CloseHandler>().AddCatgaCluster(),
-        }.StartAsync();
+        };
 
-        Assert.Contains($"CATGA7114: {typeof(CloseHandler)} is registered manually", service.Warnings, StringComparison.Ordinal);
-        Assert.Contains("LeaderOnlyBehavior (order -2000)", service.Warnings, StringComparison.Ordinal);
-        Assert.Contains("Audit (order 7)", service.Warnings, StringComparison.Ordinal);
+        string refusal = await service.FailToStartAsync();
+
+        Assert.Contains($"CATGA7114: {typeof(CloseHandler)} is registered manually", refusal, StringComparison.Ordinal);
+        Assert.Contains("LeaderOnlyBehavior (order -2000)", refusal, StringComparison.Ordinal);
+        Assert.Contains("Audit (order 7)", refusal, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.EntityFrameworkCore;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.Jobs;
 using Catga.Service.Tests.Shop;
 
@@ -7,9 +8,6 @@ namespace Catga.Service.Tests.SingleCalls;
 
 public sealed class MultipleDbContextTests(TestDatabaseFixture databases)
 {
-    // With the version 1 defaults, these errors are warnings. The compatibility programs of 19c72f5 test that.
-    private const string NewDefaults = "Catga:Defaults=2";
-
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -19,6 +17,10 @@ public sealed class MultipleDbContextTests(TestDatabaseFixture databases)
         await using TestService shop = await Receiving<ShopContext>(database).StartAsync();
         await using TestService billing = Receiving<BillingContext>(database);
 
+        // Without its owner, only the command tells the two services apart.
+        await shop.InScopeAsync(static services => services.Get<ShopContext>().Set<FenceRow>()
+            .Where(row => row.Resource == "service").ExecuteDeleteAsync(TestToken));
+
         string refusal = await billing.FailToStartAsync();
 
         Assert.Contains("'Catga.Service.Tests/ShopContext' also receives", refusal, StringComparison.Ordinal);
@@ -26,18 +28,23 @@ public sealed class MultipleDbContextTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task A_program_with_another_context_for_the_same_tables_starts_with_a_warning()
+    public async Task A_program_with_another_context_for_the_same_tables_needs_the_name_of_the_service()
     {
         Action<DbContextOptionsBuilder> database = databases.Create();
         await using TestService shop = await Receiving<ShopContext>(database).StartAsync();
 
-        await using TestService relay = await new TestService()
+        await using TestService unnamed = CreateRelay();
+        await using TestService named = await CreateRelay("Catga:Database:ServiceName=Catga.Service.Tests/ShopContext").StartAsync();
+
+        Assert.Contains(
+            "set Catga:Database:ServiceName to 'Catga.Service.Tests/ShopContext'", await unnamed.FailToStartAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain("CATGA7305", named.Warnings, StringComparison.Ordinal);
+
+        TestService CreateRelay(params string[] settings) => new(settings)
         {
             Register = services => services.AddDbContext<BillingContext>(database)
                 .AddCatgaEntityFramework<BillingContext>().AddOutboxRelay(),
-        }.StartAsync();
-
-        Assert.Contains("set Catga:Database:ServiceName to 'Catga.Service.Tests/ShopContext'", relay.Warnings, StringComparison.Ordinal);
+        };
     }
 
     [Fact]
@@ -57,19 +64,20 @@ public sealed class MultipleDbContextTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task A_handler_that_saves_a_second_context_outside_of_its_transaction_is_warned()
+    public async Task A_handler_that_saves_a_second_context_outside_of_its_transaction_is_refused()
     {
         await using TestService service = await WithTwoContexts().StartAsync();
+        await service.InScopeAsync(static services => services.Get<StockContext>().Database.EnsureCreatedAsync(TestToken));
 
-        CatgaResult<Unit> result = await service.SendAsync(Work.Of(static async services =>
-        {
-            await services.Get<StockContext>().Database.EnsureCreatedAsync(TestToken);
-            services.Get<StockContext>().Reservations.Add(new());
-            await services.Get<StockContext>().SaveChangesAsync(TestToken);
-        }));
+        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => service.SendAsync(
+            Work.Of(static services =>
+            {
+                services.Get<StockContext>().Reservations.Add(new());
+                return services.Get<StockContext>().SaveChangesAsync(TestToken);
+            })));
 
-        Assert.True(result.IsSuccess);
-        Assert.Contains("saves StockContext outside its transaction", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("handler changed StockContext", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(0, await service.InScopeAsync(static services => services.Get<StockContext>().Reservations.CountAsync(TestToken)));
     }
 
     [Theory]
@@ -115,7 +123,7 @@ public sealed class MultipleDbContextTests(TestDatabaseFixture databases)
     {
         (Action<DbContextOptionsBuilder> main, Action<DbContextOptionsBuilder> tenant) = (databases.Create(), databases.Create());
         AsyncLocal<bool> isTenant = new();
-        await using TestService service = await new TestService(NewDefaults)
+        await using TestService service = await new TestService()
         {
             Register = services => services.AddDbContext<ShopContext>(options => (isTenant.Value ? tenant : main)(options))
                 .AddWorkInTransaction().AddRequestHandler<Remind, Unit, CallLogHandler>()
@@ -165,13 +173,13 @@ public sealed class MultipleDbContextTests(TestDatabaseFixture databases)
     }
 
     private static TestService Receiving<TContext>(Action<DbContextOptionsBuilder> database)
-        where TContext : DbContext => new(NewDefaults)
+        where TContext : DbContext => new()
         {
             Register = services => services.AddDbContext<TContext>(database).AddRequestHandler<Pay, Unit, PayHandler>()
                 .AddCatgaEntityFramework<TContext>().AddMessageReceiver(),
         };
 
-    private static TestService WithTenants(Action<DbContextOptionsBuilder> main, Action<DbContextOptionsBuilder> tenant) => new(NewDefaults)
+    private static TestService WithTenants(Action<DbContextOptionsBuilder> main, Action<DbContextOptionsBuilder> tenant) => new()
     {
         Register = services => services.AddScoped<Tenant>()
             .AddDbContext<ShopContext>((scope, options) => (scope.Get<Tenant>().IsSet ? tenant : main)(options))
@@ -186,7 +194,7 @@ public sealed class MultipleDbContextTests(TestDatabaseFixture databases)
         return await services.Get<ISender>().SendAsync(work, TestToken);
     });
 
-    private TestService WithTwoContexts() => new(NewDefaults)
+    private TestService WithTwoContexts() => new()
     {
         Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddDbContext<StockContext>(databases.Create())
             .AddWorkInTransaction().AddCatgaEntityFramework<ShopContext>(),

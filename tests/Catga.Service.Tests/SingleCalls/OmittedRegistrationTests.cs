@@ -11,6 +11,7 @@ using Catga.EntityFrameworkCore;
 using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Service.Tests.Shop;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Service.Tests.SingleCalls;
 
@@ -38,8 +39,8 @@ public sealed class OmittedRegistrationTests(TestDatabaseFixture databases)
 
     public static TheoryData<string> Parts =>
     [
-        .. Steps.Select(step => step.Name), "AddDbContext", "AddCatgaTables", "AddCatgaLeases", "AddCatgaJobs",
-        "CatgaOutbox", "CatgaReplies", "CatgaFences", "CatgaLeases", "CatgaJobs", "CatgaJobRuns",
+        .. Steps.Select(step => step.Name), "AddDbContext", "UseCatga",
+        "CatgaOutbox", "CatgaReplies", "CatgaFences", "CatgaLeases", "CatgaJobs", "CatgaJobRuns", "CatgaWork", "CatgaWorkers",
     ];
 
     [Fact]
@@ -66,7 +67,7 @@ public sealed class OmittedRegistrationTests(TestDatabaseFixture databases)
             await RequireWorkingAsync(service);
     }
 
-    // Match whole words, because one name can contain another: AddCatgaJobs contains AddCatga and CatgaJobs.
+    // Match whole words, because one name can contain another: AddCatgaCluster contains AddCatga.
     private static bool Names(string text, string part) =>
         Regex.IsMatch(text, $@"(?<!\w){Regex.Escape(part)}(?!\w)", RegexOptions.None, TimeSpan.FromMinutes(1));
 
@@ -80,7 +81,8 @@ public sealed class OmittedRegistrationTests(TestDatabaseFixture databases)
         Assert.Equal(HttpStatusCode.BadRequest, invalid.StatusCode);
         Assert.Equal(1, await service.CountOrdersAsync());
         await service.WaitForAsync($"placed {id}", $"reminded {id}");
-        Assert.Single((await service.Services.Get<IJobScheduler>().ReadJobsAsync(cancellationToken: TestToken)).Value);
+        await Poll.UntilAsync("the job is saved", async () =>
+            (await service.Services.Get<IJobScheduler>().ReadJobsAsync(cancellationToken: TestToken)).Value.Count == 1);
 
         // Two replicas must agree on their leader.
         Assert.DoesNotContain("Raft", service.Services.Get<Cluster.Engines.IClusterEngine>().GetType().Name, StringComparison.Ordinal);
@@ -105,9 +107,7 @@ public sealed class OmittedRegistrationTests(TestDatabaseFixture databases)
             _ = leftOut switch
             {
                 "AddDbContext" => services,
-                "AddCatgaTables" => services.AddDbContext<ShopContext, WithoutOutbox>(database),
-                "AddCatgaLeases" => services.AddDbContext<ShopContext, WithoutLeases>(database),
-                "AddCatgaJobs" => services.AddDbContext<ShopContext, WithoutJobs>(database),
+                "UseCatga" => services.AddDbContext<ShopContext, WithoutTables>(database),
                 _ => services.AddDbContext<ShopContext>(database),
             };
 
@@ -134,18 +134,8 @@ public sealed class OmittedRegistrationTests(TestDatabaseFixture databases)
         },
     };
 
-    private sealed class WithoutOutbox(DbContextOptions options) : ShopContext(options)
+    private sealed class WithoutTables(DbContextOptions options) : ShopContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaLeases().AddCatgaJobs();
-    }
-
-    private sealed class WithoutLeases(DbContextOptions options) : ShopContext(options)
-    {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables().AddCatgaJobs();
-    }
-
-    private sealed class WithoutJobs(DbContextOptions options) : ShopContext(options)
-    {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables().AddCatgaLeases();
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<Order>();
     }
 }

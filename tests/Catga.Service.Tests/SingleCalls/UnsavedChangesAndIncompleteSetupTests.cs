@@ -16,7 +16,7 @@ public sealed class UnsavedChangesAndIncompleteSetupTests(TestDatabaseFixture da
     [Fact]
     public async Task A_command_without_a_transaction_cannot_publish_events_while_it_has_unsaved_changes()
     {
-        await using TestService service = await WithOutbox("Catga:Defaults=2").StartAsync();
+        await using TestService service = await WithOutbox().StartAsync();
 
         InvalidOperationException refusal =
             await Assert.ThrowsAsync<InvalidOperationException>(() => service.SendAsync(Work.That(AddOrderAndEvent)));
@@ -26,26 +26,28 @@ public sealed class UnsavedChangesAndIncompleteSetupTests(TestDatabaseFixture da
     }
 
     [Fact]
-    public async Task Changes_that_nobody_saves_are_logged_when_their_scope_ends()
+    public async Task A_command_without_a_transaction_fails_if_it_does_not_save_its_changes()
     {
-        await using TestService service = await WithOutbox("Catga:Defaults=2").StartAsync();
+        await using TestService service = await WithOutbox().StartAsync();
 
-        Assert.True((await service.SendAsync(Work.That(AddOrder))).IsSuccess);
+        InvalidOperationException refusal =
+            await Assert.ThrowsAsync<InvalidOperationException>(() => service.SendAsync(Work.That(AddOrder)));
 
-        Assert.Contains("Error: Work succeeded, but its changes in ShopContext were not saved", service.Log, StringComparison.Ordinal);
+        Assert.Contains("did not save its changes in ShopContext. Add [Transactional]", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_sender_of_a_command_can_save_its_changes(bool hasEvent)
+    [Fact]
+    public async Task The_sender_of_a_command_can_save_its_changes_in_its_own_transaction()
     {
-        await using TestService service = await WithOutbox($"Catga:Database:RefusesUnsavedChanges={!hasEvent}").StartAsync();
+        await using TestService service = await WithOutbox().StartAsync();
 
         await service.InScopeAsync(async services =>
         {
-            (await services.Get<ISender>().SendAsync(Work.That(hasEvent ? AddOrderAndEvent : AddOrder), TestToken)).GetValueOrThrow();
-            return await services.Get<ShopContext>().SaveChangesAsync(TestToken);
+            await using var transaction = await services.Get<ShopContext>().Database.BeginTransactionAsync(TestToken);
+            (await services.Get<ISender>().SendAsync(Work.That(AddOrder), TestToken)).GetValueOrThrow();
+            int saved = await services.Get<ShopContext>().SaveChangesAsync(TestToken);
+            await transaction.CommitAsync(TestToken);
+            return saved;
         });
 
         Assert.Equal((1, ""), (await service.CountOrdersAsync(), service.Warnings));
@@ -69,16 +71,16 @@ public sealed class UnsavedChangesAndIncompleteSetupTests(TestDatabaseFixture da
     }
 
     [Fact]
-    public async Task Startup_warns_about_event_handlers_that_receive_nothing_from_the_broker()
+    public async Task Event_handlers_that_receive_nothing_from_the_broker_stop_startup()
     {
-        await using TestService service = await new TestService()
+        await using TestService service = new()
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddShop()
                 .AddCatgaEntityFramework<ShopContext>().AddOutboxRelay().AddJobs()
                 .AddRabbitMq(bus => bus.Broker = new($"amqp://localhost:{FreePorts.Choose(1)[0]}")),
-        }.StartAsync();
+        };
 
-        Assert.Contains("do not receive them: OrderPlaced. Add [FromBus]", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("do not receive them: OrderPlaced. Add [FromBus]", await service.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -90,14 +92,10 @@ public sealed class UnsavedChangesAndIncompleteSetupTests(TestDatabaseFixture da
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddShop()
                 .AddCatgaEntityFramework<ShopContext>().AddOutboxRelay().AddJobs(),
-            Prepare = async services =>
-            {
-                await services.Get<ShopContext>().Database.EnsureCreatedAsync(TestToken);
-                if (!hasTable)
-                    await services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE CatgaJobs", TestToken);
-            },
             Map = static app => app.MapCatgaDashboard(),
         }.StartAsync();
+        if (!hasTable)
+            await service.InScopeAsync(static services => services.Get<ShopContext>().Database.ExecuteSqlRawAsync("DROP TABLE CatgaJobs", TestToken));
 
         using StreamReader events = new(await service.Http.GetStreamAsync("/catga/dashboard/events", TestToken));
         JsonNode snapshot = await Poll.UntilAsync("a snapshot with the jobs", async () =>
@@ -119,7 +117,7 @@ public sealed class UnsavedChangesAndIncompleteSetupTests(TestDatabaseFixture da
         services.Get<IOutbox>().Enqueue(new OrderPlaced(Guid.NewGuid()));
     }
 
-    private TestService WithOutbox(params string[] settings) => new(settings)
+    private TestService WithOutbox() => new()
     {
         Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddWork()
             .AddCatgaEntityFramework<ShopContext>()

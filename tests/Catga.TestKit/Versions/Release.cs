@@ -5,7 +5,7 @@ using Catga.TestKit.Processes;
 
 namespace Catga.TestKit.Versions;
 
-/// <summary>An earlier release, whose programs and data must keep working.</summary>
+/// <summary>An earlier release, whose stored data must still open.</summary>
 /// <param name="Commit">The commit, as the folder below <c>Data</c> is called.</param>
 public sealed record Release(string Commit)
 {
@@ -16,7 +16,7 @@ public sealed record Release(string Commit)
         new("cc462ac"), new("1dd489c2"),
     ];
 
-    /// <summary>The newest release. It is the only one that CI builds.</summary>
+    /// <summary>The newest release. It is the only one whose programs the tests build and run.</summary>
     public static Release Previous => All[^1];
 
     /// <summary>The folder of the repository.</summary>

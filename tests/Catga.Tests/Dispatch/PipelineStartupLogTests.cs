@@ -64,7 +64,7 @@ public sealed class PipelineStartupLogTests
     [Fact]
     public async Task Nothing_is_logged_above_the_level_Debug()
     {
-        Assert.Empty(await StartAsync(LogLevel.Information, services => services.UseDefaults(2)));
+        Assert.Empty(await StartAsync(LogLevel.Information));
     }
 
     [Fact]

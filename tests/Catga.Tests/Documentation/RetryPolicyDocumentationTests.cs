@@ -16,7 +16,6 @@ public sealed class RetryPolicyDocumentationTests
         ("Enqueued command, timer, delayed command or job", RedeliveryPolicy.Queue),
         ("The same, for the owner of a key", RedeliveryPolicy.QueueForOwner),
         ("Event for a `[Background]` handler", RedeliveryPolicy.QueuedMessage),
-        ("Delayed command or job without a queue (version 1)", RedeliveryPolicy.Queue.OutsideQueue(failsOnRefusals: false)),
     ];
 
     [Fact]
@@ -42,10 +41,7 @@ public sealed class RetryPolicyDocumentationTests
             : policy.RecordsSuccess(endsRun: true) ? "The run and the reply" : "The run";
         string final = policy.IsFinal(new CatgaError("shop.declined", "No.")) ? "Refusals"
             : policy.IsFinal(CatgaError.Permanent("No.")) ? "Permanent" : "The sender decides";
-        LateSuccess commit = new(HasTransaction: true, IsCommitting: true);
-        string late = policy.Accepts(commit, refusesByDefault: true) ? "Yes"
-            : policy.Accepts(new(HasTransaction: false), refusesByDefault: false) ? "With version 1"
-            : policy.Accepts(commit, refusesByDefault: false) ? "With version 1, in a transaction" : "No";
+        string late = policy.RefusesLateSuccess ? "No" : "Yes";
         return $"| {origin} | {DescribeId(policy, hasTransaction: true)} | {DescribeId(policy, hasTransaction: false)} | {success} | {final} | {late} |";
     }
 

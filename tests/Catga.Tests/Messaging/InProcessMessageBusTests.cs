@@ -28,14 +28,14 @@ public class InProcessMessageBusTests
     }
 
     [Fact]
-    public async Task Each_delivery_has_its_own_scope()
+    public async Task Each_handler_of_each_delivery_has_its_own_scope()
     {
         await using ServiceProvider services = Build();
 
         await Publish(services, EnvelopeOf(services, new Parcel("tea")));
         await Publish(services, EnvelopeOf(services, new Parcel("salt")));
 
-        Assert.Equal(2, _doorstep.Couriers.Distinct().Count());
+        Assert.Equal(4, _doorstep.Couriers.Distinct().Count());
         Assert.All(_doorstep.Couriers, courier => Assert.True(courier.HasLeft));
     }
 

@@ -25,7 +25,7 @@ public sealed class AccountContext(DbContextOptions<AccountContext> options) : D
     internal static void Connect(DbContextOptionsBuilder options, string connection) =>
         options.UseNpgsql(connection, server => server.EnableRetryOnFailure());
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }
 
 /// <summary>An account, and how many entries it has.</summary>

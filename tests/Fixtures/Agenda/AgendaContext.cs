@@ -18,7 +18,7 @@ internal sealed class AgendaContext(DbContextOptions<AgendaContext> options) : D
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaLeases().AddCatgaJobs();
+        modelBuilder.UseCatga();
 }
 
 /// <summary>Something that a command has written.</summary>

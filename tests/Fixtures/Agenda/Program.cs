@@ -53,7 +53,9 @@ await using WebApplication app = builder.Build();
 if (settings.GetValue<bool>("CreatesTables"))
 {
     await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
-    await scope.ServiceProvider.GetRequiredService<AgendaContext>().Database.EnsureCreatedAsync();
+    AgendaContext context = scope.ServiceProvider.GetRequiredService<AgendaContext>();
+    await context.Database.EnsureCreatedAsync();
+    await context.CreateCatgaTablesAsync();
 }
 
 app.MapNotes();

@@ -43,8 +43,10 @@ internal static class Routes
             Answer(await jobs.PauseAsync(name, stop)));
         app.MapPost("/jobs/{name}/run", async (string name, CancellationToken stop) =>
             Answer(await jobs.RunNowAsync(name, stop)));
-        app.MapGet("/runs/{job?}", async (string? job, CancellationToken stop) =>
-            Answer(await jobs.ReadRunsAsync(job ?? "", cancellationToken: stop), Describe));
+        app.MapGet("/runs", async (CancellationToken stop) =>
+            Answer(await jobs.FindRunsAsync(new(), stop), runs => Describe([.. runs.Where(run => run.Job is "")])));
+        app.MapGet("/runs/{job}", async (string job, CancellationToken stop) =>
+            Answer(await jobs.ReadRunsAsync(job, cancellationToken: stop), Describe));
         app.MapGet("/failed-runs", async (CancellationToken stop) =>
             Answer(await jobs.ReadFailedRunsAsync(cancellationToken: stop), Describe));
         app.MapPost("/runs/{id}/retry", async (Guid id, CancellationToken stop) =>

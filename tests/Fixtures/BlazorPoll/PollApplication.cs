@@ -7,7 +7,7 @@ public static class PollApplication
     public static WebApplication Create(string[] arguments)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(arguments);
-        builder.Services.AddCatga().WithRecommendedDefaults().AddRazorComponents().AddInteractiveServerComponents();
+        builder.Services.AddCatga().AddRazorComponents().AddInteractiveServerComponents();
         WebApplication app = builder.Build();
         app.UseAntiforgery();
         app.MapStaticAssets();

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Courier;
 
-/// <summary>Detached timer runs and failure events. Releases before 2f4a496 are built without this file.</summary>
+/// <summary>Detached timer runs and failure events.</summary>
 internal static class Breakdowns
 {
     internal static void MapBreakdowns(this WebApplication app)

@@ -26,5 +26,5 @@ public sealed record Entry(Guid Id, string Text, string Replica, Guid? Run, Date
 internal sealed class CourierContext(DbContextOptions<CourierContext> options) : DbContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaModel(version: 2).Entity<Entry>();
+        modelBuilder.UseCatga().Entity<Entry>();
 }

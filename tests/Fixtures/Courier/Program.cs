@@ -19,9 +19,7 @@ builder.Services.AddDbContext<CourierContext>(options => options.UseNpgsql(setti
 builder.Services.AddCatga().WithDatabase<CourierContext>().UseLeader();
 builder.Services.AddSingleton(replica).AddScoped<Journal>().AddScoped<Tours>();
 builder.Services.AddKeyClaims<Van>().AddHostedService<VanClaim>();
-#if BREAKDOWNS
 builder.Services.AddSingleton<Breakdown>();
-#endif
 
 await using WebApplication app = builder.Build();
 if (settings.GetValue<bool>("CreatesTables"))
@@ -31,7 +29,5 @@ if (settings.GetValue<bool>("CreatesTables"))
 }
 
 app.MapCourier();
-#if BREAKDOWNS
 app.MapBreakdowns();
-#endif
 await app.RunAsync();

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Depot;
 
-/// <summary>Batches of commands that every release can run. Releases up to cc462ac are built without this file.</summary>
+/// <summary>Batches of commands whose items succeed, fail or hang.</summary>
 internal static class Batches
 {
     internal static void MapBatches(this WebApplication app)

@@ -16,5 +16,5 @@ internal sealed class DepotContext(DbContextOptions<DepotContext> options) : DbC
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaModel(version: 2).Entity<Effect>();
+        modelBuilder.UseCatga().Entity<Effect>();
 }

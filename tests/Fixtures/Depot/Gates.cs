@@ -15,7 +15,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Depot;
 
-/// <summary>Paused queues and a keyed task. Releases before 456fcfd are built without this file.</summary>
+/// <summary>Paused queues and a keyed task.</summary>
 internal static class Gates
 {
     internal static void AddGates(this IServiceCollection services, bool hasDatabase)

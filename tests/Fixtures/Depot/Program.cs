@@ -15,7 +15,7 @@ builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 builder.Services.AddCatga().AddSingleton<Trouble>().AddContextHook<TenantHook>();
 if (database is null)
 {
-    builder.Services.AddScoped<IEffects, StoreEffects>().UseReplicatedStore();
+    builder.Services.AddScoped<IEffects, StoreEffects>().WithReplicatedStore();
 }
 else
 {
@@ -25,22 +25,16 @@ else
         _ = database.StartsWith("Host=", StringComparison.Ordinal)
             ? options.UseNpgsql(database)
             : options.UseSqlite(database));
-    builder.Services.AddScoped<IEffects, DatabaseEffects>().UseDatabase<DepotContext>();
+    builder.Services.AddScoped<IEffects, DatabaseEffects>().WithDatabase<DepotContext>();
 }
 
-#if GATES
 if (settings.GetValue<bool>("HasGates"))
     builder.Services.AddGates(hasDatabase: database is not null);
-#endif
-#if QUOTES
 DateTimeOffset? now = settings.GetValue<DateTimeOffset?>("Now");
 if (now is not null)
     builder.Services.AddQuotes(now.Value);
-#endif
-#if REFUNDS
 if (settings.GetValue<bool>("HasRefunds"))
     builder.Services.AddRefunds();
-#endif
 
 await using WebApplication app = builder.Build();
 if (settings.GetValue<bool>("CreatesTables"))
@@ -53,22 +47,12 @@ app.MapOrders();
 app.MapRuns();
 if (database is not null)
     app.MapTables();
-#if GATES
 if (settings.GetValue<bool>("HasGates"))
     app.MapGates(hasDatabase: database is not null);
-#endif
-#if QUOTES
 if (now is not null)
     app.MapQuotes();
-#endif
-#if REFUNDS
 if (settings.GetValue<bool>("HasRefunds"))
     app.MapRefunds();
-#endif
-#if RECALLS
 app.MapRecalls();
-#endif
-#if BATCHES
 app.MapBatches();
-#endif
 await app.RunAsync();

@@ -10,9 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Depot;
 
-/// <summary>
-/// Results, timers, queue holds, paused keys and claims. Releases before f72347e are built without this file.
-/// </summary>
+/// <summary>Results, timers, queue holds, paused keys and claims.</summary>
 /// <remarks>The handlers use existing queues, because the data of older releases lists all queues.</remarks>
 internal static class Quotes
 {

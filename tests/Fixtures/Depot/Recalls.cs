@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Depot;
 
-/// <summary>Stop events. Releases before cc462ac are built without this file.</summary>
+/// <summary>Stop events.</summary>
 /// <remarks>The handlers use existing queues, because the data of older releases lists all queues.</remarks>
 internal static class Recalls
 {

@@ -8,10 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Depot;
 
-/// <summary>
-/// Failure events, detached timer runs, and the last errors and callers of runs. Releases before 2f4a496 are built
-/// without this file.
-/// </summary>
+/// <summary>Failure events, detached timer runs, and the last errors and callers of runs.</summary>
 /// <remarks>The handlers use existing queues, because the data of older releases lists all queues.</remarks>
 internal static class Refunds
 {

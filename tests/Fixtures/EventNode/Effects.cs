@@ -35,5 +35,5 @@ internal sealed record Effect(Guid Id, string Text);
 
 internal sealed class EffectContext(DbContextOptions<EffectContext> options) : DbContext(options)
 {
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel().Entity<Effect>();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga().Entity<Effect>();
 }

@@ -12,12 +12,12 @@ string? database = builder.Configuration.GetConnectionString("Effects");
 builder.Services.AddCatga();
 if (database is null)
 {
-    builder.Services.AddScoped<IEffects, StoredEffects>().UseReplicatedStore();
+    builder.Services.AddScoped<IEffects, StoredEffects>().WithReplicatedStore();
 }
 else
 {
     builder.Services.AddDbContext<EffectContext>(options => options.UseNpgsql(database));
-    builder.Services.AddScoped<IEffects, DatabaseEffects>().UseDatabase<EffectContext>();
+    builder.Services.AddScoped<IEffects, DatabaseEffects>().WithDatabase<EffectContext>();
 }
 
 if (builder.Configuration.GetConnectionString("RabbitMq") is not null)

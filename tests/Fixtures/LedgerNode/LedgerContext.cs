@@ -19,7 +19,7 @@ public sealed class LedgerContext(DbContextOptions<LedgerContext> options) : DbC
         options.UseNpgsql(connection, server => server.EnableRetryOnFailure());
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaLeases().AddCatgaJobs();
+        modelBuilder.UseCatga();
 }
 
 /// <summary>Something that a command has written.</summary>

@@ -10,5 +10,5 @@ public sealed class BillingContext(DbContextOptions<BillingContext> options) : D
 
     public DbSet<Entry> Entries => Set<Entry>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }

@@ -14,7 +14,7 @@ public static class BillingService
     public static HostApplicationBuilder AddBilling(this HostApplicationBuilder builder, string database)
     {
         builder.Services.AddDbContext<BillingContext>(options => options.UseSqlite(database));
-        builder.Services.AddCatga().WithDatabase<BillingContext>().WithSafetyLevel(1);
+        builder.Services.AddCatga().WithDatabase<BillingContext>();
         return builder;
     }
 

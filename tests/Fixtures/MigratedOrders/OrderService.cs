@@ -17,7 +17,7 @@ public static class OrderService
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(broker);
-        builder.Services.AddCatga().WithRecommendedDefaults();
+        builder.Services.AddCatga();
         builder.Services.AddDbContext<OrdersContext>(options => options.UseNpgsql(connection));
         builder.Services.AddCatgaEntityFramework<OrdersContext>();
         builder.Services.AddSingleton<IMessageBus, BrokerBus>();

@@ -13,5 +13,5 @@ public sealed class OrdersContext(DbContextOptions<OrdersContext> options) : DbC
 
     public DbSet<WaitingEvent> Events => Set<WaitingEvent>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }

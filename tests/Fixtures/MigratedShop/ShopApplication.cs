@@ -14,7 +14,7 @@ public static class ShopApplication
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton<Journal>().AddSingleton<OrderTable>().AddScoped<OrderSession>();
-        builder.Services.AddCatga().WithRecommendedDefaults();
+        builder.Services.AddCatga();
         builder.Services.AddNotificationPublisher<StopAtFirstFailurePublisher>();
 
         WebApplication app = builder.Build();

@@ -12,7 +12,7 @@ public sealed class ShopContext(DbContextOptions<ShopContext> options) : DbConte
 
     public DbSet<Parcel> Parcels => Set<Parcel>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaTables();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }
 
 /// <summary>An order.</summary>

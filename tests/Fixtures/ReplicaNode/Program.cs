@@ -23,8 +23,8 @@ services.AddSingleton<IMessageBus>(provider => provider.GetRequiredService<Publi
 services.AddCatga();
 _ = setup switch
 {
-    Setup.Service => services.UseDatabase<SaleContext>().UseLeader(),
-    Setup.ServiceWithoutLeader => services.UseDatabase<SaleContext>(),
+    Setup.Service => services.WithDatabase<SaleContext>().UseLeader(),
+    Setup.ServiceWithoutLeader => services.WithDatabase<SaleContext>(),
     Setup.Relay => services.AddCatgaEntityFramework<SaleContext>().AddOutboxRelay(),
     _ => services.AddCatgaEntityFramework<SaleContext>().AddCatgaCluster().AddOutboxProcessor(),
 };

@@ -24,7 +24,7 @@ public sealed class SaleContext(DbContextOptions<SaleContext> options) : DbConte
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
-        modelBuilder.AddCatgaModel();
+        modelBuilder.UseCatga();
         modelBuilder.Entity<Till>().HasData(new Till { Id = 1 });
     }
 }

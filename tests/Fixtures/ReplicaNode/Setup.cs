@@ -3,10 +3,10 @@ namespace ReplicaNode;
 /// <summary>The calls with which a replica is set up.</summary>
 public enum Setup
 {
-    /// <summary><c>UseDatabase</c> and <c>UseLeader</c>.</summary>
+    /// <summary><c>WithDatabase</c> and <c>UseLeader</c>.</summary>
     Service,
 
-    /// <summary><c>UseDatabase</c> without a leader.</summary>
+    /// <summary><c>WithDatabase</c> without a leader.</summary>
     ServiceWithoutLeader,
 
     /// <summary>The individual calls, with <c>AddDatabaseEngine</c>.</summary>

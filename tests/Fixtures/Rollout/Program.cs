@@ -48,7 +48,7 @@ static void AddService(IServiceCollection services, ConfigurationManager setting
         };
     }
 
-    services.UseDefaults(2).UseDatabase<SalesContext>();
+    services.WithDatabase<SalesContext>();
     if (settings.GetConnectionString("RabbitMq") is not null)
         services.UseRabbitMq();
 }

@@ -13,5 +13,5 @@ internal sealed class SalesContext(DbContextOptions<SalesContext> options) : DbC
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaModel(version: 2).Entity<Effect>();
+        modelBuilder.UseCatga().Entity<Effect>();
 }

@@ -10,10 +10,11 @@ namespace WorkNode;
 
 internal static class Workshop
 {
-    /// <summary>Sets the service up on PostgreSQL or on MariaDB, whichever the connection string suits.</summary>
+    /// <summary>Sets the service up on PostgreSQL, SQLite or MariaDB, whichever the connection string suits.</summary>
     internal static IServiceCollection AddWorkshop(this IServiceCollection services, string connection) =>
         services.AddWorkshop(options => _ = connection.StartsWith("Host=", StringComparison.Ordinal)
             ? options.UseNpgsql(connection)
+            : connection.StartsWith("Data Source=", StringComparison.Ordinal) ? options.UseSqlite(connection)
             : options.UseMySql(connection, new MariaDbServerVersion("10.11")));
 
     /// <summary>Sets the service up on a database, or on the replicated store if there is none.</summary>
@@ -22,9 +23,9 @@ internal static class Workshop
     {
         services.AddCatga().AddScoped<Tenant>().AddScoped<Work>().AddContextHook<TenantHook>();
         return database is null
-            ? services.AddScoped<IEffects, StoredEffects>().UseReplicatedStore()
+            ? services.AddScoped<IEffects, StoredEffects>().WithReplicatedStore()
             : services.AddScoped<IEffects, DatabaseEffects>().AddDbContext<WorkContext>(database)
-                .UseDatabase<WorkContext>();
+                .WithDatabase<WorkContext>();
     }
 }
 
@@ -76,5 +77,5 @@ internal sealed class DatabaseEffects(WorkContext context) : IEffects
 internal sealed class WorkContext(DbContextOptions<WorkContext> options) : DbContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaModel(version: 2).Entity<Effect>();
+        modelBuilder.UseCatga().Entity<Effect>();
 }

@@ -20,7 +20,7 @@ public sealed class FullStoreTests
     {
         // A busy machine is no reason to elect a new leader here.
         await using OrderSystemProcess orderSystem = await OrderSystemProcess.StartAsync(
-            "--Store:MaxStoreBytes=1048576", "--Cluster:ElectionTimeout=00:00:05");
+            "--Catga:Store:MaxStoreBytes=1048576", "--Cluster:ElectionTimeout=00:00:05");
         HttpClient http = orderSystem.Http;
 
         IReadOnlyList<OrderReply> first = await FillAsync(http);

@@ -52,7 +52,7 @@ internal sealed class OrderSystemProcess : IAsyncDisposable
         ExternalCommandResult.ToEndAsync(Describe(environment, arguments));
 
     /// <summary>Starts the order system on a free port and waits until it says that it listens.</summary>
-    /// <param name="settings">Settings of the application, like <c>--Store:MaxStoreBytes=1048576</c>.</param>
+    /// <param name="settings">Settings of the application, like <c>--Catga:Store:MaxStoreBytes=1048576</c>.</param>
     public static Task<OrderSystemProcess> StartAsync(params string[] settings) =>
         StartAsync(FreePorts.Choose(1)[0], settings);
 

@@ -66,7 +66,7 @@ public sealed class StartupTests
 
     [Fact]
     public void Settings_are_not_treated_as_unknown_options() => Assert.True(
-        CommandLine.Read(["--Store:MaxStoreBytes=1048576", "--environment", "Development", "--urls=http://[::1]:1"]).IsSuccess);
+        CommandLine.Read(["--Catga:Store:MaxStoreBytes=1048576", "--environment", "Development", "--urls=http://[::1]:1"]).IsSuccess);
 
     [Fact]
     public async Task An_invalid_command_line_stops_startup_with_the_reason()
@@ -84,7 +84,7 @@ public sealed class StartupTests
 
         ExternalCommandResult run = await ExternalCommandResult.ToEndAsync(
             OrderSystemProcess.Program,
-            "--port", $"{FreePorts.Choose(1)[0]}", "--data", folder.FullName, "--Store:MaxStoreBytes=512MB");
+            "--port", $"{FreePorts.Choose(1)[0]}", "--data", folder.FullName, "--Catga:Store:MaxStoreBytes=512MB");
 
         TemporaryFolder.Delete(folder.FullName);
         Assert.Equal(1, run.ExitCode);

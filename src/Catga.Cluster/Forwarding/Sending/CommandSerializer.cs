@@ -104,16 +104,13 @@ internal sealed class CommandSerializer(
         if (answer is { Exception: { } name, Value: { } data } && exceptions.Read(name, data) is { } thrown)
             throw thrown;
         if (answer is { Outcome: ForwardedOutcome.NotExecuted, Error: { } refusal }
-            && (command.NeedsFence || command.Owner is not null)
+            && command.Owner is not null
             && refusal == ClusterErrors.UnknownMessage(command.AsSent().Message))
         {
-            string problem = command.Owner is null
-                ? "comes from a keyed task, but the receiver runs an earlier version of Catga that cannot check its "
-                    + "fencing token"
-                : "has [ForwardToOwner], but the owner runs a version of Catga or of the application without it";
             return refusal with
             {
-                Message = $"{command.Message} {problem}. Nothing was done; retry after that node is updated.",
+                Message = $"{command.Message} has [ForwardToOwner], but the owner runs a version of the application "
+                    + "without it. Nothing was done; retry after that node is updated.",
             };
         }
 

@@ -134,8 +134,6 @@ internal sealed class NodeConnection(
         HttpStatusCode.Forbidden => "Check that its Cluster:AllowedNetworks contains the address of this node",
         HttpStatusCode.NotFound =>
             $"Check its Cluster:AllowedPort, and that no proxy or other program handles {CommandEndpoint.Path}",
-        HttpStatusCode.BadRequest =>
-            "If it runs an earlier version of Catga, add the host of this address to its AllowedHosts",
         _ => $"Check that no proxy or other program handles {CommandEndpoint.Path}",
     };
 }

@@ -38,7 +38,7 @@ internal sealed class SerializationLossCheck(
                 $"{type.Name} was rejected because a follower could not forward it. {string.Join(' ', problems)}");
         }
 
-        lostMembers.CheckForwarded(wrapped?.Message ?? request);
+        lostMembers.CheckCommand(wrapped?.Message ?? request);
         Warn(type, inspector.Problems);
         if (bytes > _options.MaxRequestBytes)
             WarnOfLimit(type, $"It is about {bytes:F0} bytes", "MaxRequestBytes", _options.MaxRequestBytes);

@@ -3,12 +3,13 @@ namespace Catga.Jobs.Entries;
 /// <summary>Reads and changes jobs and runs together with their indexes.</summary>
 internal static class IndexedJobRepository
 {
-    /// <summary>Finds the run with an id. If two share it, that of a queue comes first.</summary>
+    /// <summary>Finds the run with an ID, in a queue or else without one.</summary>
     internal static IEnumerable<JobRun> FindRuns(this IOrderedKeyValueView entries, Guid id) =>
-        ((bool[])[true, false]).Select(isQueued => entries.Get<JobRun>(JobKeys.OfRun(id, isQueued))).OfType<JobRun>();
+        (entries.Get<JobRun>(JobKeys.OfRun(id, isQueued: true))
+            ?? entries.Get<JobRun>(JobKeys.OfRun(id, isQueued: false))) is { } run ? [run] : [];
 
     /// <summary>Reads the run of an entry of an index.</summary>
-    internal static JobRun RunOf(this IOrderedKeyValueView entries, string indexKey, bool isQueued) =>
+    internal static JobRun RunOf(this IOrderedKeyValueView entries, string indexKey, bool isQueued = true) =>
         entries.Get<JobRun>(JobKeys.OfRun(JobKeys.IdIn(indexKey), isQueued))!;
 
     /// <summary>Makes all changes, or none if a record has another version.</summary>
@@ -26,7 +27,7 @@ internal static class IndexedJobRepository
             coordination is null ? null : entries.Get<string>(JobKeys.CoordinationRecords + coordination.Name);
         if (Array.Exists(jobs, each => (each.Stored?.Version ?? 0) != each.Job.Version)
             || Array.Exists(runs, each => (each.Stored?.Version ?? 0) != each.Run.Version)
-            || changes.Runs.Any(run => run is { Version: 0, SharesId: false } && entries.FindRuns(run.Id).Any()
+            || changes.Runs.Any(run => run.Version == 0 && entries.FindRuns(run.Id).Any()
                 && changes.RemovedRuns.All(removed => removed.Id != run.Id))
             || (coordination is not null
                 && ParseCoordinationRecord(coordination.Name, storedCoordination).Version != coordination.Version))

@@ -4,13 +4,14 @@ namespace Catga.Jobs.Entries;
 
 /// <summary>The keys of jobs and runs, and of the small entries that serve as their indexes.</summary>
 /// <remarks>
-/// The replicated store hides these keys from applications, and nodes of every version can apply them. Queued runs have
-/// separate keys, because a leader of an earlier release would repeat the work of live replicas.
+/// The replicated store hides these keys from applications, and nodes of every version can apply them. Runs without a
+/// queue, which earlier releases stored, have their own keys.
 /// </remarks>
 internal static class JobKeys
 {
     internal const string Jobs = ReservedPrefix + "job/";
     internal const string NextJobs = ReservedPrefix + "next-job/";
+    internal const string UnqueuedRuns = ReservedPrefix + "run-state/";
     internal const string Handlers = ReservedPrefix + "handler/";
     internal const string CoordinationRecords = ReservedPrefix + "work-mark/";
 
@@ -22,7 +23,7 @@ internal static class JobKeys
 
     internal static string OfNext(string job, DateTimeOffset next) => $"{NextJobs}{Digits(next.UtcTicks)}/{job}";
 
-    internal static string OfState(JobRunState state) => $"{ReservedPrefix}run-state/{state}/";
+    internal static string OfUnqueuedState(JobRunState state) => $"{UnqueuedRuns}{state}/";
 
     internal static string OfQueuedState(JobRunState state, bool isRetried) =>
         $"{ReservedPrefix}work-state/{(isRetried ? "Retried" : state)}/";
@@ -46,7 +47,7 @@ internal static class JobKeys
             yield return ($"{OfHistory(run.Job, run.Queue is not null)}{OfDue(run.DueAt)}/{run.Id}", $"{run.Id}");
         if (run.Queue is not { } queue)
         {
-            yield return (OfState(run.State) + end, $"{run.Id}");
+            yield return (OfUnqueuedState(run.State) + end, $"{run.Id}");
             yield break;
         }
 

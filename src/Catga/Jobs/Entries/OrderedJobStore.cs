@@ -3,14 +3,7 @@ namespace Catga.Jobs.Entries;
 /// <summary>Stores jobs and runs as entries with ordered keys: in the replicated store, or in memory.</summary>
 internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
 {
-    private const int LargeCommand = 16 * 1024;
-
-    // Identifying a retried run requires reading it. Backoffs are rarely this long, so later runs are not read.
-    private static readonly TimeSpan LongBackoff = TimeSpan.FromHours(12);
-
     public abstract bool IsInTransaction { get; }
-
-    public string? WhyNoQueues => null;
 
     public virtual IHandlerDescriptorStore? Handlers => this;
 
@@ -46,10 +39,7 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
 
     public ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(
         string job, int max, DateTimeOffset? until = null, CancellationToken cancellationToken = default) => ReadAsync(
-            entries => History(entries, job, until, isQueued: false).Take(max)
-                .Concat(History(entries, job, until, isQueued: true).Take(max))
-                .OrderByDescending(run => run.DueAt).Take(max),
-            cancellationToken);
+            entries => History(entries, job, until, isQueued: true).Take(max), cancellationToken);
 
     public ValueTask<IReadOnlyList<JobRun>> SearchAsync(RunSearch search, CancellationToken cancellationToken) =>
         ReadAsync(entries => search.Page(Search(entries, search, search.IsNewestFirst)), cancellationToken);
@@ -59,8 +49,12 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
             entries => RunCount.Sum(RunCount.States.SelectMany(state => Count(entries, state, now))),
             cancellationToken);
 
-    // Completing a run rewrites its command, which must not use up the size limit of the handler's transaction.
-    public bool CanEndInTransaction(JobRun run) => run.Content.Length < LargeCommand;
+    public ValueTask<IReadOnlyList<JobRun>> FindUnqueuedRunsAsync(
+        bool includesRunning, int max, CancellationToken cancellationToken) => ReadAsync(
+            entries => entries.Scan<string>(JobKeys.UnqueuedRuns)
+                .Select(entry => entries.RunOf(entry.Key, isQueued: false))
+                .Where(run => includesRunning || run.State != JobRunState.Running).Take(max),
+            cancellationToken);
 
     public ValueTask<IReadOnlyList<JobRun>> FindOpenRunsAsync(string[] jobs, CancellationToken cancellationToken) =>
         ReadAsync(
@@ -110,33 +104,24 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
     private static IEnumerable<JobRun> Search(IOrderedKeyValueView entries, RunSearch search, bool isNewestFirst)
     {
         JobRunState state = search.State!.Value;
-        IEnumerable<JobRun> Find(string prefix, bool isQueued)
+        IEnumerable<JobRun> Find(bool isRetried)
         {
-            IEnumerable<string> keys = entries.Scan<string>(prefix)
+            IEnumerable<string> keys = entries.Scan<string>(JobKeys.OfQueuedState(state, isRetried))
                 .TakeWhile(entry => !(JobKeys.TimeIn(entry.Key) > search.Until))
-                .Where(entry => !isQueued || search.Queue is null || search.Queue == entry.Value.TrimStart('!'))
+                .Where(entry => search.Queue is null || search.Queue == entry.Value.TrimStart('!'))
                 .Select(entry => entry.Key);
             return (isNewestFirst ? keys.Reverse() : keys)
-                .Select(key => entries.RunOf(key, isQueued)).Where(search.Matches).Take(search.Reach);
+                .Select(key => entries.RunOf(key)).Where(search.Matches).Take(search.Reach);
         }
 
-        IEnumerable<JobRun> found = string.IsNullOrEmpty(search.Queue) ? Find(JobKeys.OfState(state), false) : [];
-        if (search is { Queue: not "", IsRetried: not true })
-            found = found.Concat(Find(JobKeys.OfQueuedState(state, isRetried: false), isQueued: true));
-        if (search is { Queue: not "", IsRetried: not false, State: JobRunState.Waiting })
-            found = found.Concat(Find(JobKeys.OfQueuedState(state, isRetried: true), isQueued: true));
-        return found;
+        IEnumerable<JobRun> found = search.IsRetried == true ? [] : Find(isRetried: false);
+        return search is { IsRetried: not false, State: JobRunState.Waiting }
+            ? found.Concat(Find(isRetried: true))
+            : found;
     }
 
     private static IEnumerable<RunCount> Count(IOrderedKeyValueView entries, JobRunState state, DateTimeOffset now)
     {
-        foreach ((string key, _) in entries.Scan<string>(JobKeys.OfState(state)))
-        {
-            bool isRetried = state == JobRunState.Waiting && JobKeys.TimeIn(key) - now < LongBackoff
-                && entries.RunOf(key, isQueued: false).IsRetried;
-            yield return new("", state, isRetried, IsBlocked: false, JobKeys.TimeIn(key) <= now, 1);
-        }
-
         foreach (bool isRetried in state == JobRunState.Waiting ? [false, true] : (bool[])[false])
         {
             foreach ((string key, string queue) in entries.Scan<string>(JobKeys.OfQueuedState(state, isRetried)))

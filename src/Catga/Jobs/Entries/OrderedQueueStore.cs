@@ -5,9 +5,12 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
 {
     private const int RemovalBatchSize = 200;
 
+    // Claiming a run rewrites its command, which must not use up the size limit of the handler's transaction.
+    private const int LargeCommand = 16 * 1024;
+
     public ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery query, CancellationToken cancellationToken) =>
         store.ReadAsync(
-            entries => KeysOf(entries, query).Take(query.Max).Select(key => entries.RunOf(key, isQueued: true)),
+            entries => KeysOf(entries, query).Take(query.Max).Select(key => entries.RunOf(key)),
             cancellationToken);
 
     public ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
@@ -24,7 +27,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         if (nextClaim is not null
             && await store.ReadCommittedAsync(entries => FindSuccessor(entries, ended), CancellationToken.None)
                 .ConfigureAwait(false) is [var next]
-            && nextClaim.Messages.Contains(next.Message) && store.CanEndInTransaction(next)
+            && nextClaim.Messages.Contains(next.Message) && next.Content.Length < LargeCommand
             && !await IsPausedByCallerAsync(ended.Queue!).ConfigureAwait(false))
         {
             next = next.Claim(ended.Worker!, ended.Node!, ended.EndedAt!.Value) with
@@ -44,7 +47,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
 
     public ValueTask<IReadOnlyList<RunClaim>> ReadClaimsAsync(CancellationToken cancellationToken) => store.ReadAsync(
         entries => entries.Scan<string>(JobKeys.OfStage(RunStage.Running))
-            .Select(entry => entries.RunOf(entry.Key, isQueued: true))
+            .Select(entry => entries.RunOf(entry.Key))
             .Select(run => new RunClaim(run.Id, run.Worker!, run.Version, run.Queue!)),
         cancellationToken);
 
@@ -82,7 +85,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         let before = JobKeys.TimeIn(key).AddTicks(-1)
         where !((RunStage[])[RunStage.Ready, RunStage.AsksForKey])
             .Any(stage => KeysOf(entries, new(ended.Queue!, stage, 1) { Until = before }).Any())
-        select entries.RunOf(key, isQueued: true);
+        select entries.RunOf(key);
 
     private static IEnumerable<string> KeysOf(IOrderedKeyValueView entries, RunQuery query)
     {
@@ -99,7 +102,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
             .Where(entry => !except.Contains(entry.Value))
 
             // The runs that ask for a key have no index of their keys, so filter them here.
-            .Where(entry => !query.IsOfOpen || query.Keys!.Contains(entries.RunOf(entry.Key, isQueued: true).Key))
+            .Where(entry => !query.IsOfOpen || query.Keys!.Contains(entries.RunOf(entry.Key).Key))
             .Select(entry => entry.Key);
     }
 }

@@ -10,35 +10,19 @@ namespace Catga.Messaging.Foreign;
 /// <remarks>Unrecognized values stay unchanged, so that the serializer's error identifies their member.</remarks>
 /// <param name="json">The options of the serializer.</param>
 /// <param name="findMembers">Returns the members of a type.</param>
-/// <param name="prefersUtc">Whether each <see cref="DateTime"/> with an offset becomes one in UTC.</param>
 internal sealed class ForeignJsonRewriter(
-    JsonSerializerOptions json, Func<JsonTypeInfo, DeserializableMembers> findMembers, bool prefersUtc)
+    JsonSerializerOptions json, Func<JsonTypeInfo, DeserializableMembers> findMembers)
 {
     private const int MaxProblems = 10;
 
     private static readonly JsonWriterOptions UnescapedJson =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
-    // Inside a polymorphic value, the old defaults neither reject nor change what the serializer reads correctly.
-    private bool _isLenient;
-
     /// <summary>Describes the members that would get a value that the sender did not intend.</summary>
     internal List<string> Problems { get; } = [];
 
     /// <summary>Why the content cannot be a message of this type; null if it can.</summary>
     internal string? Refusal { get; private set; }
-
-    /// <summary>Whether a sender that omits zero and false values, as Go can, explains the rejection.</summary>
-    internal bool LacksOnlyZeros { get; private set; }
-
-    /// <summary>Whether a time was converted to UTC that the serializer would read as a different hour.</summary>
-    internal bool HasShiftedTime { get; private set; }
-
-    /// <summary>Whether <c>[JsonExtensionData]</c> also gets a value whose name resembles that of a member.</summary>
-    internal bool KeepsSentNames { get; init; }
-
-    /// <summary>Whether all rules also apply to types with <c>[JsonDerivedType]</c>.</summary>
-    internal bool ChecksDerivedTypes { get; init; }
 
     internal ReadOnlyMemory<byte> Adapt(ReadOnlyMemory<byte> content, JsonTypeInfo contract)
     {
@@ -73,8 +57,6 @@ internal sealed class ForeignJsonRewriter(
         value.ValueKind == JsonValueKind.Object
         && contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
 
-    private static bool IsNumeric(Type type) => Type.GetTypeCode(type) is >= TypeCode.Boolean and <= TypeCode.Decimal;
-
     private static void Copy(Utf8JsonWriter writer, JsonElement value) =>
         writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
 
@@ -86,7 +68,6 @@ internal sealed class ForeignJsonRewriter(
 
         string? wrapper = content.EnumerateObject().Where(each => Fits(each.Value)).Select(each => each.Name)
             .FirstOrDefault();
-        LacksOnlyZeros = wrapper is null && Array.TrueForAll(members.Needed, member => IsNumeric(member.PropertyType));
         string expected = string.Join(", ", contract.Properties.Select(member => member.Name).Take(MaxProblems));
         return wrapper is null && members.Needed.Length == 0
             ? null
@@ -99,9 +80,7 @@ internal sealed class ForeignJsonRewriter(
 
     private void Write(Utf8JsonWriter writer, JsonElement value, Type type, string path)
     {
-        if (!json.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out JsonTypeInfo? contract)
-            || (_isLenient && contract.Type == typeof(DateTime) && value.ValueKind == JsonValueKind.String
-                && value.TryGetDateTime(out _)))
+        if (!json.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out JsonTypeInfo? contract))
         {
             Copy(writer, value);
         }
@@ -131,10 +110,8 @@ internal sealed class ForeignJsonRewriter(
             if (ForeignScalarConverter.FindAmbiguity(value, contract) is { } doubt)
                 AddProblem($"{path} {doubt}.");
 
-            if (!ForeignScalarConverter.TryWrite(writer, value, contract, prefersUtc))
+            if (!ForeignScalarConverter.TryWrite(writer, value, contract))
                 Copy(writer, value);
-            else if (contract.Type == typeof(DateTime))
-                HasShiftedTime |= ForeignTimestampConverter.IsShifted(value);
         }
     }
 
@@ -159,11 +136,7 @@ internal sealed class ForeignJsonRewriter(
             : null;
         Type type = types.DerivedTypes.FirstOrDefault(each => discriminator?.Equals(each.TypeDiscriminator) == true)
             .DerivedType ?? contract.Type;
-
-        bool wasLenient = _isLenient;
-        _isLenient = !ChecksDerivedTypes;
         WriteObject(writer, value, findMembers(json.GetTypeInfo(type)), path, types.TypeDiscriminatorPropertyName);
-        _isLenient = wasLenient;
     }
 
     private void WriteObject(
@@ -188,9 +161,6 @@ internal sealed class ForeignJsonRewriter(
 
             JsonPropertyInfo? member = members.Find(name)
                 ?? (members.FindSimilar(name) is { } similar && given.Add(similar) ? similar : null);
-            if ((KeepsSentNames || _isLenient) && members.HasExtensionData && member != members.Find(name))
-                property.WriteTo(writer);
-
             writer.WritePropertyName(member?.Name ?? name);
             if (member is not { CustomConverter: null })
                 Copy(writer, property.Value);
@@ -215,7 +185,7 @@ internal sealed class ForeignJsonRewriter(
 
     private void AddProblem(string problem)
     {
-        if (!_isLenient && Problems.Count < MaxProblems && !Problems.Contains(problem, StringComparer.Ordinal))
+        if (Problems.Count < MaxProblems && !Problems.Contains(problem, StringComparer.Ordinal))
             Problems.Add(problem);
     }
 }

@@ -6,17 +6,10 @@ using Microsoft.Extensions.Options;
 namespace Catga.Messaging.Foreign;
 
 /// <summary>Adapts messages from other services, so that they are either read as intended or rejected.</summary>
-internal sealed class ForeignReader(
-    IMessageRegistry registry,
-    IOptions<MessageSerializerOptions> options,
-    CoreDefaults? defaults = null,
-    ILogger<ForeignReader>? logger = null)
+internal sealed class ForeignReader(IMessageRegistry registry, IOptions<MessageSerializerOptions> options)
 {
     private readonly MessageSerializerOptions _options = options.Value;
     private readonly ConcurrentDictionary<JsonTypeInfo, DeserializableMembers> _members = new();
-    private readonly WarningDeduplicator _warnings = new();
-
-    private bool IsStrict => defaults is { RefusesDoubtfulContent: true };
 
     /// <summary>Returns the message with content that the serializer understands.</summary>
     /// <exception cref="UndeliverableMessageException">The content does not fit the type of the message.</exception>
@@ -30,19 +23,11 @@ internal sealed class ForeignReader(
             return envelope;
         }
 
-        ForeignJsonRewriter rewriter = new(
-            _options.Json, each => _members.GetOrAdd(each, static known => new(known)),
-            prefersUtc: defaults is { PrefersUtc: true })
-        {
-            KeepsSentNames = !IsStrict,
-            ChecksDerivedTypes = defaults is { ChecksDerivedTypes: true },
-        };
+        ForeignJsonRewriter rewriter = new(_options.Json, each => _members.GetOrAdd(each, static known => new(known)));
         ReadOnlyMemory<byte> content = rewriter.Adapt(envelope.Payload, contract);
-        RefuseOtherContent(envelope, rewriter);
-        if (rewriter.HasShiftedTime && !IsStrict && logger is not null && _warnings.IsNew((envelope.Name, "UTC")))
-            MessagingLog.ArrivesInUtc(logger, envelope.Name);
-
-        if (rewriter.Problems.Count > 0 && _options.RefusesIncompleteMessages)
+        if (rewriter.Refusal is { } refusal)
+            throw new UndeliverableMessageException(envelope, refusal);
+        if (rewriter.Problems.Count > 0)
         {
             throw new UndeliverableMessageException(
                 envelope,
@@ -50,25 +35,6 @@ internal sealed class ForeignReader(
                 + "member, make it nullable or give it a default value.");
         }
 
-        foreach (string problem in rewriter.Problems)
-        {
-            if (logger is not null && _warnings.IsNew((envelope.Name, problem)))
-                MessagingLog.Incomplete(logger, envelope.Name, envelope.Id, problem);
-        }
-
         return envelope with { Payload = content };
-    }
-
-    private void RefuseOtherContent(MessageEnvelope envelope, ForeignJsonRewriter rewriter)
-    {
-        if (rewriter.Refusal is not { } refusal)
-            return;
-        if (IsStrict || _options.RefusesIncompleteMessages)
-            throw new UndeliverableMessageException(envelope, refusal);
-        if (!rewriter.LacksOnlyZeros && !_options.AcceptsAnyContent)
-        {
-            throw new UndeliverableMessageException(
-                envelope, $"{refusal} To handle it anyway, set Catga:Messages:RefusesIncompleteMessages to false.");
-        }
     }
 }

@@ -12,14 +12,14 @@ internal static class ForeignScalarConverter
 
     /// <summary>Writes a value that the serializer would reject or misread.</summary>
     /// <returns>False if nothing was written, because the value can stay as it is, or is not understood.</returns>
-    internal static bool TryWrite(Utf8JsonWriter writer, JsonElement value, JsonTypeInfo contract, bool prefersUtc)
+    internal static bool TryWrite(Utf8JsonWriter writer, JsonElement value, JsonTypeInfo contract)
     {
         if (HasOwnConverter(contract))
             return false;
 
         Type type = contract.Type;
         if (type == typeof(DateTime) || type == typeof(DateTimeOffset) || type == typeof(DateOnly))
-            return ForeignTimestampConverter.TryWrite(writer, value, type, prefersUtc);
+            return ForeignTimestampConverter.TryWrite(writer, value, type);
 
         switch (value.ValueKind)
         {

@@ -12,7 +12,7 @@ internal static class ForeignTimestampConverter
     private const decimal FirstMillisecond = 1e11m;
     private const decimal LastMillisecond = 1e13m;
 
-    internal static bool TryWrite(Utf8JsonWriter writer, JsonElement value, Type type, bool prefersUtc)
+    internal static bool TryWrite(Utf8JsonWriter writer, JsonElement value, Type type)
     {
         if (type == typeof(DateOnly))
             return value.ValueKind == JsonValueKind.Array && value.GetArrayLength() == 3 && TryWriteDay(writer, value);
@@ -20,7 +20,7 @@ internal static class ForeignTimestampConverter
         (DateTimeOffset? instant, DateTime? local) = Read(value);
 
         // The serializer would turn each offset into the time of this machine, which PostgreSQL does not accept.
-        if (instant is { } known && type == typeof(DateTime) && (prefersUtc || known.Offset == TimeSpan.Zero))
+        if (instant is { } known && type == typeof(DateTime))
             writer.WriteStringValue(known.UtcDateTime);
         else if (instant is not null)
             writer.WriteStringValue(instant.Value);
@@ -29,11 +29,6 @@ internal static class ForeignTimestampConverter
 
         return instant is not null || local is not null;
     }
-
-    /// <summary>Whether a text has <c>+00:00</c>, and the clock of this machine shows another hour for it.</summary>
-    internal static bool IsShifted(JsonElement value) =>
-        value.ValueKind == JsonValueKind.String && value.TryGetDateTime(out DateTime local)
-        && ReadText(value) is ({ Offset.Ticks: 0 } sent, _) && sent.Ticks != local.Ticks;
 
     internal static bool LacksOffset(JsonElement value) => Read(value).Local is not null;
 

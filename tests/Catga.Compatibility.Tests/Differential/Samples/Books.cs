@@ -1,4 +1,4 @@
-// The files in this folder are compiled against each build, so they use only the API of afc9352.
+// The files in this folder are compiled against today's build and the previous release, so they use the API of both.
 global using Catga.Compatibility.Tests.Differential;
 global using Catga.EntityFrameworkCore;
 global using Catga.Jobs;
@@ -18,7 +18,7 @@ class Books(DbContextOptions<Books> options) : DbContext(options)
         model.Entity<Account>().Ignore(account => account.Events).Property(account => account.Id).ValueGeneratedNever();
         model.Entity<StockItem>().Property(item => item.Id).ValueGeneratedNever();
         model.Entity<StockItem>().Property(item => item.Version).IsConcurrencyToken();
-        model.AddCatgaModel(version: 2);
+        model.UseCatga();
     }
 }
 

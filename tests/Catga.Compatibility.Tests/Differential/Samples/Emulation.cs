@@ -1,3 +1,5 @@
+using System.Reflection;
+
 /// <summary>Produces the <see cref="IntendedChanges"/> on the previous release. Otherwise, it does nothing.</summary>
 /// <remarks>
 /// For each change, add a method that checks <see cref="IsEnabled"/> and updates <see cref="Applied"/>. Call it where
@@ -9,4 +11,22 @@ class Emulation(Journal journal)
     public IntendedChanges Applied { get; private set; }
 
     private bool IsEnabled => journal.Scenario.EmulatesChanges;
+
+    /// <summary>Makes the release stop watching the entities that a rollback has tracked again.</summary>
+    public void KeepEntitiesOfCaller(Books books)
+    {
+        const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+        if (!IsEnabled || typeof(DbContext).GetField(nameof(books.SavingChanges), Private)!.GetValue(books) is not Delegate saving
+            || saving.GetInvocationList().FirstOrDefault(each => each.Target?.GetType().Name == "DetachedEntityMonitor") is not { } check)
+        {
+            return;
+        }
+
+        MethodInfo forget = check.Target!.GetType().GetMethod("Forget", Private)!;
+        foreach (var entry in books.ChangeTracker.Entries().ToArray())
+        {
+            if (forget.Invoke(check.Target, [entry.Entity]) is not null)
+                Applied |= IntendedChanges.CallerKeepsItsEntities;
+        }
+    }
 }

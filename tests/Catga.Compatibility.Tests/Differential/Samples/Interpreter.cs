@@ -1,7 +1,7 @@
 class Interpreter : IInterpreter
 {
     private readonly List<Node> _nodes = [];
-    private volatile Journal _journal = new(new(Defaults: 2, CallerTransaction.None, []), isOnFollower: false);
+    private volatile Journal _journal = new(new(CallerTransaction.None, []));
 
     public async Task StartAsync(string connection, string[] settings, bool hasFollower)
     {
@@ -27,7 +27,7 @@ class Interpreter : IInterpreter
         await tables.Database.OpenConnectionAsync();
         await Tables.ResetAsync(tables);
 
-        Journal journal = _journal = new(scenario, isOnFollower);
+        Journal journal = _journal = new(scenario);
         int saves = 0;
         await using (AsyncServiceScope scope = node.Services.CreateAsyncScope())
         {

@@ -1,10 +1,7 @@
 /// <summary>The state of the running scenario. All of its code runs sequentially, even on two hosts.</summary>
-class Journal(Scenario scenario, bool isOnFollower)
+class Journal(Scenario scenario)
 {
     public Scenario Scenario => scenario;
-
-    /// <summary>Whether the caller runs on the follower.</summary>
-    public bool IsOnFollower => isOnFollower;
 
     public ExpectedChanges Expected { get; } = new();
 

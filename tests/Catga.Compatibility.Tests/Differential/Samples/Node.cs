@@ -26,18 +26,12 @@ class Node : IAsyncDisposable
                 options.AddInterceptors(new SaveInterceptor(services, journal()));
         });
         builder.Services.AddScoped(_ => journal()).AddScoped<StepRunner>();
-        builder.Services.AddCatga().UseDatabase<Books>(options =>
+        builder.Services.AddCatga().WithDatabase<Books>(options =>
             options.PublishDomainEvents<Account>(account => account.Events, account => account.Events.Clear()));
 
-        // This file also compiles with releases that lack these members.
+        // Some commands contain entities on purpose, which would stop the startup of all scenarios.
         if (builder.Configuration["SafetyLevel"] is "1")
-        {
-            typeof(DefaultsRegistrationExtensions).GetMethod("WithSafetyLevel")!.Invoke(null, [builder.Services, 1]);
-
-            // Some commands contain entities on purpose, which would stop the startup of all scenarios.
-            builder.Services.Configure<CatgaOptions>(options =>
-                ((IList<string>)typeof(CatgaOptions).GetProperty("WarningsAsErrors")!.GetValue(options)!).Remove("CATGA7910"));
-        }
+            builder.Services.WithSafetyLevel(1).Configure<CatgaOptions>(options => options.WarningsAsErrors.Remove("CATGA7910"));
 
         // Only registered exceptions keep their type on a follower. A derived type must precede its base type.
         builder.Services

@@ -26,7 +26,7 @@ static class Results
 
     // The derived type of a cancellation depends on which call notices the token first.
     public static string Describe(Exception failure) =>
-        $"throws {(failure is OperationCanceledException ? "OperationCanceledException" : failure.GetType().Name)}";
+        $"throws {(failure is OperationCanceledException ? "OperationCanceledException" : failure.GetType().Name)} {WarningLog.FindCode(failure.Message)}".TrimEnd();
 }
 
 class HandlerException : Exception;

@@ -43,8 +43,6 @@ static class Sending
         journal.SentTypes.Add(command.GetType());
         if (command is Carrying carrying)
             await carrying.FillAsync(books, journal, step, cancellationToken);
-        if (plan.IsForwarded)
-            RequireNoWriteLock(books, journal);
 
         for (int attempt = 1; ; attempt++)
         {
@@ -78,13 +76,5 @@ static class Sending
             journal.Observe($"{step.Number}", Results.Describe(result));
             return !Results.IsFailure(result);
         }
-    }
-
-    // On SQLite, the leader would wait for the follower's transaction until its timeout, which is at least a second.
-    private static void RequireNoWriteLock(Books books, Journal journal)
-    {
-        bool isOnLeader = !journal.IsOnFollower || journal.Sends.Skip(1).Any(send => send.Command.IsForwarded);
-        if (!isOnLeader && books.Database.IsSqlite() && books.Database.CurrentTransaction is not null)
-            throw new TimeoutException("The leader can't write during the transaction of the sender.");
     }
 }

@@ -99,6 +99,7 @@ class StepRunner(Books books, ISender sender, IOutbox outbox, IJobScheduler jobs
                 journal.Observe($"{step.Number}", $"sum {sum}, {entries} entries");
                 break;
             case StepKind.Clear:
+                journal.Emulation.KeepEntitiesOfCaller(books);
                 books.ChangeTracker.Clear();
                 _cached = null;
                 journal.Expected.NoteClear();

@@ -7,7 +7,7 @@ using System.Text;
 
 class Books(DbContextOptions options) : DbContext(options)
 {
-    protected override void OnModelCreating(ModelBuilder model) => model.AddCatgaModel(version: 2);
+    protected override void OnModelCreating(ModelBuilder model) => model.UseCatga();
 }
 
 class Bus(Uri broker, IConnection connection, IChannel channel, string database) : IAsyncDisposable
@@ -35,7 +35,7 @@ class Bus(Uri broker, IConnection connection, IChannel channel, string database)
         builder.Services.AddSingleton<IHostEnvironment>(builder.Environment);
         register(builder.Services.AddSingleton(Seen).AddDbContext<Books>(
             options => _ = database.StartsWith("Host=") ? options.UseNpgsql(database) : options.UseSqlite(database)));
-        builder.Services.UseDatabase<Books>().UseRabbitMq(bus => (bus.Broker, bus.Exchange) = (broker, Name));
+        builder.Services.WithDatabase<Books>().UseRabbitMq(bus => (bus.Broker, bus.Exchange) = (broker, Name));
         WebApplication app = await Catga.Compatibility.Tests.Programs.Stage.StartAsync<Books>(builder.Build());
         await UntilAsync("the connection", () => Logged("Connected to RabbitMQ") > connections);
         return app;

@@ -1,4 +1,4 @@
-// A service with UseDatabase whose command does what its caller wants, for programs with the comment "Uses: Ledger".
+// A service with WithDatabase whose command does what its caller wants, for programs with the comment "Uses: Ledger".
 global using Catga.EntityFrameworkCore;
 global using Catga.Jobs;
 global using Catga.Service;
@@ -27,15 +27,13 @@ partial class Ledger(DbContextOptions<Ledger> options) : DbContext(options)
     public DbSet<Note> Notes => Set<Note>();
 
     public static async Task<WebApplication> StartAsync(
-        string database, int defaults = 1, Action<IServiceCollection>? register = null, int accounts = 5)
+        string database, Action<IServiceCollection>? register = null, int accounts = 5)
     {
-        // Earlier releases do not know the switch. CATGA_LIBRARIES can then still show how they behave.
-        bool hasSwitch = typeof(IMediator).Assembly.GetType("Catga.CatgaOptions") is not null;
-        WebApplicationBuilder builder = CreateBuilder(hasSwitch ? [$"Catga:Defaults={defaults}"] : []);
+        WebApplicationBuilder builder = CreateBuilder();
         builder.Logging.AddFilter("Microsoft", LogLevel.None);
         builder.Services.AddSingleton<Heard>().AddDbContext<Ledger>(options => Connect(options, database));
         register?.Invoke(builder.Services);
-        builder.Services.AddCatga().UseDatabase<Ledger>();
+        builder.Services.AddCatga().WithDatabase<Ledger>();
         WebApplication app = await Catga.Compatibility.Tests.Programs.Stage.StartAsync<Ledger>(builder.Build());
         await InScopeAsync(app, (Ledger ledger) =>
         {
@@ -56,7 +54,7 @@ partial class Ledger(DbContextOptions<Ledger> options) : DbContext(options)
     protected override void OnModelCreating(ModelBuilder model)
     {
         AddEntities(model);
-        model.AddCatgaModel(version: 2);
+        model.UseCatga();
     }
 
     partial void AddEntities(ModelBuilder model);

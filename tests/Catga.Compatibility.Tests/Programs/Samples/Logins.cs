@@ -8,7 +8,7 @@ global using Catga.Service;
 
 class Office(DbContextOptions<Office> options) : DbContext(options)
 {
-    protected override void OnModelCreating(ModelBuilder model) => model.AddCatgaModel(version: 2);
+    protected override void OnModelCreating(ModelBuilder model) => model.UseCatga();
 }
 
 static class Logins
@@ -18,7 +18,7 @@ static class Logins
         database ??= NewSqlite();
         builder.Services
             .AddDbContext<Office>(options => _ = database.StartsWith("Host=") ? options.UseNpgsql(database) : options.UseSqlite(database))
-            .AddCatga().UseDatabase<Office>();
+            .AddCatga().WithDatabase<Office>();
         return builder;
     }
 

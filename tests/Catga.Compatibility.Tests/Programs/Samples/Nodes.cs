@@ -12,13 +12,13 @@ static class Nodes
         // A busy machine must not cause elections.
         WebApplicationBuilder builder = CreateNodeBuilder(
         [
-            "Catga:Defaults=2", "Cluster:ElectionTimeout=00:00:01", "Cluster:HeartbeatInterval=00:00:00.2",
+            "Cluster:ElectionTimeout=00:00:01", "Cluster:HeartbeatInterval=00:00:00.2",
             $"Cluster:PersistentStatePath={folder}", $"Cluster:LocalNodeEndpoint={address}",
             .. members.Select((member, place) => $"Cluster:Members:{place}={member}"), .. settings,
         ]);
         if (address is not null)
             builder.Configuration["urls"] = address;
-        builder.Services.AddCatga().UseReplicatedStore();
+        builder.Services.AddCatga().WithReplicatedStore();
         return StartAsync(builder.Build());
     }
 

@@ -27,7 +27,7 @@ public class Office(DbContextOptions<Office> options) : IdentityDbContext(option
     protected override void OnModelCreating(ModelBuilder model)
     {
         base.OnModelCreating(model);
-        model.AddCatgaModel(version: 2);
+        model.UseCatga();
     }
 }
 

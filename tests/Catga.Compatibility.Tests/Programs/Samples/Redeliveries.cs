@@ -36,7 +36,7 @@ class Redeliveries(WebApplication sender, Attempts attempts)
         AddRun("queued event, transaction", (id, outcome) => new QueuedEvent(id, outcome), (message, id) => ReceiveAsync(message, id, 0));
     }
 
-    public async Task<string> ReadAsync()
+    private async Task<string> ReadAsync()
     {
         List<string> lines = [];
         foreach ((string name, Task<string[]> cells) in _rows)
@@ -44,13 +44,10 @@ class Redeliveries(WebApplication sender, Attempts attempts)
         return string.Join('\n', lines);
     }
 
-    /// <summary>Compares a table with the rows for the version 2 defaults, of which version 1 replaces some.</summary>
-    public static void Check(string actual, int defaults, string version2, string version1)
+    public async Task CheckAsync(string expected)
     {
-        string[] replaced = defaults == 1 ? version1.ReplaceLineEndings("\n").Split('\n') : [];
-        IEnumerable<string> expected = version2.ReplaceLineEndings("\n").Split('\n')
-            .Select(row => replaced.FirstOrDefault(other => other.Length > 34 && other.StartsWith(row[..34])) ?? row);
-        Assert.True(string.Join('\n', expected) == actual, $"With the version {defaults} defaults, the rows are: {actual.Replace("\n", " | ")}");
+        string actual = await ReadAsync();
+        Assert.True(expected.ReplaceLineEndings("\n") == actual, $"The rows are: {actual.Replace("\n", " | ")}");
     }
 
     private Task ReceiveAsync(object message, Guid id, int failedAttempts) =>

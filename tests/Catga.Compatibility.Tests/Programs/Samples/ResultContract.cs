@@ -107,10 +107,10 @@ class ResultContract(Cases cases)
 
     private Task<WebApplication> LaunchAsync(string database)
     {
-        WebApplicationBuilder builder = CreateNodeBuilder("Catga:Defaults=2");
+        WebApplicationBuilder builder = CreateNodeBuilder();
         builder.Logging.AddFilter("Microsoft", LogLevel.None);
         builder.Services.AddSingleton(Heard).AddSingleton(_calls).AddDbContext<Ledger>(options => Ledger.Connect(options, database));
-        builder.Services.AddCatga().UseDatabase<Ledger>();
+        builder.Services.AddCatga().WithDatabase<Ledger>();
         WebApplication app = builder.Build();
         _endpoints.ForEach(map => map(app));
         return StartAsync<Ledger>(app);

@@ -1,4 +1,4 @@
-// A context and some calls for the programs of 19c72f5 and later that have the comment "Uses: Shop".
+// A context and some calls for the programs that have the comment "Uses: Shop".
 global using Catga.EntityFrameworkCore;
 global using Catga.Jobs;
 
@@ -13,7 +13,7 @@ class Shop(DbContextOptions options) : DbContext(options)
 {
     public DbSet<Order> Orders => Set<Order>();
 
-    protected override void OnModelCreating(ModelBuilder model) => model.AddCatgaTables().AddCatgaJobs();
+    protected override void OnModelCreating(ModelBuilder model) => model.UseCatga();
 }
 
 static class ShopCalls

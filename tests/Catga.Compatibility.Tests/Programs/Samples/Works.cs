@@ -13,11 +13,9 @@ class Row
 
 class Desk(DbContextOptions options) : DbContext(options)
 {
-    public static int Version { get; set; } = 2;
-
     public void Write(string text) => Add(new Row { Text = text });
 
-    protected override void OnModelCreating(ModelBuilder model) => model.AddCatgaModel(Version).Entity<Row>();
+    protected override void OnModelCreating(ModelBuilder model) => model.UseCatga().Entity<Row>();
 }
 
 static class Works
@@ -41,7 +39,7 @@ static class Works
         WebApplicationBuilder builder = CreateBuilder(settings);
         builder.Environment.ApplicationName = application;
         register(builder.Services.AddSingleton<IHostEnvironment>(builder.Environment).AddDesk(database));
-        builder.Services.AddRequestHandler<Place, Unit, PlaceHandler>().AddMessage<Placed>().UseDatabase<Desk>();
+        builder.Services.AddRequestHandler<Place, Unit, PlaceHandler>().AddMessage<Placed>().WithDatabase<Desk>();
         return StartAsync<Desk>(builder.Build());
     }
 

@@ -24,7 +24,7 @@ internal sealed class DepotLoadGenerator : IAsyncDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan JobInterval = TimeSpan.FromSeconds(2);
 
-    // These commands outlast a restart, so they become due under another release or other defaults.
+    // These commands outlast a restart, so they become due under another release.
     private static readonly TimeSpan LongDelay = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<string, int> _numbers = new(StringComparer.Ordinal);

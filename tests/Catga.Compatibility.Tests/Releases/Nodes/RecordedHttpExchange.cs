@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using Catga.Jobs;
 using Catga.TestKit.Waiting;
 
 namespace Catga.Compatibility.Tests.Releases.Nodes;
@@ -62,8 +64,41 @@ internal sealed record RecordedHttpExchange(
         return (response.StatusCode, await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
     }
 
-    private static RecordedHttpExchange Parse(string line) =>
-        JsonSerializer.Deserialize<RecordedHttpExchange>(line, JsonSerializerOptions.Web)!;
+    private static RecordedHttpExchange Parse(string line)
+    {
+        JsonNode exchange = JsonNode.Parse(line)!;
+        if (exchange["answer"] is JsonArray items)
+            MoveIntoQueues(items);
+
+        // A status showed an empty object as the result of a command without a response.
+        if (exchange["answer"] is JsonObject status && status.ContainsKey("state") && status["result"] is JsonObject { Count: 0 })
+            status["result"] = null;
+        return exchange.Deserialize<RecordedHttpExchange>(JsonSerializerOptions.Web)!;
+    }
+
+    /// <summary>Applies the migration of runs without a queue to a recorded list of runs or queues.</summary>
+    private static void MoveIntoQueues(JsonArray items)
+    {
+        JsonObject[] objects = [.. items.OfType<JsonObject>()];
+        foreach (JsonObject run in objects.Where(each => each.TryGetPropertyValue("queue", out JsonNode? queue) && queue is null))
+        {
+            run["queue"] = BackgroundAttribute.DefaultQueue;
+            run.Remove("key");
+        }
+
+        // A job that the code declares has the attempts of its handler, like any other run of a queue.
+        foreach (JsonObject job in objects.Where(each => (bool?)each["isCreatedAtRunTime"] == false))
+            job.Remove("maxAttempts");
+
+        if (FindQueue("") is not { } unqueued || FindQueue(BackgroundAttribute.DefaultQueue) is not { } target)
+            return;
+
+        items.Remove(unqueued);
+        foreach (string count in (string[])["waiting", "retried", "running", "failed", "due"])
+            target[count] = (int)target[count]! + (int)unqueued[count]!;
+
+        JsonObject? FindQueue(string name) => Array.Find(objects, each => each.ContainsKey("waiting") && (string?)each["name"] == name);
+    }
 
     /// <summary>Whether a response contains all values of an older one. It may have more members.</summary>
     private static bool Contains(JsonElement today, JsonElement then) => then.ValueKind switch
@@ -75,6 +110,10 @@ internal sealed record RecordedHttpExchange(
         JsonValueKind.Array => today.ValueKind == JsonValueKind.Array
             && today.GetArrayLength() == then.GetArrayLength()
             && then.EnumerateArray().All(item => today.EnumerateArray().Any(other => Contains(other, item))),
+        // A model can gain tables, but never changes one.
+        JsonValueKind.String when then.GetString()!.StartsWith("CREATE TABLE", StringComparison.Ordinal) =>
+            !then.GetString()!.Split(';', StringSplitOptions.TrimEntries)
+                .Except(today.GetString()!.Split(';', StringSplitOptions.TrimEntries), StringComparer.Ordinal).Any(),
         _ => JsonElement.DeepEquals(today, then),
     };
 }

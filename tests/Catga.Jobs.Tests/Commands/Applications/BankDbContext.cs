@@ -7,7 +7,7 @@ namespace Catga.Jobs.Tests.Commands.Applications;
 internal sealed class BankContext(DbContextOptions<BankContext> options) : DbContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaJobs().AddCatgaWork().Entity<Booking>();
+        modelBuilder.UseCatga().Entity<Booking>();
 }
 
 internal sealed class Booking

@@ -13,13 +13,12 @@ using Microsoft.AspNetCore.Authentication;
 namespace Catga.Jobs.Tests.Commands.Applications;
 
 /// <summary>Registers the bank on one node. The project has no generator, so the behaviors are registered by hand.</summary>
-internal sealed class BankServiceRegistration(IServiceCollection services, SetUp setUp, Edition edition)
+internal sealed class BankServiceRegistration(IServiceCollection services, SetUp setUp, Registration registration)
 {
     private bool HasCluster => setUp != SetUp.DatabaseAlone;
 
     internal IServiceCollection Add(BankDatabase? database)
     {
-        services.UseDefaults(edition == Edition.Version1 ? 1 : 2);
         AddHandlers();
         AddStore(database);
         services.AddAuthorization().AddAuthentication("test").AddScheme<AuthenticationSchemeOptions, VisitorLogin>("test", null);
@@ -32,7 +31,6 @@ internal sealed class BankServiceRegistration(IServiceCollection services, SetUp
             .AddContextHeaders(Tenant.Header)
             .AddContextHook<TenantHook>()
             .AddSingleton<IInboxCaller, VisitorCaller>()
-            .Configure<CatgaHttpOptions>(http => (http.ValidatesBeforeEnqueue, http.UnwrapsBackgroundResults) = (true, true))
             .Configure<ResilienceOptions>(options => options.Retry.Delay = TimeSpan.Zero)
             .PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.Timeout = BankTestApplication.ForwardingTimeout)
             .PostConfigure<OutboxRelayOptions>(relay =>
@@ -51,10 +49,10 @@ internal sealed class BankServiceRegistration(IServiceCollection services, SetUp
                 .PostConfigure<EntityFrameworkOptions>(options => options.RelayLease = TimeSpan.FromDays(1));
         }
 
-        _ = (edition, database) switch
+        _ = (registration, database) switch
         {
-            (Edition.Service, null) => services.WithReplicatedStore(),
-            (Edition.Service, _) => services.WithDatabase<BankContext>(),
+            (Registration.Service, null) => services.WithReplicatedStore(),
+            (Registration.Service, _) => services.WithDatabase<BankContext>(),
             (_, null) => services.AddReplicatedStore().AddOutboxProcessor().AddJobs(),
             _ => services.AddCatgaEntityFramework<BankContext>().AddOutboxRelay().AddJobs(),
         };
@@ -63,7 +61,7 @@ internal sealed class BankServiceRegistration(IServiceCollection services, SetUp
     private void AddHandlers()
     {
         AddCommand<Announce, Guid, AnnounceHandler>();
-        if (edition != Edition.Service)
+        if (registration != Registration.Service)
             services.AddPipelineBehavior<Announce, Guid, OutboxBehavior<Announce, Guid>>(BehaviorOrder.Outbox);
         AddDeposit<PlainDeposit, PlainOwnerDeposit, int>(DepositKind.Plain);
         AddDeposit<OnceDeposit, OnceOwnerDeposit, int>(DepositKind.HandledOnce);
@@ -108,14 +106,14 @@ internal sealed class BankServiceRegistration(IServiceCollection services, SetUp
     {
         services.AddRequestHandler<TCommand, TResponse, THandler>();
         AddTransaction<TCommand, TResponse>();
-        if (setUp == SetUp.DatabaseInCluster || (HasCluster && edition != Edition.Service))
+        if (setUp == SetUp.DatabaseInCluster || (HasCluster && registration != Registration.Service))
             services.AddForwardToLeaderBehavior<TCommand, TResponse>();
     }
 
     private void AddTransaction<TCommand, TResponse>()
         where TCommand : ICommand<TResponse>
     {
-        if (edition != Edition.Service)
+        if (registration != Registration.Service)
             services.AddPipelineBehavior<TCommand, TResponse, TransactionalBehavior<TCommand, TResponse>>(BehaviorOrder.Transaction);
     }
 
@@ -126,7 +124,7 @@ internal sealed class BankServiceRegistration(IServiceCollection services, SetUp
             services.AddPipelineBehavior<TCommand, TResponse, RetryBehavior<TCommand, TResponse>>(BehaviorOrder.Retry);
         if (kind == DepositKind.Timeout)
             services.AddPipelineBehavior<TCommand, TResponse, ManualTimeoutBehavior<TCommand, TResponse>>(BehaviorOrder.Timeout);
-        if (kind == DepositKind.HandledOnce && edition != Edition.Service)
+        if (kind == DepositKind.HandledOnce && registration != Registration.Service)
             services.AddPipelineBehavior<TCommand, TResponse, InboxBehavior<TCommand, TResponse>>(BehaviorOrder.Inbox);
     }
 }

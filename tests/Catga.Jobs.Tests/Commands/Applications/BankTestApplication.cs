@@ -19,16 +19,13 @@ public enum SetUp
 }
 
 /// <summary>How an application registers Catga.</summary>
-public enum Edition
+public enum Registration
 {
     /// <summary><c>WithDatabase</c> or <c>WithReplicatedStore</c>.</summary>
     Service,
 
-    /// <summary>The individual calls, with the recommended defaults.</summary>
+    /// <summary>The individual calls.</summary>
     IndividualCalls,
-
-    /// <summary>The individual calls, with the version 1 defaults.</summary>
-    Version1,
 }
 
 /// <summary>The web application under test, in any set-up. It runs in the Production environment and opens no ports.</summary>
@@ -46,12 +43,12 @@ internal sealed class BankTestApplication : IAsyncDisposable
     private TestCluster? _cluster;
     private WebApplication? _alone;
 
-    private BankTestApplication(SetUp setUp, Edition edition) =>
-        (SetUp, Edition, _database) = (setUp, edition, setUp == SetUp.ReplicatedStore ? null : new());
+    private BankTestApplication(SetUp setUp, Registration registration) =>
+        (SetUp, Registration, _database) = (setUp, registration, setUp == SetUp.ReplicatedStore ? null : new());
 
     internal SetUp SetUp { get; }
 
-    internal Edition Edition { get; }
+    internal Registration Registration { get; }
 
     internal Accounts Accounts { get; } = new();
 
@@ -65,9 +62,9 @@ internal sealed class BankTestApplication : IAsyncDisposable
     /// <summary>A node that never leads, or the only process.</summary>
     internal IServiceProvider Follower => _cluster?.Nodes[^1].Services ?? _alone!.Services;
 
-    internal static async Task<BankTestApplication> StartAsync(SetUp setUp, Edition edition, Action<IServiceCollection>? configure = null)
+    internal static async Task<BankTestApplication> StartAsync(SetUp setUp, Registration registration, Action<IServiceCollection>? configure = null)
     {
-        BankTestApplication bank = new(setUp, edition);
+        BankTestApplication bank = new(setUp, registration);
         if (setUp == SetUp.DatabaseAlone)
         {
             WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -88,7 +85,7 @@ internal sealed class BankTestApplication : IAsyncDisposable
 
         void AddNode(IServiceCollection services)
         {
-            new BankServiceRegistration(services, setUp, edition).Add(bank._database)
+            new BankServiceRegistration(services, setUp, registration).Add(bank._database)
                 .AddSingleton(bank.Accounts)
                 .AddSingleton<IStartupFilter>(bank._endpoints);
             configure?.Invoke(services);

@@ -6,18 +6,18 @@ namespace Catga.Jobs.Tests.Commands.Origins;
 /// <summary>The applications that tests share sequentially. Each starts on first use.</summary>
 public sealed class BankFixture : IAsyncDisposable
 {
-    private readonly Dictionary<(SetUp, Edition), BankTestApplication> _started = [];
+    private readonly Dictionary<(SetUp, Registration), BankTestApplication> _started = [];
 
-    internal async Task<OriginTestCase> OpenAsync(SetUp setUp, MessageOrigin origin, Rule rule, Edition edition = Edition.Service)
+    internal async Task<OriginTestCase> OpenAsync(SetUp setUp, MessageOrigin origin, Rule rule, Registration registration = Registration.Service)
     {
-        if (!_started.TryGetValue((setUp, edition), out BankTestApplication? bank))
-            _started[(setUp, edition)] = bank = await BankTestApplication.StartAsync(setUp, edition, WaitForFirstAttempt);
+        if (!_started.TryGetValue((setUp, registration), out BankTestApplication? bank))
+            _started[(setUp, registration)] = bank = await BankTestApplication.StartAsync(setUp, registration, WaitForFirstAttempt);
         return await OriginTestCase.OpenAsync(bank, origin, rule, ownsBank: false);
     }
 
     /// <summary>Starts a separate application for a test that kills a node or advances the clock by minutes.</summary>
-    internal static async Task<OriginTestCase> OpenOwnAsync(SetUp setUp, MessageOrigin origin, Rule rule, Edition edition) =>
-        await OriginTestCase.OpenAsync(await BankTestApplication.StartAsync(setUp, edition), origin, rule, ownsBank: true);
+    internal static async Task<OriginTestCase> OpenOwnAsync(SetUp setUp, MessageOrigin origin, Rule rule, Registration registration) =>
+        await OriginTestCase.OpenAsync(await BankTestApplication.StartAsync(setUp, registration), origin, rule, ownsBank: true);
 
     public async ValueTask DisposeAsync()
     {
@@ -30,6 +30,6 @@ public sealed class BankFixture : IAsyncDisposable
         services.PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.AttemptTimeout = BankTestApplication.ForwardingTimeout);
 }
 
-/// <summary>The tests that share the applications of <see cref="Edition.Service"/>.</summary>
+/// <summary>The tests that share the applications of <see cref="Registration.Service"/>.</summary>
 [CollectionDefinition]
 public sealed class SharedBanks : ICollectionFixture<BankFixture>;

@@ -5,8 +5,8 @@ using Catga.TestKit.Waiting;
 
 namespace Catga.Jobs.Tests.Commands.Origins;
 
-/// <summary>The rules that make a command take effect once. They also hold for the individual calls and older defaults.</summary>
-public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Edition edition)
+/// <summary>The rules that make a command take effect once. They also hold for the individual calls .</summary>
+public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registration registration)
 {
     private const string Locked = "IOException: The vault is locked.";
 
@@ -18,7 +18,7 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Edition
             ? [DepositKind.HandledOnce]
             : (DepositKind[])[DepositKind.HandledOnce, DepositKind.Plain])
         {
-            await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.Idempotency, edition);
+            await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.Idempotency, registration);
             cell.Order = new() { Kind = kind };
 
             (FirstAttemptOutcome first, FirstAttemptOutcome repeat) = (await cell.SendAsync(), await cell.SendAsync());
@@ -46,9 +46,7 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Edition
 
         FirstAttemptOutcome other = await cell.SendAsync(cell.Order with { Amount = 7 });
 
-        // A run without a queue is deduplicated by its ID alone, whatever its content is.
-        bool isIgnored = cell.Expected == "Ignored" || (origin == MessageOrigin.DelayedCommand && edition == Edition.Version1);
-        Assert.Equal(isIgnored ? null : cell.Expected, other.Code);
+        Assert.Equal(cell.Expected == "Ignored" ? null : cell.Expected, other.Code);
         if (other is { Code: ClusterErrorCodes.IdReused, Status: null } && origin != MessageOrigin.SendToOwner)
         {
             string name = origin.IsEvent() ? "bank.deposited#books" : cell.Order.Kind == DepositKind.Plain ? "bank.plain" : "bank.once";
@@ -174,7 +172,7 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Edition
     public async Task The_retry_of_a_bus_reaches_the_handler_after_an_error_on_the_next_leader(SetUp setUp)
     {
         await using BankFixture own = new();
-        await using OriginTestCase cell = LeaveOutInbox(await own.OpenAsync(setUp, MessageOrigin.BusCommand, Rule.Failover, edition));
+        await using OriginTestCase cell = LeaveOutInbox(await own.OpenAsync(setUp, MessageOrigin.BusCommand, Rule.Failover, registration));
         cell.Account.Answer = static call => call == 2 ? CatgaError.Conflict("The account is locked.") : null;
         Task<FirstAttemptOutcome> sending = await cell.BeginAsync();
 
@@ -221,10 +219,10 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Edition
     }
 
     private async Task<OriginTestCase> OpenAsync(SetUp setUp, MessageOrigin origin, Rule rule) =>
-        LeaveOutInbox(await banks.OpenAsync(setUp, origin, rule, edition));
+        LeaveOutInbox(await banks.OpenAsync(setUp, origin, rule, registration));
 
     private async Task<OriginTestCase> OpenOwnAsync(SetUp setUp, MessageOrigin origin, Rule rule) =>
-        LeaveOutInbox(await BankFixture.OpenOwnAsync(setUp, origin, rule, edition));
+        LeaveOutInbox(await BankFixture.OpenOwnAsync(setUp, origin, rule, registration));
 
     // An origin that identifies its commands must keep these rules without the help of the inbox.
     private static OriginTestCase LeaveOutInbox(OriginTestCase cell)
@@ -248,7 +246,7 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Edition
 
     // The individual calls add no exception handler, and the test server throws where Kestrel returns 500.
     private bool IsThrownToTestServer(OriginTestCase cell, FirstAttemptOutcome outcome) =>
-        edition != Edition.Service && cell is { Origin: MessageOrigin.MappedEndpoint, Bank.SetUp: SetUp.DatabaseAlone }
+        registration != Registration.Service && cell is { Origin: MessageOrigin.MappedEndpoint, Bank.SetUp: SetUp.DatabaseAlone }
         && outcome.Failure == $"thrown {Locked}";
 
     private static TimeSpan? LimitOf(OriginTestCase cell) => cell.Expected switch
@@ -279,12 +277,8 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Edition
 }
 
 [Collection<SharedBanks>]
-public sealed class ServiceCommandTests(BankFixture banks) : ExactlyOnceCommandContractTests(banks, Edition.Service);
+public sealed class ServiceCommandTests(BankFixture banks) : ExactlyOnceCommandContractTests(banks, Registration.Service);
 
 [Trait("Suite", "Combinations")]
 [SampledOriginTestCases(0)]
-public sealed class IndividualCallCommandTests(BankFixture banks) : ExactlyOnceCommandContractTests(banks, Edition.IndividualCalls), IClassFixture<BankFixture>;
-
-[Trait("Suite", "Combinations")]
-[SampledOriginTestCases(1)]
-public sealed class Version1CommandTests(BankFixture banks) : ExactlyOnceCommandContractTests(banks, Edition.Version1), IClassFixture<BankFixture>;
+public sealed class IndividualCallCommandTests(BankFixture banks) : ExactlyOnceCommandContractTests(banks, Registration.IndividualCalls), IClassFixture<BankFixture>;

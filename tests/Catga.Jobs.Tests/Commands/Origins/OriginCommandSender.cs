@@ -118,8 +118,6 @@ internal sealed class OriginCommandSender(BankTestApplication bank, MessageOrigi
     private async Task<FirstAttemptOutcome> PostAsync(Order order)
     {
         JsonObject content = CreateContent(order);
-        if (bank.Edition == Edition.Version1)
-            content["messageId"] = order.Id;
         using HttpRequestMessage request =
             order.Visitor.CreateRequest(HttpMethod.Post, $"/{(origin.IsRun() ? "later" : "now")}/{order.Kind}");
         request.Headers.Add("Idempotency-Key", $"{order.Id}");

@@ -12,7 +12,7 @@ internal sealed class SampledOriginTestCasesAttribute(int offset) : Attribute
 {
     public int Offset => offset;
 
-    // Without a cluster, a mapped endpoint treats exceptions differently in each edition, so that case always runs.
+    // Without a cluster, a mapped endpoint treats exceptions differently in each registration, so that case always runs.
     internal bool Omits(Rule rule, MessageOrigin origin, SetUp setUp, SetUp[] choices) =>
         setUp != choices[((int)rule + (int)origin + offset) % choices.Length]
         && (origin, setUp) != (MessageOrigin.MappedEndpoint, SetUp.DatabaseAlone);

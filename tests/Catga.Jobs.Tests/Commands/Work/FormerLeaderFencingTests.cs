@@ -13,7 +13,7 @@ public sealed class FormerLeaderFencingTests
     {
         await using BankTestApplication bank = await BankTestApplication.StartAsync(
             SetUp.DatabaseInCluster,
-            Edition.Service,
+            Registration.Service,
             services => services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7913")));
         IJobScheduler jobs = bank.Leader.GetRequiredService<IJobScheduler>();
         PlainDeposit deposit = new() { Account = bank.Accounts.Open().Name, Amount = 5 };

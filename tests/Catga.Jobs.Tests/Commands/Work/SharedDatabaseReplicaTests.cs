@@ -13,7 +13,7 @@ public sealed class SharedDatabaseReplicaTests : IDisposable
     public void Dispose() => _database.Dispose();
 
     [Fact]
-    public async Task One_replica_runs_the_delayed_commands_and_another_one_takes_over_when_it_stops()
+    public async Task Replicas_run_each_delayed_command_once_and_one_continues_when_the_other_stops()
     {
         await using StandaloneBankReplica first = await StandaloneBankReplica.StartAsync(_database, _first);
         await PayAsync(first, amount: 1);
@@ -23,12 +23,11 @@ public sealed class SharedDatabaseReplicaTests : IDisposable
         for (int amount = 2; amount <= 5; amount++)
             await PayAsync(second, amount);
         await first.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 5, "the other payments");
-        (int, int) whileBothRan = (_first.Runs, _second.Runs);
         await first.DisposeAsync();
         await PayAsync(second, amount: 6);
         await second.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 6, "the last payment");
 
-        Assert.Equal((5, 0), whileBothRan);
+        Assert.Equal(6, _first.Runs + _second.Runs);
         Assert.Equal([1, 2, 3, 4, 5, 6], _database.ReadAmounts().Order());
     }
 
@@ -37,7 +36,7 @@ public sealed class SharedDatabaseReplicaTests : IDisposable
     {
         await using StandaloneBankReplica frozen = await StandaloneBankReplica.StartAsync(_database, _first);
         await PayAsync(frozen, amount: 1);
-        await Poll.UntilAsync("the first payment", () => Count("CatgaJobRuns WHERE EndedAt IS NOT NULL") == 1);
+        await Poll.UntilAsync("the first payment", () => Count("CatgaWork WHERE EndedAt IS NOT NULL") == 1);
         await using StandaloneBankReplica next = await StandaloneBankReplica.StartAsync(_database, _second);
 
         // The frozen replica's clock never reaches this time.

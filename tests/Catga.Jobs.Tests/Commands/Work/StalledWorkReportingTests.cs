@@ -16,16 +16,16 @@ public sealed class StalledWorkReportingTests : IDisposable
     public void Dispose() => _database.Dispose();
 
     [Theory]
-    [InlineData("CatgaJobRuns", "jobs", "Error: Failed to read or write jobs")]
+    [InlineData("CatgaJobs", "jobs", "Error: Failed to read or write jobs")]
     [InlineData("CatgaOutbox", "outbox", "Error: The relay failed to read or write the outbox", Traits = ["Suite", "Full"])]
     public async Task A_failure_is_logged_at_once_and_reaches_health_and_metrics_until_it_is_repaired(
         string table, string work, string logged)
     {
-        _database.Execute($"ALTER TABLE {table} RENAME TO Renamed");
         await using StandaloneBankReplica replica = await StandaloneBankReplica.StartAsync(_database, _script, AddRelay);
+        _database.Execute($"ALTER TABLE {table} RENAME TO Renamed");
 
-        await Poll.UntilAsync(
-            "the error", () => replica.Log.Lines.Any(line => line.StartsWith(logged, StringComparison.Ordinal)));
+        await replica.AdvanceUntilAsync(
+            () => replica.Log.Lines.Any(line => line.StartsWith(logged, StringComparison.Ordinal)), "the error");
         HealthReportEntry atOnce = Check(replica);
         await UntilAsync(replica, $"The work '{work}' is due");
         (HealthReportEntry later, double seconds) = (Check(replica), Measure(work));
@@ -62,7 +62,7 @@ public sealed class StalledWorkReportingTests : IDisposable
         _script.WaitingRuns = 1;
         IServiceCollection AddOnePlace(IServiceCollection services) => services
             .AddRequestHandler<Audit, Unit, AuditHandler>()
-            .Configure<JobOptions>(jobs => jobs.MaxParallelRuns = 1)
+            .Configure<JobOptions>(jobs => jobs.AddQueue(BackgroundAttribute.DefaultQueue, 1))
             .Configure<HealthCheckServiceOptions>(health =>
                 health.Registrations.Single(check => check.Name == "catga-work").FailureStatus = HealthStatus.Unhealthy);
         await using StandaloneBankReplica replica = await StandaloneBankReplica.StartAsync(_database, _script, services => AddOnePlace(services));
@@ -71,7 +71,7 @@ public sealed class StalledWorkReportingTests : IDisposable
         Assert.True((await jobs.SendAtAsync(new Audit(), DateTimeOffset.UnixEpoch)).IsSuccess);
         Assert.True((await jobs.SendAtAsync(new Audit(), DateTimeOffset.UnixEpoch)).IsSuccess);
         await _script.Begun.InTimeAsync();
-        HealthStatus status = await UntilAsync(replica, "The work 'jobs' is due");
+        HealthStatus status = await UntilAsync(replica, "Runs are due in the queue default, but none has started");
         _script.LetEnd();
         await UntilAsync(replica, "No work is stalled");
 

@@ -15,7 +15,7 @@ internal static class SimulatedApplication
     internal const int Total = 3;
     internal const int MaxConcurrency = 4;
 
-    /// <summary>The interval between two starts in the rate-limited queue. Only the version 2 deployments set it.</summary>
+    /// <summary>The interval between two starts in the rate-limited queue. </summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     internal static IServiceCollection AddWorkshop(this IServiceCollection services, Release release)
@@ -29,10 +29,8 @@ internal static class SimulatedApplication
         _ = release.IsMarked
             ? services.AddCommand<PlainCommand, MarkedHandler>().AddCommand<Tick, MarkedHandler>()
             : services.AddCommand<PlainCommand, PlainCommandHandler>().AddCommand<Tick, PlainCommandHandler>();
-        if (release.Defaults == 2)
-            services.AddJobs(options => options.LimitRate(Queue, 1, Interval));
         return services
-            .UseDefaults(release.Defaults)
+            .AddJobs(options => options.LimitRate(Queue, 1, Interval))
             .AddScoped<HandlerScriptRunner>()
             .AddCommand<Other, PlainCommandHandler>()
             .AddCommand<Limited, LimitedHandler>()

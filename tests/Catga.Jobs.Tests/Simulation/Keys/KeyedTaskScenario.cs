@@ -142,8 +142,7 @@ internal sealed class KeyedTaskScenario(SimulationContext world) : ClusterScenar
 
     private void Add(string name, bool? hasTask = null)
     {
-        bool has = hasTask ?? World.Chance(0.85);
-        Nodes.Add(new(this, name, has, isEarlierRelease: !has && World.Chance(0.5))
+        Nodes.Add(new(this, name, hasTask ?? World.Chance(0.85))
         {
             IsBroken = _isOperated && hasTask is null && World.Chance(0.2),
         });

@@ -9,41 +9,19 @@ namespace Catga.Jobs.Tests.Simulation.Keys;
 [NotRegistered]
 [Lifetime(ServiceLifetime.Singleton)]
 internal sealed class KeyedTaskSimulatedNetwork(KeyedTaskScenario scenario, KeyedTaskSimulatedNode sender)
-    : IRequestHandler<LockBatch, LockBatchReply>,
-    IRequestHandler<LockRequest, LockReply>,
-    IClusterMessenger
+    : IRequestHandler<LockBatch, LockBatchReply>, IClusterMessenger
 {
-    private static readonly CatgaError Unknown = ClusterErrors.UnknownMessage("of a later release");
-
     private SimulationContext World => scenario.World;
 
     public ValueTask<CatgaResult<LockBatchReply>> HandleAsync(LockBatch request, CancellationToken cancellationToken) =>
-        AskLeaderAsync<LockBatchReply>(
-            (leader, locks) => leader.IsEarlierRelease ? new(Unknown) : locks.HandleAsync(request, CancellationToken.None),
-            cancellationToken);
-
-    // An earlier release ignores the token with which a holder reclaims its lock.
-    public ValueTask<CatgaResult<LockReply>> HandleAsync(LockRequest request, CancellationToken cancellationToken) =>
-        AskLeaderAsync(
-            (leader, locks) =>
-                locks.HandleAsync(leader.IsEarlierRelease ? request with { Token = 0 } : request, CancellationToken.None),
-            cancellationToken);
+        AskLeaderAsync(locks => locks.HandleAsync(request, CancellationToken.None), cancellationToken);
 
     public async ValueTask<NodeAnswer<TResponse>> SendToLeaderAsync<TResponse>(
         IRequest<TResponse> request, CancellationToken cancellationToken = default)
     {
-        CatgaResult<HolderList> answer = await AskLeaderAsync<HolderList>(
-            (leader, locks) => request is not ListHolders holders ? locks.HandleAsync(new ListHolders(null), CancellationToken.None)
-                : leader.IsEarlierRelease ? new(Unknown)
-                : locks.HandleAsync(holders, CancellationToken.None),
-            cancellationToken);
-        if (!answer.TryGetValue(out HolderList? list, out CatgaError? error))
-            return new(null, MessageOutcome.NotExecuted, error);
-
-        object response = request is ListHolders
-            ? list
-            : list.ByNode!.SelectMany(node => node.Resources, (node, name) => new HeldLock(name, node.Node, 0)).ToArray();
-        return new(null, MessageOutcome.Executed, CatgaResult.Success((TResponse)response));
+        CatgaResult<HolderList> answer =
+            await AskLeaderAsync(locks => locks.HandleAsync((ListHolders)(object)request, CancellationToken.None), cancellationToken);
+        return new(null, answer.IsSuccess ? MessageOutcome.Executed : MessageOutcome.NotExecuted, (CatgaResult<TResponse>)(object)answer);
     }
 
     public async ValueTask<NodeAnswer<TResponse>> SendToNodeAsync<TResponse>(
@@ -70,8 +48,8 @@ internal sealed class KeyedTaskSimulatedNetwork(KeyedTaskScenario scenario, Keye
         INotification notification, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     private ValueTask<CatgaResult<T>> AskLeaderAsync<T>(
-        Func<KeyedTaskSimulatedNode, LockService, ValueTask<CatgaResult<T>>> ask, CancellationToken cancellationToken) =>
-        CallAsync(scenario.Leader, node => ask(node, node.Services.GetRequiredService<LockService>()), cancellationToken);
+        Func<LockService, ValueTask<CatgaResult<T>>> ask, CancellationToken cancellationToken) =>
+        CallAsync(scenario.Leader, node => ask(node.Services.GetRequiredService<LockService>()), cancellationToken);
 
     // A request in flight still arrives after its sender has stopped waiting.
     private async ValueTask<CatgaResult<T>> CallAsync<T>(

@@ -19,11 +19,11 @@ internal sealed class KeyedTaskSimulatedNode : SimulatedClusterNode
     private readonly KeyedTaskScenario _scenario;
     private readonly KeyedTaskHost? _host;
 
-    internal KeyedTaskSimulatedNode(KeyedTaskScenario scenario, string name, bool hasTask, bool isEarlierRelease)
+    internal KeyedTaskSimulatedNode(KeyedTaskScenario scenario, string name, bool hasTask)
         : base(scenario, name)
     {
-        (_scenario, IsEarlierRelease) = (scenario, isEarlierRelease);
-        World.Note($"{name} starts{(isEarlierRelease ? " with an earlier release" : hasTask ? "" : " without the task")}");
+        _scenario = scenario;
+        World.Note($"{name} starts{(hasTask ? "" : " without the task")}");
         IServiceCollection services = new ServiceCollection()
             .AddOptions()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
@@ -41,8 +41,7 @@ internal sealed class KeyedTaskSimulatedNode : SimulatedClusterNode
             .AddSingleton<ThreadPoolStarvationMonitor>()
             .AddSingleton<OwnLeadershipTracker>()
             .AddSingleton<LockService>()
-            .AddRequestHandler<LockBatch, LockBatchReply, KeyedTaskSimulatedNetwork>()
-            .AddRequestHandler<LockRequest, LockReply, KeyedTaskSimulatedNetwork>();
+            .AddRequestHandler<LockBatch, LockBatchReply, KeyedTaskSimulatedNetwork>();
         services.AddKeyLocks();
         if (hasTask)
             services.AddSingletonTasks<Worker, Source>();
@@ -58,8 +57,6 @@ internal sealed class KeyedTaskSimulatedNode : SimulatedClusterNode
     };
 
     internal ServiceProvider Services { get; }
-
-    internal bool IsEarlierRelease { get; }
 
     internal bool HasTask => _host is not null;
 

@@ -78,7 +78,7 @@ internal sealed class InMemoryDeployment(SimulationContext world) : SimulationDe
             .AddSingleton(static provider => provider.GetRequiredService<ReplicaAccessor>().Value.Database)
             .AddSingleton<TimeProvider>(static provider => provider.GetRequiredService<SimulatedProcess>().Clock)
             .AddSingleton<IOutboxOperations>(static provider => provider.GetRequiredService<SimulatedDatabase>().Outbox)
-            .AddSingleton<IJobStore, SimulatedJobStore>()
+            .AddSingleton<IRunStore, SimulatedJobStore>()
             .AddSingleton<IOutboxStore, SimulatedOutboxStore>()
             .AddSingleton<ITransactionRunner, SimulatedTransactions>()
             .AddSingleton<IEffects, SimulatedTransactions>()

@@ -24,12 +24,8 @@ internal sealed class SimulatedJobStore(SimulatedProcess replica, SimulatedDatab
             // The commit compares the versions of all runs again.
             JobRun expected = changes.RemovedRuns is [var removed] ? removed : changes.Runs[0];
             IReadOnlyList<JobRun> stored = await FindRunsAsync([expected.Id], cancellationToken);
-            if (expected is { Version: 0, SharesId: false }
-                ? stored.Count > 0
-                : expected.Version != (stored.FirstOrDefault(run => run.Identity == expected.Identity)?.Version ?? 0))
-            {
+            if (expected.Version != (stored is [var run] ? run.Version : 0) || (expected.Version == 0 && stored.Count > 0))
                 return false;
-            }
 
             transaction.Add(changes);
             return true;

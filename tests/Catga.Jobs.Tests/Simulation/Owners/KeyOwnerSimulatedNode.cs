@@ -100,7 +100,7 @@ internal sealed class KeyOwnerSimulatedNode : SimulatedClusterNode
             .AddSingleton<ITransactionRunner, KeyOwnerSimulatedTransactions>()
             .AddSingleton<IRecordsReplies, KeyOwnerSimulatedTransactions>()
             .AddSingleton<IReadsStoredReplies, KeyOwnerSimulatedTransactions>()
-            .AddSingleton<IJobStore, KeyOwnerSimulatedJobStore>()
+            .AddSingleton<IRunStore, KeyOwnerSimulatedJobStore>()
             .AddCatgaCluster()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton(Options.Create(new RaftClusterConfiguration()))

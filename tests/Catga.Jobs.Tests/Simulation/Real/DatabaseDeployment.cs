@@ -9,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Catga.Jobs.Tests.Simulation.Real;
 
-/// <summary>Hosts with <c>UseDatabase</c>. Their calls fail when a connection opens, and after it has closed.</summary>
+/// <summary>Hosts with <c>WithDatabase</c>. Their calls fail when a connection opens, and after it has closed.</summary>
 internal sealed class DatabaseDeployment(SimulationContext world, Action<DbContextOptionsBuilder, string> connect) : RealStoreDeployment(world)
 {
     private readonly ConcurrentDictionary<SimulatedProcess, (IHost Host, Task Removed)> _hosts = new();
@@ -30,7 +30,7 @@ internal sealed class DatabaseDeployment(SimulationContext world, Action<DbConte
             .AddScoped<IEffects, Effects>()
             .AddDbContext<WorkshopContext>(options => connect(options.AddInterceptors(connections), "replicas"))
             .AddWorkshop(replica.Release)
-            .UseDatabase<WorkshopContext>();
+            .WithDatabase<WorkshopContext>();
         IHost host = builder.Build();
         (replica.Services, replica.Unwinds, _hosts[replica]) = (host.Services, true, (host, RemoveAsync()));
         return host.StartAsync();
@@ -81,7 +81,7 @@ internal sealed class DatabaseDeployment(SimulationContext world, Action<DbConte
     private sealed class WorkshopContext(DbContextOptions<WorkshopContext> options) : DbContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-            modelBuilder.AddCatgaModel(version: 2).Entity<Effect>().HasKey(effect => new { effect.Began, effect.Ended });
+            modelBuilder.UseCatga().Entity<Effect>().HasKey(effect => new { effect.Began, effect.Ended });
     }
 
     private sealed class Effects(WorkshopContext context) : IEffects

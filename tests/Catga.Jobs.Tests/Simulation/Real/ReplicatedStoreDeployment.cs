@@ -5,7 +5,7 @@ using Catga.Store;
 
 namespace Catga.Jobs.Tests.Simulation.Real;
 
-/// <summary>Three nodes with <c>UseReplicatedStore</c>. The faults are elections, frozen handlers and the loss of one node.</summary>
+/// <summary>Three nodes with <c>WithReplicatedStore</c>. The faults are elections, frozen handlers and the loss of one node.</summary>
 internal sealed class ReplicatedStoreDeployment(SimulationContext world) : RealStoreDeployment(world)
 {
     private TestCluster _cluster = null!;
@@ -19,7 +19,7 @@ internal sealed class ReplicatedStoreDeployment(SimulationContext world) : RealS
             .AddSingleton(next.Peek())
             .AddScoped<IEffects, Effects>()
             .AddWorkshop(next.Dequeue().Release)
-            .UseReplicatedStore());
+            .WithReplicatedStore());
     }
 
     internal override Task StartAsync(SimulatedProcess replica)

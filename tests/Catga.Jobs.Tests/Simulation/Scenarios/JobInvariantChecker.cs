@@ -68,7 +68,7 @@ internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultI
             await new BatchInvariantChecker(world, batch, ofWork, runs).CheckAsync(Services.GetRequiredService<IJobScheduler>(), tally);
 
         // A claim can be slow to reach the store, but the claim after the next one is sent a whole interval later.
-        TimeSpan[] claims = fleet.HasNewDefaults ? [.. world.LimitedClaims] : [];
+        TimeSpan[] claims = [.. world.LimitedClaims];
         world.Require(
             claims.Index().All(first => claims.Index().Skip(first.Index + 2)
                 .All(last => last.Item - first.Item >= SimulatedApplication.Interval * (last.Index - first.Index - 1))),
@@ -98,7 +98,6 @@ internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultI
 
     private static bool IsOther(JobRun run) => run.Message.EndsWith(nameof(Other), StringComparison.Ordinal);
 
-    // A command without a queue can share its ID with an enqueued command. Each of the two then takes effect once.
     private void CheckId(TrackedWorkItem work, Call[] adds, Effect[] effects, JobRun[] runs)
     {
         // A stop request ends only one run.
@@ -107,28 +106,6 @@ internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultI
             || !work.CallsOf(Verb.Stop).Any(stop => stop.IsAccepted == true && adds.All(add => add.Ended < stop.Began)),
             $"{work} was stopped, and has an effect.");
 
-        // A cancelled command can be added again in the other table. The effect then belongs to the second run.
-        if (runs is [var one, var two] && IsOther(one) && IsOther(two) && runs.Any(run => run.State == JobRunState.Cancelled))
-            runs = [one.State == JobRunState.Cancelled ? two : one];
-        if (runs.Length != 2 || runs.Count(run => run.Queue is null) != 1 || runs.Where(IsOther).ToArray() is not [var other])
-        {
-            CheckCommand(work, adds, effects, runs, startsOfOther: 0);
-            return;
-        }
-
-        foreach (JobRun run in runs)
-        {
-            CheckCommand(
-                work,
-                [.. adds.Where(add => (add.Verb == Verb.AddOtherCommand) == IsOther(run))],
-                [.. effects.Where(effect => (effect.Handler == nameof(Other)) == IsOther(run))],
-                [run],
-                other.Starts);
-        }
-    }
-
-    private void CheckCommand(TrackedWorkItem work, Call[] adds, Effect[] effects, JobRun[] runs, int startsOfOther)
-    {
         world.Require(effects.Length <= 1 && runs.Length <= 1, $"{work} has {effects.Length} effects and {runs.Length} runs.");
         if (runs is not [var run])
         {
@@ -154,7 +131,7 @@ internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultI
             isOther || work.Kind is Kind.Plain or Kind.Pages || run.Failures + (hasSucceeded ? 1 : 0) <= attempts,
             $"{work} has too many attempts.");
         world.Require(
-            isOther || work.Kind != Kind.Mail || !fleet.HasNewDefaults || work.Attempts.Count <= 1 + startsOfOther,
+            isOther || work.Kind != Kind.Mail || work.Attempts.Count <= 1,
             $"{work} has one attempt, and has begun twice.");
     }
 

@@ -76,7 +76,7 @@ internal sealed class JobWorkloadGenerator(SimulationContext world, ProcessFault
         {
             int number = world.Assignments.Count + 1;
             bool kills = HasPoison && number == 5;
-            TrackedWorkItem work = world.Assignments[number] = new(number, !kills ? kind : fleet.HasNewDefaults ? Kind.Event : Kind.Plain)
+            TrackedWorkItem work = world.Assignments[number] = new(number, kills ? world.Choose(Kind.Event, Kind.Plain) : kind)
             {
                 Key = world.Choose("x", "y"),
                 Duration = world.UpTo(kind == Kind.Event ? 0.7 : world.Choose(0.2, 4)),
@@ -85,6 +85,12 @@ internal sealed class JobWorkloadGenerator(SimulationContext world, ProcessFault
                 HoldsQueue = kind == Kind.Limited && world.Chance(0.2),
                 DueHandlers = [.. fleet.StartedHandlers.Keys.Order(StringComparer.Ordinal)],
             };
+            if (work.Kind == Kind.Plain && world.Chance(0.3))
+            {
+                AddWithoutQueue(work);
+                continue;
+            }
+
             Add(work, world.Chance(0.1) ? Verb.AddAndRollBack : Verb.Add);
             if (work.Kind == Kind.Plain && world.Chance(0.3))
                 Add(work, Verb.Add);
@@ -113,6 +119,25 @@ internal sealed class JobWorkloadGenerator(SimulationContext world, ProcessFault
                 : await jobs.AddAsync(work, time);
         });
     }
+
+    // A replica of the previous release can do this during a rolling upgrade.
+    private void AddWithoutQueue(TrackedWorkItem work) => Ask(work, Verb.Add, "store without a queue", async (scope, _) =>
+    {
+        DateTimeOffset due = Soon(scope);
+        JobRun run = new()
+        {
+            Id = work.Id,
+            Job = "",
+            Message = typeof(PlainCommand).FullName!,
+            Content = $$"""{"number":{{work.Number}}}""",
+            DueAt = due,
+            StartAt = due,
+        };
+        IRunStore store = scope.GetRequiredService<IRunStore>();
+        return await store.FindRunsAsync([run.Id]) is [] && await store.SaveAsync(new() { Runs = [run] })
+            ? null
+            : CatgaError.Conflict("The ID is in use.");
+    });
 
     private void Ask(TrackedWorkItem? work, Verb verb, string what, Func<IServiceProvider, IJobScheduler, Task<CatgaError?>> ask)
     {

@@ -26,9 +26,6 @@ internal sealed class ProcessFaultInjector
     /// <summary>The event handlers that any process has had at startup so far.</summary>
     internal ConcurrentDictionary<string, bool> StartedHandlers { get; } = new();
 
-    /// <summary>Whether all processes use the version 2 defaults. Otherwise, each deployment chooses its version separately.</summary>
-    internal bool HasNewDefaults => _world.Seed % 3 == 1;
-
     internal Task StartAsync()
     {
         for (int slot = 0; slot < Replicas.Length; slot++)
@@ -74,10 +71,9 @@ internal sealed class ProcessFaultInjector
         _world,
         $"{(char)('A' + slot)}{Interlocked.Increment(ref _starts)}",
         new(
-            HasNewDefaults ? 2 : _world.Choose(1, 1, 1, 2),
             IsMarked: _world.Chance(0.3),
             IsWorker: slot == 2 || !_deployment.CanRestart,
-            IsUpdated: HasNewDefaults && _deployment.CanRestart && _world.Chance(0.4)));
+            IsUpdated: _deployment.CanRestart && _world.Chance(0.4)));
 
     private async Task SuperviseAsync(int slot)
     {

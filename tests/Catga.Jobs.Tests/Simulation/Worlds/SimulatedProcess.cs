@@ -76,8 +76,7 @@ internal sealed class SimulatedProcess(SimulationContext world, string name, Rel
 }
 
 /// <summary>What a process is deployed with.</summary>
-/// <param name="Defaults">The version of Catga's defaults.</param>
 /// <param name="IsMarked">Whether the handlers of the job and of plain commands have <c>[Background]</c>.</param>
 /// <param name="IsWorker">Whether it is the worker, which has handlers of events that the web process lacks.</param>
 /// <param name="IsUpdated">Whether it has the update that adds, renames and removes a handler of an event.</param>
-internal sealed record Release(int Defaults, bool IsMarked, bool IsWorker, bool IsUpdated);
+internal sealed record Release(bool IsMarked, bool IsWorker, bool IsUpdated);

@@ -33,5 +33,5 @@ internal sealed class WrittenHandler(IHostApplicationLifetime application) : INo
 public sealed class DiaryContext(DbContextOptions<DiaryContext> options) : DbContext(options)
 {
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.AddCatgaTables().AddCatgaJobs().AddCatgaLeases();
+        modelBuilder.UseCatga();
 }

@@ -32,7 +32,7 @@ WebApplication CreateNode(string address, int number)
 {
     WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
     builder.Logging.ClearProviders().AddProvider(warnings);
-    builder.Services.AddCatga().WithSafetyLevel(1).JoinCluster(address, members).WithCluster(cluster =>
+    builder.Services.AddCatga().JoinCluster(address, members).WithCluster(cluster =>
     {
         cluster.Secret = "the secret of two nodes";
         cluster.Standby = number > 0;

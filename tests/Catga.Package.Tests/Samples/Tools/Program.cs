@@ -7,7 +7,7 @@ using Microsoft.EntityFrameworkCore;
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Services.AddOpenApi();
 builder.Services.AddDbContext<DiaryContext>(options => options.UseSqlite("Data Source=diary.db"));
-builder.Services.AddCatga().UseDatabase<DiaryContext>().UseLeader();
+builder.Services.AddCatga().WithDatabase<DiaryContext>().UseLeader();
 
 WebApplication app = builder.Build();
 app.MapPost<Write>("/entries");
@@ -22,5 +22,5 @@ internal sealed class WriteHandler : IRequestHandler<Write>
 
 public sealed class DiaryContext(DbContextOptions<DiaryContext> options) : DbContext(options)
 {
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddCatgaModel(version: 2);
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
 }

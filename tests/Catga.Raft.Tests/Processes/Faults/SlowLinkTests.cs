@@ -72,8 +72,7 @@ public sealed class SlowLinkTests
                 node.UseLibrariesOf(libraries);
         });
 
-        // The previous release does not cope with a slow link when it leads.
-        await CatchUpAsync(nodes, isLeaderOld ? double.PositiveInfinity : LinkBytesPerSecond, keepsWriting: false, TimeSpan.Zero, isBounded: !isLeaderOld);
+        await CatchUpAsync(nodes, LinkBytesPerSecond, keepsWriting: false, TimeSpan.Zero);
     }
 
     private static async Task<ProxiedCluster> StartAsync(bool needsSnapshot, Action<ClusterNode, int>? configure = null)
@@ -96,7 +95,7 @@ public sealed class SlowLinkTests
     }
 
     private async Task<ClusterNode> CatchUpAsync(
-        ProxiedCluster nodes, double bytesPerSecond, bool keepsWriting, TimeSpan delay, bool isBounded = true)
+        ProxiedCluster nodes, double bytesPerSecond, bool keepsWriting, TimeSpan delay)
     {
         await nodes.Cluster.SettleAsync();
         (ClusterNode leader, ClusterNode follower) = (await nodes.Cluster.LeaderAsync(), nodes.Cluster.Nodes[2]);
@@ -116,7 +115,7 @@ public sealed class SlowLinkTests
         // Each new write travels to both followers.
         long newBytes = 2L * (_writes - Backlog) * WriteBytes;
         TestContext.Current.TestOutputHelper!.WriteLine($"{bytes / 1e6:0.0} MB in {time.TotalSeconds:0.0} s, including {newBytes / 1e6:0.0} MB of new writes");
-        Assert.InRange(bytes, Backlog * WriteBytes, isBounded ? ((Backlog * WriteBytes) + newBytes) * 3 / 2 : long.MaxValue);
+        Assert.InRange(bytes, Backlog * WriteBytes, ((Backlog * WriteBytes) + newBytes) * 3 / 2);
         await nodes.Cluster.DrainAsync();
         Assert.Equal(_writes, await follower.Client.ReadAsync(WriteLoadGenerator.Key, isLocal: true));
         return follower;

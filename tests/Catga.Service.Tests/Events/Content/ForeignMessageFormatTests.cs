@@ -51,23 +51,11 @@ public sealed class ForeignMessageFormatTests(TestDatabaseFixture databases)
     [InlineData("""{"orderId":7.5,"customerName":"Zoë","state":1}""", "$.orderId")]
     [InlineData("""{"orderId":7,"customerName":"Zoë","state":1,"sentAt":20260301}""", "$.sentAt")]
     [InlineData("""{"orderId":7,"customerName":"Zoë","state":1,"sentAt":"03/01/2026"}""", "$.sentAt")]
-    public async Task Content_that_does_not_fit_is_refused_with_the_name_of_the_member(string content, string expected) =>
-        Assert.Contains(expected, (await Assert.ThrowsAsync<UndeliverableMessageException>(() => ReceiveAsync(content))).Message);
-
-    [Theory]
     [InlineData("""{"customerName":"Zoë","state":1}""", "$.orderId is missing.")]
     [InlineData("""{"orderId":7,"customerName":null,"state":1}""", "$.customerName is null.")]
     [InlineData("""{"orderId":7,"customerName":"Zoë","state":9}""", "$.state has a number that ParcelState does not define.")]
-    public async Task An_incomplete_message_gets_one_warning(string content, string expected)
-    {
-        await using EventTestApplication shop = await StartAsync(static _ => { });
-
-        _ = await shop.ReceiveAsync(Shipped.Name, content);
-        _ = await shop.ReceiveAsync(Shipped.Name, content);
-
-        Assert.Equal(2, shop.CallLog.Count);
-        Assert.Single(shop.Log.Split('\n'), line => line.Contains(expected, StringComparison.Ordinal));
-    }
+    public async Task Content_that_does_not_fit_is_refused_with_the_name_of_the_member(string content, string expected) =>
+        Assert.Contains(expected, (await Assert.ThrowsAsync<UndeliverableMessageException>(() => ReceiveAsync(content))).Message);
 
     [Fact]
     public async Task A_timestamp_in_the_Python_format_can_be_saved_on_PostgreSQL()

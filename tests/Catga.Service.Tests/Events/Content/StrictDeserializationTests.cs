@@ -20,11 +20,11 @@ public sealed class StrictDeserializationTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task A_setting_allows_incomplete_messages_and_a_time_with_an_offset_is_converted_to_UTC()
+    public async Task A_time_with_an_offset_is_converted_to_UTC()
     {
-        await using EventTestApplication shop = await StartAsync("Catga:Messages:RefusesIncompleteMessages=false");
+        await using EventTestApplication shop = await StartAsync();
 
-        _ = await shop.ReceiveAsync(Shipped.Name, """{"sent_at":"2026-03-01T13:30:00+01:00[Europe/Paris]"}""");
+        _ = await shop.ReceiveAsync(Shipped.Name, """{"orderId":7,"customerName":"Ann","state":1,"sent_at":"2026-03-01T13:30:00+01:00[Europe/Paris]"}""");
 
         Assert.Equal(["First", "2026-03-01T12:30:00.0000000Z"], shop.CallLog);
     }
@@ -41,9 +41,8 @@ public sealed class StrictDeserializationTests(TestDatabaseFixture databases)
         Assert.Contains("$.from is a time without an offset. $.length is not a time span", refusal.Message);
     }
 
-    private Task<EventTestApplication> StartAsync(params string[] settings) => new EventTestApplication
+    private Task<EventTestApplication> StartAsync() => new EventTestApplication
     {
-        Settings = settings,
         Script = call =>
         {
             call.Get<EventTestApplication>().CallLog.Enqueue($"{((Shipped)call.Message).SentAt:O}");

@@ -77,7 +77,7 @@ public sealed class ContextPropagationTests(RabbitMqFixture broker, TestDatabase
         }.StartAsync(services => services
             .AddScoped<Tenant>().AddContextHook<TenantContextHook>()
             .AddNotificationHandler<OrderTaken, First<OrderTaken>>().AddMessage<LabelOrdered>()
-            .AddDbContext<ShopContext>(database).AddScoped<ShopContext, TenantContext>().UseDatabase<ShopContext>()
+            .AddDbContext<ShopContext>(database).AddScoped<ShopContext, TenantContext>().WithDatabase<ShopContext>()
             .AddBroker(broker.Address, bus => bus.UsesMassTransit = true));
     }
 
@@ -104,7 +104,7 @@ public sealed class ContextPropagationTests(RabbitMqFixture broker, TestDatabase
         }.StartAsync(services => services
             .AddContextHeaders("x-tenant-id")
             .AddRequestHandler<TakeOrder, Unit, ShopHandler>().AddNotificationHandler<LabelPrinted, ShopHandler>()
-            .AddMessage<OrderTaken>().UseReplicatedStore()
+            .AddMessage<OrderTaken>().WithReplicatedStore()
             .AddBroker(broker.Address, bus => bus.UsesMassTransit = true))));
     }
 

@@ -69,7 +69,7 @@ public sealed class HeaderPropagationTests(TestDatabaseFixture databases)
                 $"{call.Get<Tenant>().Id} {call.Get<CommandScope>().Headers["x-tenant-id"]} "
                 + $"{call.Get<IHttpContextAccessor>().HttpContext?.User.Identity?.IsAuthenticated == true}"),
         }.StartAsync(services => services.AddScoped<Tenant>().AddContextHook<TenantContextHook>()
-            .AddNotificationHandler<Placed, First<Placed>>().UseReplicatedStore().AddMessageReceiver());
+            .AddNotificationHandler<Placed, First<Placed>>().WithReplicatedStore().AddMessageReceiver());
 
         _ = (await ReceiveAsync(shop, new() { ["x-tenant-id"] = "acme", ["user"] = "admin", ["Authorization"] = "Bearer 1" })).GetValueOrThrow();
 

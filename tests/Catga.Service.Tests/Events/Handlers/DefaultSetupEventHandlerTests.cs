@@ -135,7 +135,7 @@ public sealed class DefaultSetupEventHandlerTests(TestDatabaseFixture databases)
 
     private Task<EventTestApplication> StartOnStoreAsync(Action<IServiceCollection> register) =>
         new EventTestApplication { Settings = [$"Cluster:PersistentStatePath={Path.Combine(databases.Folder, $"{Guid.NewGuid():N}")}"] }
-            .StartAsync(services => register(services.UseReplicatedStore()));
+            .StartAsync(services => register(services.WithReplicatedStore()));
 
     [MessageName("counted")]
     internal sealed record Counted : INotification;

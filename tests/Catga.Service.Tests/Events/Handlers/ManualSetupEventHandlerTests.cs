@@ -26,29 +26,28 @@ public sealed class ManualSetupEventHandlerTests(TestDatabaseFixture databases)
         Assert.Equal(["First", "Second", "First", "First"], shop.CallLog);
     }
 
-    [Theory]
-    [InlineData("First")]
-    [InlineData("Second")]
-    public async Task A_handler_that_saves_the_changes_of_another_handler_is_retried_together_with_it(string failing)
+    [Fact]
+    public async Task A_handler_cannot_leave_its_changes_to_the_next_one()
     {
         await using EventTestApplication shop = await StartTwoAsync(call =>
         {
-            call.FailIf(call.Handler == failing && call.Count == 1);
-            if (call.Handler == "First")
-                call.AddNote();
+            if (call.Handler == "Second")
+                return call.SaveAsync();
 
-            return call.Handler == "Second" ? call.SaveAsync() : Task.CompletedTask;
+            call.AddNote();
+            return call.Count == 1 ? Task.CompletedTask : call.SaveAsync();
         });
 
         await shop.EnqueueAsync(new Placed(7));
-        await shop.WaitForCallLogAsync(4);
+        await shop.WaitForCallLogAsync(3);
         await shop.WaitForEmptyOutboxAsync();
 
+        Assert.Equal(["First", "Second", "First"], shop.CallLog);
         Assert.Equal(["First"], await shop.ReadNotesAsync());
     }
 
     [Fact]
-    public async Task Handlers_with_an_explicit_order_are_retried_together_as_one_delivery()
+    public async Task Handlers_with_an_explicit_order_are_retried_separately_too()
     {
         await using EventTestApplication shop = await StartTwoAsync(
             call =>
@@ -59,9 +58,10 @@ public sealed class ManualSetupEventHandlerTests(TestDatabaseFixture databases)
             orderOfSecond: 10);
 
         await shop.EnqueueAsync(new Placed(7));
-        await shop.WaitForCallLogAsync(4);
+        await shop.WaitForCallLogAsync(3);
+        await shop.WaitForEmptyOutboxAsync();
 
-        Assert.Equal(["First", "Second", "First", "Second"], shop.CallLog);
+        Assert.Equal(["First", "Second", "First"], shop.CallLog);
     }
 
     [Fact]
@@ -118,7 +118,6 @@ public sealed class ManualSetupEventHandlerTests(TestDatabaseFixture databases)
 
     private Task<EventTestApplication> StartTwoAsync(Func<Call, Task> script, int orderOfSecond = 0) =>
         new EventTestApplication { Script = script }.StartAsync(services => services.AddDatabase(databases.Create())
-            .Configure<EventOptions>(events => events.RetriesAllHandlers = false) // The handlers share the script.
             .AddNotificationHandler<Placed, First<Placed>>().AddNotificationHandler<Placed, Second<Placed>>(orderOfSecond));
 
     [FromBus]

@@ -25,8 +25,7 @@ public sealed class IncomingMessageIdTypeAndRetryTests(RabbitMqFixture broker)
 
                 return Task.CompletedTask;
             },
-        }.StartAsync(services => AddFirst(services).AddNotificationHandler<Placed, Second<Placed>>()
-            .Configure<EventOptions>(events => events.RetriesAllHandlers = false));
+        }.StartAsync(services => AddFirst(services).AddNotificationHandler<Placed, Second<Placed>>());
 
         await broker.Address.SendAsync(
             shop.Name, Placed.Name, Order, message => message.Headers = new Dictionary<string, object?> { ["x-tenant-id"] = "acme" });

@@ -166,13 +166,15 @@ public sealed class QueueOptionsTests(RabbitMqFixture broker)
     }
 
     [Fact]
-    public async Task Options_for_a_queue_that_nobody_reads_are_reported()
+    public async Task Options_for_a_queue_that_nobody_reads_stop_startup()
     {
-        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => services
-            .AddBroker(broker.Address, bus => bus.ForQueue("mail").MaxParallelMessages = 1)
-            .AddNotificationHandler<Placed, First<Placed>>());
+        await using EventTestApplication shop = new();
 
-        Assert.Contains("ForQueue(\"mail\") has no effect", shop.Log);
+        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.StartAsync(services => services
+            .AddBroker(broker.Address, bus => bus.ForQueue("mail").MaxParallelMessages = 1)
+            .AddNotificationHandler<Placed, First<Placed>>()));
+
+        Assert.Contains("ForQueue(\"mail\") has no effect", refusal.Message);
     }
 
     [FromBus(Queue = "mails")]

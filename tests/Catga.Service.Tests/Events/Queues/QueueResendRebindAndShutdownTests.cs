@@ -25,10 +25,9 @@ public sealed class QueueResendRebindAndShutdownTests(RabbitMqFixture broker)
 
         await using EventTestApplication after = await StartAsync<InOwnQueue>(new() { Name = name });
         _ = await after.Get<IFailedDeliveries>().SendAgainAsync(cancellationToken: EventTestApplication.TestToken);
-        await after.WaitForCallLogAsync(2);
+        await after.WaitForCallLogAsync(1);
 
-        // Both handlers share the script, so they have failed as one delivery.
-        Assert.Equal(["First", nameof(InOwnQueue)], after.CallLog);
+        Assert.Equal([nameof(InOwnQueue)], after.CallLog);
     }
 
     [Fact]

@@ -4,5 +4,5 @@ namespace Catga.Service.Tests.Events.Shop;
 internal static class DefaultSetupExtensions
 {
     internal static IServiceCollection UseShop(this IServiceCollection services, Action<DbContextOptionsBuilder> database) =>
-        services.AddDbContext<ShopContext>(database).UseDatabase<ShopContext>();
+        services.AddDbContext<ShopContext>(database).WithDatabase<ShopContext>();
 }

@@ -125,7 +125,7 @@ public sealed class SequentialHandlingPerKeyTests(RabbitMqFixture broker, TestDa
         .AddRequestHandler<ShipOrder, Unit, ShipOrderHandler>()
         .AddNotificationHandler<CheckoutDecided, CheckoutDecidedHandler>()
         .AddSingleton<Carrier>(static (_, _) => Task.FromResult<CatgaError?>(null))
-        .AddDbContext<CheckoutContext>(database).UseDatabase<CheckoutContext>().AddBroker(broker.Address));
+        .AddDbContext<CheckoutContext>(database).WithDatabase<CheckoutContext>().AddBroker(broker.Address));
 
     internal sealed record Count(decimal OrderId) : ICommand;
 

@@ -12,19 +12,19 @@ using Microsoft.Extensions.Logging;
 
 namespace LedgerNode.Locking;
 
-/// <summary>A node that takes locks and starves its thread pool. It also runs on the libraries of afc9352.</summary>
+/// <summary>A node that takes locks and starves its thread pool. It also runs on the libraries of the last release.</summary>
 internal static class LockingNode
 {
     public static async Task RunAsync(WebApplicationBuilder builder)
     {
         builder.Logging.AddSimpleConsole(log => (log.TimestampFormat, log.SingleLine) = ("HH:mm:ss.fff ", true));
-        builder.Services.AddCatga().UseDefaults(2);
+        builder.Services.AddCatga();
         builder.Services.AddCatgaCluster().AddSingletonTask<Import>().AddSingleton<Diary>().AddSingleton<Holders>();
         if (builder.Configuration["Database"] is { } database)
         {
             builder.Services.AddDbContextPool<LedgerContext>(options => LedgerContext.Connect(options, database));
             builder.Services.AddCatgaEntityFramework<LedgerContext>()
-                .AddDatabaseEngine(options => options.QuickTakeover = true); // UseLeader() sets that too.
+                .AddDatabaseEngine();
         }
 
         if (builder.Configuration["Etcd"] is { } etcd)

@@ -11,7 +11,7 @@ internal sealed class WithCatga(ISender sender, IJobScheduler jobs) : INewslette
     internal static void Register(IServiceCollection services)
     {
         services.AddScoped<INewsletter, WithCatga>();
-        services.AddCatga().WithDatabase<NewsContext>().WithSafetyLevel(1);
+        services.AddCatga().WithDatabase<NewsContext>();
         services.AddJobs(jobs => jobs.AddQueue("mails", perReplica: 2));
     }
 

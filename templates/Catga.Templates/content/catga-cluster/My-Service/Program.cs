@@ -7,7 +7,7 @@ if (await OperatorCommands.TryRunAsync(args) is { } exitCode)
 
 // Without settings, the node runs alone. launchSettings.json has the settings of three nodes.
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.Services.AddCatga().WithReplicatedStore().WithSafetyLevel(1);
+builder.Services.AddCatga().WithReplicatedStore();
 
 WebApplication app = builder.Build();
 app.MapPost<CountVisit>("/pages/{page}/visits");

@@ -8,7 +8,7 @@ builder.Services.AddDbContext<ShopContext>(options =>
     else
         options.UseSqlite(builder.Configuration.GetConnectionString("Sqlite"));
 });
-builder.Services.AddCatga().WithDatabase<ShopContext>().WithSafetyLevel(1);
+builder.Services.AddCatga().WithDatabase<ShopContext>();
 
 WebApplication app = builder.Build();
 

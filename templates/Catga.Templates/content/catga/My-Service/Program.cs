@@ -3,7 +3,7 @@ using Catga.AspNetCore;
 using My_Service;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.Services.AddCatga().WithSafetyLevel(1);
+builder.Services.AddCatga();
 builder.Services.AddCatgaExceptionHandler();
 
 // In Development, the answer of a request that fails contains the exception.

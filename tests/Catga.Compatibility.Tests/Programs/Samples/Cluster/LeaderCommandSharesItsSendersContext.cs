@@ -1,5 +1,4 @@
-// Only the leader runs a [ForwardToLeader] command with its sender's context. Each node reports where that matters.
-// Release: 2f4a496
+// Only the leader runs a [ForwardToLeader] command with its sender's context. Each node refuses a send where that matters.
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
@@ -29,11 +28,10 @@ using Cases cases = new();
     }),
 ];
 
-// As errors, the warnings refuse each send on each node. Code that is the same on all nodes still runs.
+// Each node refuses each of these sends. Code that is the same on all nodes still runs.
 string database = await NewPostgresAsync();
-string[] strict = ["Catga:WarningsAsErrors=CATGA7907;CATGA7908"];
-WebApplication leader = await StartReplicaAsync(database, strict);
-foreach (WebApplication node in (WebApplication[])[leader, await StartReplicaAsync(database, strict, leader)])
+WebApplication leader = await StartReplicaAsync(database);
+foreach (WebApplication node in (WebApplication[])[leader, await StartReplicaAsync(database, beside: leader)])
 {
     string role = node == leader ? "leader" : "follower";
     foreach ((string code, string name, Func<Request, Task> send) in senders)
@@ -43,18 +41,6 @@ foreach (WebApplication node in (WebApplication[])[leader, await StartReplicaAsy
             await using Request request = await node.BeginAsync();
             Assert.StartsWith($"{code}: ", (await Assert.ThrowsAsync<InvalidOperationException>(() => send(request))).Message);
             Assert.Empty(await request.ReadNotesAsync());
-        });
-    }
-
-    foreach (IRequest<int> save in (IRequest<int>[])[new SaveCommand(), new SaveQuery()])
-    {
-        await cases.RunAsync($"Refused on the {role}: {save} finds its open context indirectly", async () =>
-        {
-            await using Request request = await node.BeginAsync();
-            await request.Ledger.Database.OpenConnectionAsync();
-            request.Write("pending");
-            Exception refused = await Assert.ThrowsAsync<InvalidOperationException>(() => request.Get<ISender>().SendAsync(save).AsTask());
-            Assert.StartsWith("CATGA7908: ", refused.Message);
         });
     }
 
@@ -82,17 +68,10 @@ foreach (WebApplication node in (WebApplication[])[leader, await StartReplicaAsy
 Assert.Equal(0, Logged("CATGA7907") + Logged("CATGA7908") + Logged("CATGA7909"));
 Assert.Equal(2, Logged("Warning: CATGA7910: These [ForwardToLeader] requests contain entities: Move (Seat)."));
 
-// By default, a single node already warns, and the command behaves as before.
-WebApplication single = await StartReplicaAsync(await NewPostgresAsync());
-foreach ((string code, string name, Func<Request, Task> send) in senders)
-{
-    await cases.RunAsync($"Reported on a single node: {name}", async () =>
-    {
-        await using Request request = await single.BeginAsync();
-        await send(request);
-        Assert.Equal(1, Logged($"Warning: {code}: ", "AddNote"));
-    });
-}
+// A single node gives the same refusals, and logs what it can detect only afterward.
+WebApplication single = await StartReplicaAsync(NewSqlite());
+await using (Request request = await single.BeginAsync())
+    Assert.StartsWith("CATGA7907: ", (await Assert.ThrowsAsync<InvalidOperationException>(() => senders[0].Send(request))).Message);
 
 await using (Request request = await single.BeginAsync())
 {
@@ -119,21 +98,6 @@ record Move(List<Trip> Trips) : ICommand;
 record Trip(Seat Seat);
 
 record Ping : IQuery<int>;
-
-record SaveCommand : ICommand<int>;
-
-record SaveQuery : IQuery<int>;
-
-[ForwardToLeader]
-[NotTransactional]
-class IndirectHandler(IServiceProvider services) : IRequestHandler<SaveCommand, int>, IRequestHandler<SaveQuery, int>
-{
-    public async ValueTask<CatgaResult<int>> HandleAsync(SaveCommand save, CancellationToken cancellationToken) =>
-        await services.GetRequiredService<Ledger>().SaveChangesAsync(cancellationToken);
-
-    public ValueTask<CatgaResult<int>> HandleAsync(SaveQuery save, CancellationToken cancellationToken) =>
-        HandleAsync(new SaveCommand(), cancellationToken);
-}
 
 [ForwardToLeader]
 class LeaderHandler(Ledger ledger, ISender sender) : IRequestHandler<Checkout>, IRequestHandler<Book>, IRequestHandler<Move>, IRequestHandler<Forget, int>

@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // The start of a node with damaged files names their folder and the remedy.
 // Uses: Nodes
 foreach (Func<string, bool> isDamaged in (Func<string, bool>[])[name => name == "identity", name => name is not ("identity" or "lock")])

@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // A node with data gets an address and two peers, but not its old name. Its operator follows the advice.
 // Uses: Nodes
 (string[] addresses, string[] folders) = (NewAddresses(3), [NewFolder(), NewFolder(), NewFolder()]);

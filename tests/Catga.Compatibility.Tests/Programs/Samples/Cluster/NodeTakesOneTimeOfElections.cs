@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // The election timeout or the heartbeat interval is set alone. The other one yields only as far as it must.
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;

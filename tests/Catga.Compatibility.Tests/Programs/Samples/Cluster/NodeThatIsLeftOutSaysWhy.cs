@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // Three nodes have a list of two, and each one changes only its own address. The health check names the remedy.
 // Uses: Nodes
 string[] addresses = NewAddresses(3);

@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // A node that has had its address gets two peers, which share its path. After a stop of all, it has another one.
 // Uses: Nodes
 (string[] addresses, string folder) = (NewAddresses(4), NewFolder());

@@ -1,5 +1,4 @@
 // An operator pauses and resumes the key of a keyed task, and cannot drain the only node.
-// Release: f72347e
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Service;

@@ -1,5 +1,4 @@
 // A keyed task loads its state before it gets commands, and a paused key rejects them. A claim says why it has ended.
-// Release: 2f4a496
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Service;

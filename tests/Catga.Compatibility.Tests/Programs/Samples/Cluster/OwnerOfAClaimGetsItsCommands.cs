@@ -1,5 +1,4 @@
 // A command runs on the node with the newest claim of its key, and fails while there is no claim.
-// Release: f72347e
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Service;

@@ -1,11 +1,10 @@
 // A component of Blazor Server lives as long as its circuit. It sends each command in a new scope, and sees new rows.
-// Release: afc9352
 // Uses: Ledger
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Rendering;
 using Microsoft.AspNetCore.Components.Web;
 
-await using Request circuit = new(await Ledger.StartAsync(NewSqlite(), defaults: 2));
+await using Request circuit = new(await Ledger.StartAsync(NewSqlite()));
 await using HtmlRenderer renderer = new(circuit.Get<IServiceProvider>(), circuit.Get<ILoggerFactory>());
 
 Assert.Equal("1", await RenderAsync());

@@ -1,5 +1,4 @@
 // A handler that uses only a factory holds no connection of Catga, is named, and is not repeated after its save.
-// Release: afc9352
 // Uses: Ledger
 string database = await NewPostgresAsync();
 WebApplication app = await Ledger.StartAsync(database, register: services => services.AddSingleton<IDbContextFactory<Ledger>, Factory>());

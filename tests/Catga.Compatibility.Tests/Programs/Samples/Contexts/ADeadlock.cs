@@ -1,12 +1,11 @@
 // MariaDB rolls a transfer back for a deadlock: in SendAtAsync with a known id, or where the handler ignores it.
-// Release: afc9352
 // Uses: Ledger
 // Uses: Rival
 using Dapper;
 
-foreach ((string place, int defaults) in ((string, int)[])[("SendAtAsync", 1), ("SaveChanges", 1), ("Dapper", 2)])
+foreach (string place in (string[])["SendAtAsync", "SaveChanges", "Dapper"])
 {
-    WebApplication app = await Ledger.StartAsync(await NewMariaDbAsync(), defaults, accounts: 100);
+    WebApplication app = await Ledger.StartAsync(await NewMariaDbAsync(), accounts: 100);
     await using Request request = new(app);
     Ledger ledger = request.Ledger;
     DateTimeOffset due = DateTimeOffset.UtcNow.AddDays(1);

@@ -1,5 +1,4 @@
 // A refused command changes and saves all kinds of entities of its caller. The context is then as it was before.
-// Release: afc9352
 // Uses: Ledger
 WebApplication app = await Ledger.StartAsync(NewSqlite());
 await using Request request = new(app);

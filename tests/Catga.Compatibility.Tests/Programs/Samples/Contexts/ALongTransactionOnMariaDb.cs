@@ -1,7 +1,6 @@
 // An open transaction of the application has stored an event and a run. The work of other callers goes on.
-// Release: afc9352
 // Uses: Works
-WebApplication app = await LaunchAsync(await NewMariaDbAsync(), "Catga:Defaults=2");
+WebApplication app = await LaunchAsync(await NewMariaDbAsync());
 await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
 await using var open = await scope.ServiceProvider.GetRequiredService<Desk>().Database.BeginTransactionAsync();
 await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new Place(0, 1, null)).OkAsync();

@@ -1,5 +1,4 @@
 // In a serializable transaction, the search for an id conflicts with other ids. The log names that once.
-// Release: afc9352
 // Uses: Works
 using System.Transactions;
 
@@ -11,7 +10,7 @@ Func<IServiceProvider, Task>[] calls =
 ];
 foreach ((int before, Func<IServiceProvider, Task> call) in calls.Index())
 {
-    WebApplication app = await LaunchAsync(database, "Catga:Defaults=2");
+    WebApplication app = await LaunchAsync(database);
     foreach (IsolationLevel level in new[] { IsolationLevel.ReadCommitted, IsolationLevel.Serializable, IsolationLevel.Serializable })
     {
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();

@@ -1,5 +1,4 @@
 // The connections that Catga keeps open can use up a small pool, so the start names it.
-// Release: afc9352
 // Uses: Works
 string database = await NewPostgresAsync();
 

@@ -1,5 +1,4 @@
 // Delayed commands and sent commands belong to a TransactionScope of their caller.
-// Release: afc9352
 // Uses: Ledger
 using System.Transactions;
 

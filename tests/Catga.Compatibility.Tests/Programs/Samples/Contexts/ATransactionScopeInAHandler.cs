@@ -1,5 +1,4 @@
 // A handler that begins a TransactionScope gets an error that identifies the handler and the fix.
-// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 using System.Transactions;
@@ -7,7 +6,7 @@ using System.Transactions;
 using Cases cases = new();
 foreach (string database in (string[])[NewSqlite(), await NewPostgresAsync(), await NewMariaDbAsync()])
 {
-    WebApplication app = await Ledger.StartAsync(database, defaults: 2);
+    WebApplication app = await Ledger.StartAsync(database);
     await cases.RunAsync(database[..4], async () =>
     {
         await using Request request = new(app);

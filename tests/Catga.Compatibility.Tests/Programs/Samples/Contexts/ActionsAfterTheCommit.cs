@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // A behavior evicts a cache with IAfterCommit. An action runs once the outermost transaction is committed, or never.
 // Uses: Cases
 // Uses: Ledger
@@ -7,7 +6,7 @@ using Microsoft.Extensions.Caching.Memory;
 
 using Cases cases = new();
 string database = await NewPostgresAsync();
-WebApplication app = await Ledger.StartAsync(database, defaults: 2, services => services.AddMemoryCache());
+WebApplication app = await Ledger.StartAsync(database, services => services.AddMemoryCache());
 async Task CheckAsync(string name, Func<Request, Func<string, Task>, Task> run, params string[] expected) => await cases.RunAsync(name, async () =>
 {
     await using Request request = new(app);

@@ -1,10 +1,9 @@
 // Mistakes around a transaction are reported, and the advice in each message works.
-// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();
 string database = await NewPostgresAsync();
-WebApplication app = await Ledger.StartAsync(database, defaults: 2, services => services
+WebApplication app = await Ledger.StartAsync(database, services => services
     .AddKeyedScoped<IBooks, Ledger>("notes")
     .ConfigureDbContext<Ledger>(options => options.UseNpgsql(server => // A strategy that retries buffers all queries.
         server.ExecutionStrategy(parts => new NonRetryingExecutionStrategy(parts))))

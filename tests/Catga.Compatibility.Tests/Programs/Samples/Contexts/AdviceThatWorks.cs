@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // Contexts and registrations that do not fit. Each case finds the message, follows its advice, and sees a success.
 // Uses: Cases
 using Autofac;
@@ -15,7 +14,7 @@ using Cases cases = new();
 string database = await NewPostgresAsync();
 WebApplicationBuilder Begin(string billing = "", Action<NpgsqlDbContextOptionsBuilder>? shop = null, string? server = null)
 {
-    WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
+    WebApplicationBuilder builder = CreateBuilder();
     builder.Logging.AddFilter("Microsoft", LogLevel.None);
     builder.Services.AddMemoryCache().AddDbContext<Shop>(options => options.UseNpgsql(server ?? database, shop));
     builder.Services.AddDbContext<Billing>(options => options.UseNpgsql((server ?? database) + billing, own => own.MapEnum<Kind>("kind")));
@@ -24,7 +23,7 @@ WebApplicationBuilder Begin(string billing = "", Action<NpgsqlDbContextOptionsBu
 
 Task<WebApplication> LaunchAsync(WebApplicationBuilder builder)
 {
-    builder.Services.AddCatga().UseDatabase<Shop>();
+    builder.Services.AddCatga().WithDatabase<Shop>();
     return StartAsync(builder.Build());
 }
 
@@ -53,22 +52,21 @@ await cases.RunAsync("Autofac", async () =>
 {
     WebApplicationBuilder builder = Begin();
     builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory(container => container.RegisterType<Shop>().As<IShop>()));
-    await (await LaunchAsync(builder)).StopAsync();
-    Assert.Equal(1, Logged("Warning", "Another container", "IShop", "GetRequiredService"));
+    Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => LaunchAsync(builder));
+    Assert.Matches("^CATGA7402: Another container.*IShop.*GetRequiredService", refusal.Message);
 
     // The registration in Autofac comes last, so half of the advice changes nothing.
     builder = Begin();
     builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory(container => container.RegisterType<Shop>().As<IShop>()));
     builder.Services.AddScoped<IShop>(services => services.GetRequiredService<Shop>());
-    await (await LaunchAsync(builder)).StopAsync();
-    Assert.Equal(2, Logged("Another container"));
+    Assert.StartsWith("CATGA7402: ", (await Assert.ThrowsAsync<InvalidOperationException>(() => LaunchAsync(builder))).Message);
 
     builder = Begin();
     builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory());
     builder.Services.AddScoped<IShop>(services => services.GetRequiredService<Shop>());
     WebApplication app = await LaunchAsync(builder);
     await SendAsync(app, new Sell("autofac"));
-    Assert.Equal((1, 2), (await CountAsync(app, "autofac"), Logged("Another container")));
+    Assert.Equal(1, await CountAsync(app, "autofac"));
     await app.StopAsync();
 });
 
@@ -76,17 +74,17 @@ static void Scan(IServiceCollection services) => services.Scan(scan => scan.From
     .AddClasses(classes => classes.NotInNamespaces("Catga").Where(type => !type.IsAssignableTo(typeof(IHostedService))), publicOnly: false)
     .AsImplementedInterfaces().WithScopedLifetime());
 
-await cases.RunAsync("A scan after UseDatabase", async () =>
+await cases.RunAsync("A scan after WithDatabase", async () =>
 {
     WebApplicationBuilder builder = Begin();
-    builder.Services.AddCatga().UseDatabase<Shop>();
+    builder.Services.AddCatga().WithDatabase<Shop>();
     Scan(builder.Services);
     string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(builder.Build()))).Message;
     Assert.Contains(": IShop (Shop).", refusal);
     Assert.Contains("scan", refusal);
 });
 
-await cases.RunAsync("A scan before UseDatabase", async () =>
+await cases.RunAsync("A scan before WithDatabase", async () =>
 {
     WebApplicationBuilder builder = Begin();
     Scan(builder.Services);
@@ -158,7 +156,7 @@ await cases.RunAsync("Tables from a hosted service", async () =>
 await cases.RunAsync("A GET with a transaction", async () =>
 {
     WebApplicationBuilder builder = Begin();
-    builder.Services.AddCatga().UseDatabase<Shop>();
+    builder.Services.AddCatga().WithDatabase<Shop>();
     WebApplication app = builder.Build();
     app.MapGet<Show>("/plain");
     app.MapGet<ShowQuery>("/query");
@@ -206,7 +204,7 @@ class Shop(DbContextOptions<Shop> options) : DbContext(options), IShop
 {
     public DbSet<Row> Rows => Set<Row>();
 
-    protected override void OnModelCreating(ModelBuilder model) => model.AddCatgaModel(version: 2);
+    protected override void OnModelCreating(ModelBuilder model) => model.UseCatga();
 }
 
 class Billing(DbContextOptions<Billing> options) : DbContext(options)

@@ -1,22 +1,20 @@
 // Callers load, change, save, and use transactions and savepoints. Their commands succeed, refuse, throw, nest, deadlock
 // and meet transient errors. A model predicts the rows, the events and the runs. Each text begins with its seed.
-// Release: afc9352
 // Uses: Ledger
 // Uses: Rival
 using System.Collections.Immutable;
 
 foreach (Func<Task<string>> database in (Func<Task<string>>[])[async () => NewSqlite(), NewPostgresAsync, NewMariaDbAsync])
 {
-    WebApplication app = await Ledger.StartAsync(await database(), defaults: 2, accounts: 300);
+    WebApplication app = await Ledger.StartAsync(await database(), accounts: 300);
     List<string> expected = [];
     for (int seed = 0; seed < 40; seed++)
     {
         await using Request request = new(app);
         Round round = new(app, request, seed);
         Step caller = round.Caller(inTransaction: false);
-        Exception? failure = await Record.ExceptionAsync(caller.Run);
+        Exception? failure = await Record.ExceptionAsync(caller.Run) ?? await Record.ExceptionAsync(() => request.Ledger.SaveChangesAsync());
         Assert.True(failure is null, $"{request.Ledger.Database.ProviderName}, seed {seed}: {caller.Text}: {failure}");
-        await request.Ledger.SaveChangesAsync();
         await Task.WhenAll(round.Rivals);
 
         expected.AddRange(caller.Predict(new([], [])).Save().Stored);

@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // Commands with ids add rows with generated keys, check for duplicates, and nest. They succeed, refuse with ErrorOr, meet
 // errors that end the transaction, and lose their caller at any step or statement. A client repeats until it has an
 // answer, and once more. A model predicts the answers, the rows, the events and the charges of a card.
@@ -17,7 +16,7 @@ foreach (Func<Task<string>> database in (Func<Task<string>>[])[async () => NewSq
     foreach (bool intercepts in address.StartsWith("Host") ? [true, false] : new[] { true })
     {
         Client client = new();
-        WebApplication app = await Ledger.StartAsync(intercepts ? address : await database(), defaults: 2, services => services
+        WebApplication app = await Ledger.StartAsync(intercepts ? address : await database(), services => services
             .AddSingleton(client).ConfigureDbContext<Ledger>(options => options.AddInterceptors(intercepts ? [client] : [])));
         await cases.RunAsync($"{address[..4]}, {intercepts}", () => CheckAsync(app, client));
         await app.StopAsync();

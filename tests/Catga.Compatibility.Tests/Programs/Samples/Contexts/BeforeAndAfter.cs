@@ -1,6 +1,5 @@
-// The same requests go to one application with AddCatga() alone, and with UseDatabase. Their answers and their changes
+// The same requests go to one application with AddCatga() alone, and with WithDatabase. Their answers and their changes
 // of rows are equal, except for the differences that docs/guides/existing-application.md lists.
-// Release: afc9352
 // Uses: Office
 using Catga.Service;
 using Microsoft.AspNetCore.Identity;
@@ -13,18 +12,16 @@ string[] alike =
 ];
 string[] different = ["forget-to-save", "save-and-refuse", "own-transaction", "plain-login/wrong"];
 
-// With the old defaults, a handler also fails if it goes on after a command that it has sent was refused.
 string[] paths = [.. alike, .. different, "collect"];
 List<string> before = await RunAsync(usesDatabase: false);
 Assert.Contains("LockedOut", before[alike.Length - 1]);
 Assert.StartsWith("OK 5", before[Array.IndexOf(paths, "mine")]);
-AssertDifferences([.. different, "collect"], await RunAsync(usesDatabase: true));
-AssertDifferences(different, await RunAsync(usesDatabase: true, "Catga:Defaults=2"));
+AssertDifferences(different, await RunAsync(usesDatabase: true));
 
-Assert.Equal(2, Logged("Warning", "nobody is locked out: PlainLogInHandler.", "[NotTransactional]"));
-Assert.Equal(2, Logged("Warning", "has begun: OwnTransactionHandler.", "[NotTransactional]"));
-Assert.Equal(2, Logged("Warning", "what they write: Archive."));
-Assert.Equal(2, Logged("Warning", "TenantView is not part", "CountMineHandler"));
+Assert.Equal(1, Logged("Warning", "nobody is locked out: PlainLogInHandler.", "[NotTransactional]"));
+Assert.Equal(1, Logged("Warning", "has begun: OwnTransactionHandler.", "[NotTransactional]"));
+Assert.Equal(1, Logged("Warning", "what they write: Archive."));
+Assert.Equal(1, Logged("Warning", "TenantView is not part", "CountMineHandler"));
 
 void AssertDifferences(string[] expected, List<string> after)
 {
@@ -34,10 +31,10 @@ void AssertDifferences(string[] expected, List<string> after)
         string.Join('\n', places.Select(place => $"{paths[place]}: {before[place]} has become {after[place]}")));
 }
 
-async Task<List<string>> RunAsync(bool usesDatabase, params string[] settings)
+async Task<List<string>> RunAsync(bool usesDatabase)
 {
     string database = await NewPostgresAsync();
-    WebApplicationBuilder builder = CreateBuilder(settings);
+    WebApplicationBuilder builder = CreateBuilder();
     void Connect(DbContextOptionsBuilder options) => options.UseNpgsql(database, server => server.EnableRetryOnFailure());
     builder.Services.AddDbContextPool<Office>(options => Connect(options.AddInterceptors(new Auditor())))
         .AddPooledDbContextFactory<Office>(_ => { })
@@ -49,7 +46,7 @@ async Task<List<string>> RunAsync(bool usesDatabase, params string[] settings)
     builder.Services.AddHealthChecks().AddCheck("printer", () => HealthCheckResult.Degraded());
     builder.Services.AddCatga();
     if (usesDatabase)
-        builder.Services.UseDatabase<Office>();
+        builder.Services.WithDatabase<Office>();
 
     WebApplication app = builder.Build();
     app.MapControllers();

@@ -1,5 +1,4 @@
 // An interceptor publishes events or adds rows after a save. The commit includes them, and never loops.
-// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
@@ -7,15 +6,14 @@ using Cases cases = new();
 foreach (string database in (string[])[NewSqlite(), await NewPostgresAsync()])
 {
     WebApplication app = await StartReplicaAsync(database);
-    Task CheckAsync(string name, Func<Request, AfterSave, Task> run, string[] notes, string[] heard, int saves, int warnings = 0) =>
+    Task CheckAsync(string name, Func<Request, AfterSave, Task> run, string[] notes, string[] heard, int saves) =>
         cases.RunAsync($"{name} ({database[..4]})", async () =>
         {
             await using Request request = await app.BeginAsync();
-            int before = Logged("CATGA7417");
             await run(request, request.Get<AfterSave>());
             Assert.Equal(notes, await request.ReadNotesAsync());
             Assert.Equal(heard, await request.ReadHeardAsync());
-            Assert.Equal((saves, warnings), (request.Get<AfterSave>().Saves, Logged("CATGA7417") - before));
+            Assert.Equal(saves, request.Get<AfterSave>().Saves);
         });
 
     await CheckAsync("No change after the save", (request, _) => request.SendAsync(async () => request.Write("order")), ["order"], [], saves: 1);
@@ -42,17 +40,6 @@ foreach (string database in (string[])[NewSqlite(), await NewPostgresAsync()])
         ["history", "history", "history"],
         saves: 4);
     await CheckAsync(
-        "A row after every save",
-        (request, interceptor) => request.SendAsync(async () =>
-        {
-            request.Write("order");
-            interceptor.Action = async () => request.Write("audit");
-        }),
-        ["audit", "order"],
-        [],
-        saves: 2,
-        warnings: 1);
-    await CheckAsync(
         "A suppressed save is not repeated",
         (request, interceptor) => request.SendAsync(async () =>
         {
@@ -71,22 +58,21 @@ foreach ((string name, int saves) in new[] { ("the same event", 3), ("another ev
         await using Request request = await (await StartReplicaAsync(NewSqlite())).BeginAsync();
         AfterSave interceptor = request.Get<AfterSave>();
         interceptor.Action = () => request.Get<IPublisher>().PublishAsync(new Booked(saves == 3 ? 1 : interceptor.Saves)).AsTask();
-        int before = Logged("CATGA7417");
-        Assert.True(await request.SendAsync(async () => request.Write("order")));
-        Assert.Equal((saves, 1), (interceptor.Saves, Logged("CATGA7417") - before));
+        Exception failure = await Assert.ThrowsAsync<InvalidOperationException>(() => request.SendAsync(async () => request.Write("order")));
+
+        Assert.Equal((saves, "CATGA7417"), (interceptor.Saves, failure.Message[..9]));
+        Assert.Empty(await request.ReadNotesAsync());
     });
 }
 
-await cases.RunAsync("As an error, the warning rolls the command back", async () =>
+await cases.RunAsync("A row after every save rolls the command back", async () =>
 {
-    await using Request request = await (await StartReplicaAsync(NewSqlite(), ["Catga:WarningsAsErrors=CATGA7417"])).BeginAsync();
+    await using Request request = await (await StartReplicaAsync(NewSqlite())).BeginAsync();
     request.Get<AfterSave>().Action = async () => request.Write("audit");
     Exception failure = await Assert.ThrowsAsync<InvalidOperationException>(() => request.SendAsync(async () => request.Write("order")));
-    Assert.StartsWith("CATGA7417: Repeated saves of Do keep leaving changes, so the commit misses the last ones: Note (Added).", failure.Message);
+    Assert.StartsWith("CATGA7417: Repeated saves of Do keep leaving changes, so the commit would miss the last ones: Note (Added).", failure.Message);
     Assert.Empty(await request.ReadNotesAsync());
 });
-
-Assert.Equal(0, Logged("CATGA7427"));
 
 static void PublishInTurn(Request request, AfterSave interceptor, params INotification[] events)
 {

@@ -1,5 +1,4 @@
 // An endpoint publishes an event, whose handler adds a row that nobody saves. The log names it.
-// Release: afc9352
 // Uses: Ledger
 await using (Request request = new(await Ledger.StartAsync(NewSqlite())))
     await request.Get<IPublisher>().PublishAsync(new Visited());

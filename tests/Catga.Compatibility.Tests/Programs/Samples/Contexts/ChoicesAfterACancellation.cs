@@ -1,9 +1,8 @@
 // A handler succeeds after its cancellation. An attribute chooses the outcome. Without one, Catga warns about its guess.
-// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();
-WebApplication app = await Ledger.StartAsync(NewSqlite(), defaults: 2);
+WebApplication app = await Ledger.StartAsync(NewSqlite());
 Task CheckAsync(Func<CancellationTokenSource, ICommand> create, int rows, string? warning) => cases.RunAsync($"{create(new()).GetType()}", async () =>
 {
     using CancellationTokenSource client = new();

@@ -1,5 +1,4 @@
 // The start or the log names the handlers that do not fit to one open connection, or to a recorded reply.
-// Release: afc9352
 // Uses: Ledger
 using System.Transactions;
 using Microsoft.AspNetCore.Authentication;

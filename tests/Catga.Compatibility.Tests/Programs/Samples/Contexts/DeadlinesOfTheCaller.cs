@@ -1,5 +1,4 @@
 // A caller cancels a deadline, adds another one, and rolls its own transaction back.
-// Release: afc9352
 // Uses: Ledger
 await using Request request = new(await Ledger.StartAsync(await NewPostgresAsync()));
 DateTimeOffset due = DateTimeOffset.UtcNow.AddDays(1);

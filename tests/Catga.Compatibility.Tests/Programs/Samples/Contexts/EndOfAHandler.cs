@@ -1,23 +1,22 @@
-// Release: 456fcfd
 // What is saved and answered when a handler has returned: after its caller has left, with keys of the database, with
-// nested commands, and with many domain events. The cases run with both versions of the defaults.
+// nested commands, and with many domain events.
 // Uses: Cases
 // Uses: Ledger
 using Catga.Behaviors;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 using Cases cases = new();
-foreach ((int defaults, bool intercepts) in new[] { (2, false), (2, true), (1, false) })
+foreach (bool intercepts in (bool[])[false, true])
 {
     int logged = Log.Count;
     bool IsNamed(params string[] texts) => Log.Skip(logged).Any(line => texts.All(line.Contains));
-    WebApplication app = await Ledger.StartAsync(await NewPostgresAsync(), defaults, services => services
+    WebApplication app = await Ledger.StartAsync(await NewPostgresAsync(), services => services
         .ConfigureDbContext<Ledger>(options => options.AddInterceptors(intercepts ? [new Audit()] : []))
         .AddSingleton<Card>()
         .Configure<ResilienceOptions>(options => options.Timeout.Timeout = TimeSpan.FromMilliseconds(500))
         .Configure<EntityFrameworkOptions>(options => options.PublishDomainEvents<Tag>(tag => tag.Events, tag => tag.Events.Clear())));
     async Task CheckAsync(string name, Func<Request, Task> check, params string[] notes) =>
-        await cases.RunAsync($"{name} ({defaults}, {intercepts})", async () =>
+        await cases.RunAsync($"{name} ({intercepts})", async () =>
         {
             await using Request request = new(app);
             await request.Ledger.Notes.ExecuteDeleteAsync();
@@ -109,15 +108,12 @@ foreach ((int defaults, bool intercepts) in new[] { (2, false), (2, true), (1, f
         Assert.True(IsNamed("Warning", "Do sends Subscribe, whose queries miss"));
     }), "ann", "bob", "own");
     await CheckAsync("A refusal of the sender takes saved commands back", request => request.SendAsync(() => SubscribeTwiceAsync(request), refuses: true));
-    if (defaults == 2)
+    await CheckAsync("A nested command answers and records its generated key", async request =>
     {
-        await CheckAsync("A nested command answers and records its generated key", async request =>
-        {
-            (AddNote command, int first) = (new(Guid.NewGuid()), 0);
-            await request.SendAsync(async () => first = (await request.Get<ISender>().SendAsync(command)).Value.Id);
-            Assert.Equal((true, first), (first > 0, (await SendAsync(command)).Id));
-        }, "new");
-    }
+        (AddNote command, int first) = (new(Guid.NewGuid()), 0);
+        await request.SendAsync(async () => first = (await request.Get<ISender>().SendAsync(command)).Value.Id);
+        Assert.Equal((true, first), (first > 0, (await SendAsync(command)).Id));
+    }, "new");
 
     await CheckAsync("Many saves can have domain events", request => request.SendAsync(async () =>
     {
@@ -134,16 +130,16 @@ foreach ((int defaults, bool intercepts) in new[] { (2, false), (2, true), (1, f
         await SendAsync(new Announce(SavesFirst: false));
         Assert.True(IsNamed("Warning", "handler of Announce has added a Tag", nameof(NoteAdded), "domain event"));
     });
-    await CheckAsync("A caught exception of a domain event is named", async request =>
+    await CheckAsync("A caught exception of a domain event fails the command", async request =>
     {
-        await request.SendAsync(async () =>
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => request.SendAsync(async () =>
         {
             request.Ledger.Add(new Tag { Events = { new Broke() } });
             await Assert.ThrowsAnyAsync<Exception>(() => request.Ledger.SaveChangesAsync());
             request.Write("on");
-        });
-        Assert.True(IsNamed("Warning", "handler of Do has caught the exception of a domain event"));
-    }, "on");
+        }));
+        Assert.Matches("^CATGA4838: .*handler of Do .*caught", refusal.Message);
+    });
     await CheckAsync("Domain events that cause each other fail", async request => Assert.Contains(
         "cause each other's events",
         (await Assert.ThrowsAnyAsync<Exception>(() => request.SendAsync(async () => request.Ledger.Add(new Tag { Events = { new Tagged(Echoes: true) } })))).ToString()));

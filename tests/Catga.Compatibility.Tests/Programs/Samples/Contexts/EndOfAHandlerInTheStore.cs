@@ -1,10 +1,9 @@
-// Release: 456fcfd
 // In the replicated store too, the work of a handler that ignores its token is committed after its caller has left.
 using Catga.Service;
 using Catga.Store;
 
-WebApplicationBuilder builder = CreateNodeBuilder("Catga:Defaults=2", $"Cluster:PersistentStatePath={NewFolder()}");
-builder.Services.AddSingleton<Card>().AddCatga().UseReplicatedStore();
+WebApplicationBuilder builder = CreateNodeBuilder($"Cluster:PersistentStatePath={NewFolder()}");
+builder.Services.AddSingleton<Card>().AddCatga().WithReplicatedStore();
 WebApplication app = await StartAsync(builder.Build());
 (ISender sender, Card card) = (app.Services.GetRequiredService<ISender>(), app.Services.GetRequiredService<Card>());
 

@@ -1,84 +1,77 @@
-// A change of an entity that a rollback has detached is reported. A retry restores the entities in its command.
-// Release: afc9352
+// A change of an entity that a rollback has detached is refused. A retry restores the entities in its command.
 // Uses: Ledger
 using System.Collections.Immutable;
 using System.ComponentModel.DataAnnotations;
 
-foreach (int defaults in (int[])[1, 2])
+WebApplication app = await Ledger.StartAsync(NewSqlite());
+await using Request request = new(app);
+Ledger ledger = request.Ledger;
+(Account? kept, int attempts) = (null, 0);
+
+// Reading the entity and attaching it again are both correct.
+await request.SendAsync(refuses: true, work: async () => kept = await ledger.Accounts.FindAsync(1));
+Assert.Equal("nothing", await ReportOfAsync(() => ledger.SaveChangesAsync()));
+kept!.Total++;
+Assert.Equal("nothing", await ReportOfAsync(() => ledger.Update(kept).Context.SaveChangesAsync()));
+
+await request.SendAsync(refuses: true, work: async () => kept = await ledger.Accounts.FindAsync(2));
+kept.Total++;
+Assert.Equal("error", await ReportOfAsync(() => ledger.SaveChangesAsync()));
+
+// The second attempt assigns the value that the first one has saved.
+kept = null;
+Assert.Equal("error", await ReportOfAsync(() => request.SendAsync(async () =>
 {
-    WebApplication app = await Ledger.StartAsync(NewSqlite(), defaults);
-    await using Request request = new(app);
-    Ledger ledger = request.Ledger;
-    (Account? kept, int attempts) = (null, 0);
+    (kept ??= await ledger.Accounts.FindAsync(3))!.Total = 7;
+    await SaveAndFailOnceAsync();
+})));
 
-    // Reading the entity and attaching it again are both correct.
-    await request.SendAsync(refuses: true, work: async () => kept = await ledger.Accounts.FindAsync(1));
-    Assert.Equal("nothing", await ReportOfAsync(() => ledger.SaveChangesAsync()));
-    kept!.Total++;
-    Assert.Equal("nothing", await ReportOfAsync(() => ledger.Update(kept).Context.SaveChangesAsync()));
+attempts = 0;
+Assert.Equal("nothing", await ReportOfAsync(() => request.SendAsync(async () =>
+{
+    (await ledger.Accounts.FindAsync(4))!.Total++;
+    await SaveAndFailOnceAsync();
+})));
+Assert.Equal(1, (await ledger.Accounts.AsNoTracking().SingleAsync(each => each.Id == 4)).Total);
 
-    string expected = defaults == 2 ? "error" : "warning";
-    await request.SendAsync(refuses: true, work: async () => kept = await ledger.Accounts.FindAsync(2));
-    kept.Total++;
-    Assert.Equal(expected, await ReportOfAsync(() => ledger.SaveChangesAsync()));
-
-    // The second attempt assigns the value that the first one has saved.
-    kept = null;
-    Assert.Equal(expected, await ReportOfAsync(() => request.SendAsync(async () =>
-    {
-        (kept ??= await ledger.Accounts.FindAsync(3))!.Total = 7;
-        await SaveAndFailOnceAsync();
-    })));
-
+// A new parcel gets its keys in the first attempt, and a known one its next version.
+Parcel parcel = new() { Items = [new()] };
+foreach (string text in (string[])["created", "edited"])
+{
     attempts = 0;
-    Assert.Equal("nothing", await ReportOfAsync(() => request.SendAsync(async () =>
-    {
-        (await ledger.Accounts.FindAsync(4))!.Total++;
-        await SaveAndFailOnceAsync();
-    })));
-    Assert.Equal(1, (await ledger.Accounts.AsNoTracking().SingleAsync(each => each.Id == 4)).Total);
-
-    // A new parcel gets its keys in the first attempt, and a known one its next version.
-    Parcel parcel = new() { Items = [new()] };
-    foreach (string text in (string[])["created", "edited"])
-    {
-        attempts = 0;
-        parcel.Events.Add(text);
-        Assert.Equal("nothing", await ReportOfAsync(() => request.SendAsync(new Store([parcel], SaveAndFailOnceAsync))));
-        ledger.ChangeTracker.Clear();
-    }
-
-    Assert.Equal(["created", "edited"], await request.ReadNotesAsync());
-    Assert.Equal((2, 1), ((await ledger.Set<Parcel>().AsNoTracking().SingleAsync()).Version, await ledger.Set<Item>().CountAsync()));
-
-    await request.SendAsync(refuses: true, work: async () => parcel = await ledger.Set<Parcel>().SingleAsync());
-    parcel.Items.Add(new());
-    Assert.Equal(expected, await ReportOfAsync(() => ledger.SaveChangesAsync()));
-
-    var conflict = await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => request.SendAsync(async () =>
-    {
-        (await ledger.Set<Parcel>().SingleAsync()).Version = 9;
-        await ledger.Database.ExecuteSqlRawAsync("UPDATE Parcel SET Version = 50");
-    }));
-    Assert.Equal(9, ((Parcel)conflict.Entries[0].Entity).Version);
-    conflict.Entries[0].OriginalValues.SetValues(new { Version = 50 });
-    Assert.Equal("warning", await ReportOfAsync(() => ledger.SaveChangesAsync()));
-
-    async Task SaveAndFailOnceAsync()
-    {
-        await ledger.SaveChangesAsync();
-        if (++attempts == 1)
-            throw new TimeoutException();
-    }
+    parcel.Events.Add(text);
+    Assert.Equal("nothing", await ReportOfAsync(() => request.SendAsync(new Store([parcel], SaveAndFailOnceAsync))));
+    ledger.ChangeTracker.Clear();
 }
 
-static async Task<string> ReportOfAsync(Func<Task> save)
+Assert.Equal(["created", "edited"], await request.ReadNotesAsync());
+Assert.Equal((2, 1), ((await ledger.Set<Parcel>().AsNoTracking().SingleAsync()).Version, await ledger.Set<Item>().CountAsync()));
+
+await request.SendAsync(refuses: true, work: async () => parcel = await ledger.Set<Parcel>().SingleAsync());
+parcel.Items.Add(new());
+Assert.Equal("error", await ReportOfAsync(() => ledger.SaveChangesAsync()));
+
+var conflict = await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => request.SendAsync(async () =>
 {
-    const string Problem = "has detached its entry";
-    int before = Logged("Warning", Problem);
-    return await Record.ExceptionAsync(save) is { } failure ? failure.Message.Contains(Problem) ? "error" : throw new Exception("The save has failed.", failure)
-        : Logged("Warning", Problem) > before ? "warning" : "nothing";
+    (await ledger.Set<Parcel>().SingleAsync()).Version = 9;
+    await ledger.Database.ExecuteSqlRawAsync("UPDATE Parcel SET Version = 50");
+}));
+Assert.Equal(9, ((Parcel)conflict.Entries[0].Entity).Version);
+conflict.Entries[0].OriginalValues.SetValues(new { Version = 50 });
+Assert.Equal("error", await ReportOfAsync(() => ledger.SaveChangesAsync()));
+
+async Task SaveAndFailOnceAsync()
+{
+    await ledger.SaveChangesAsync();
+    if (++attempts == 1)
+        throw new TimeoutException();
 }
+
+static async Task<string> ReportOfAsync(Func<Task> save) => await Record.ExceptionAsync(save) switch
+{
+    null => "nothing",
+    var failure => failure.Message.Contains("has detached its entry") ? "error" : throw new Exception("The save has failed.", failure),
+};
 
 partial class Ledger
 {

@@ -1,5 +1,4 @@
 // A tracked entity has fields whose default values cannot be enumerated.
-// Release: 7d556ea
 // Uses: Ledger
 using System.Collections.Immutable;
 

@@ -1,5 +1,4 @@
 // A transient database error in a domain event handler retries the command. Other errors keep their AggregateException.
-// Release: 2f4a496
 // Uses: Ledger
 // Uses: Scripts
 WebApplication app = await StartReplicaAsync(await NewPostgresAsync());

@@ -1,5 +1,4 @@
 // An interceptor enqueues an event for each saved entity. It sees the last save of a handler, and no row of Catga.
-// Release: afc9352
 // Uses: Ledger
 using Microsoft.EntityFrameworkCore.Diagnostics;
 

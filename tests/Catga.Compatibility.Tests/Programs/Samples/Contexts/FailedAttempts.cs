@@ -1,14 +1,13 @@
 // The application's own behaviors retry a handler or return a fallback. A failed attempt leaves nothing behind.
-// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 // Uses: Attempts
 using Cases cases = new();
-foreach ((string server, int defaults) in new[] { ("SQLite", 1), ("SQLite", 2), ("PostgreSQL", 1), ("PostgreSQL", 2), ("MariaDB", 2) })
+foreach (string server in (string[])["SQLite", "PostgreSQL", "MariaDB"])
 {
     string database = server switch { "SQLite" => NewSqlite(), "PostgreSQL" => await NewPostgresAsync(), _ => await NewMariaDbAsync() };
-    WebApplication app = await Ledger.StartAsync(database, defaults);
-    Task CheckAsync(string name, Func<Request, Task> run, string[] notes, string[] heard) => cases.RunAsync($"{name} ({server}, {defaults})", async () =>
+    WebApplication app = await Ledger.StartAsync(database);
+    Task CheckAsync(string name, Func<Request, Task> run, string[] notes, string[] heard) => cases.RunAsync($"{name} ({server})", async () =>
     {
         await using Request request = new(app);
         await request.Ledger.Notes.ExecuteDeleteAsync();
@@ -73,23 +72,19 @@ foreach ((string server, int defaults) in new[] { ("SQLite", 1), ("SQLite", 2), 
         ["credit", "debit"],
         ["event 3", "job 3"]);
 
-    // Version 1 gives nested commands no savepoints, and says so.
-    int warnings = Logged("Warning", "changes of the failed attempt are committed");
     await CheckAsync(
         "A retry of a nested command",
         async request => Assert.True(await request.SendAsync(() => request.SendAsync(Transfer(request)))),
-        defaults == 2 ? ["credit", "debit"] : ["credit", "debit", "debit", "debit"],
-        defaults == 2 ? ["event 3", "job 3"] : ["event 1", "event 2", "event 3", "job 1", "job 2", "job 3"]);
-    Assert.Equal(warnings + (defaults == 1 ? 1 : 0), Logged("Warning", "changes of the failed attempt are committed"));
+        ["credit", "debit"],
+        ["event 3", "job 3"]);
     await app.StopAsync();
 }
 
-Assert.Equal(0, Logged("Warning", "or after it has succeeded"));
 await cases.RunAsync("A handler that runs again after its success", async () =>
 {
-    await using Request request = new(await Ledger.StartAsync(NewSqlite(), defaults: 2));
-    Assert.True(await request.SendAsync(new Twice()));
-    Assert.Equal(1, Logged("Warning", "handler of Twice again"));
+    await using Request request = new(await Ledger.StartAsync(NewSqlite()));
+    Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => request.SendAsync(new Twice()));
+    Assert.Matches("^CATGA7414: .*handler of Twice again", refusal.Message);
 });
 
 static Retried Transfer(Request request) => new(attempt => DebitAsync(request, attempt));

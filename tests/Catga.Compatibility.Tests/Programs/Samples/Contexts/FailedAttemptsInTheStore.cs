@@ -1,5 +1,4 @@
 // In the replicated store too, a failed attempt below a behavior leaves no entry, event or job behind.
-// Release: f72347e
 // Uses: Attempts
 using Catga.Jobs;
 using Catga.Service;

@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // The provider for SQL Server runs on the stand-in. An interceptor adds two habits of its client: a cancellation is an
 // error of the database, and after a rollback by a trigger, statements run without a transaction.
 // Uses: Cases
@@ -12,9 +11,9 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 Assert.SkipUnless(typeof(DbContext).Assembly.GetName().Version!.Major == 10, "Only the provider for SQLite is installed.");
 using Cases cases = new();
 string database = NewSqlite();
-WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2", "Catga:Timeout:Timeout=00:00:00.5");
+WebApplicationBuilder builder = CreateBuilder("Catga:Timeout:Timeout=00:00:00.5");
 builder.Services.AddDbContext<Shop>(options => options.UseSqlServerOrStandIn(database).AddInterceptors(Habits.Instance));
-builder.Services.AddCatga().UseDatabase<Shop>();
+builder.Services.AddCatga().WithDatabase<Shop>();
 WebApplication app = await StartAsync<Shop>(builder.Build());
 ISender sender = app.Services.GetRequiredService<ISender>();
 
@@ -43,7 +42,7 @@ class Shop(DbContextOptions<Shop> options) : DbContext(options)
     protected override void OnModelCreating(ModelBuilder model)
     {
         model.Entity<Order>();
-        model.AddCatgaModel(version: 2);
+        model.UseCatga();
     }
 }
 

@@ -1,11 +1,10 @@
-// A handler that ignores an error of PostgreSQL fails if the rollback takes other work with it.
-// Release: 7d556ea
+// A handler that ignores an error of PostgreSQL fails, whatever work the rollback takes with it.
 // Uses: Shop
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddShop(await NewPostgresAsync()).AddJobs().AddMessage<Placed>();
 WebApplication app = await StartAsync<Shop>(builder.Build());
 
-foreach (string work in (string[])["save", "statement", "query", "event", "delayed command"])
+foreach (string work in (string[])["nothing", "save", "statement", "query", "event", "delayed command"])
     await Assert.ThrowsAsync<DbUpdateException>(() => app.SendAsync(new Work(work)));
 
 record Work(string Kind) : ICommand;
@@ -20,6 +19,7 @@ class WorkHandler(Shop shop, IOutbox outbox, IJobScheduler jobs) : IRequestHandl
         const string Insert = """INSERT INTO "Orders" VALUES (1, 10) RETURNING *""";
         object done = work.Kind switch
         {
+            "nothing" => work,
             "save" => await shop.Add(new Order()).Context.SaveChangesAsync(),
             "statement" => await shop.Database.ExecuteSqlRawAsync(Insert),
             "query" => await shop.Orders.FromSqlRaw(Insert).ToListAsync(),

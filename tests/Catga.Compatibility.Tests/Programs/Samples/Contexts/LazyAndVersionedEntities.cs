@@ -1,16 +1,15 @@
 // A rollback leaves lazy collections loadable. A retry neither hides a conflict nor reads a stream twice.
-// Release: afc9352
 using System.ComponentModel.DataAnnotations;
 using Catga.EntityFrameworkCore;
 using Catga.Service;
 
 string database = await NewPostgresAsync();
-WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
+WebApplicationBuilder builder = CreateBuilder();
 
 // This assembly is loaded twice in one process. A cached generator of proxies would confuse the types of the two.
 builder.Services.AddDbContext<Store>(options => options.UseLazyLoadingProxies().EnableServiceProviderCaching(false)
         .UseNpgsql(database, server => server.EnableRetryOnFailure()))
-    .AddCatga().UseDatabase<Store>();
+    .AddCatga().WithDatabase<Store>();
 WebApplication app = await StartAsync<Store>(builder.Build());
 await InScopeAsync(app, (Store other) => other.Add(new Basket { Lines = [new(), new()] }).Context.SaveChangesAsync());
 await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
@@ -51,7 +50,7 @@ class Store(DbContextOptions<Store> options) : DbContext(options)
 {
     public DbSet<Basket> Baskets => Set<Basket>();
 
-    protected override void OnModelCreating(ModelBuilder model) => model.AddCatgaModel();
+    protected override void OnModelCreating(ModelBuilder model) => model.UseCatga();
 }
 
 record Run(Func<int> Work) : ICommand<int>;

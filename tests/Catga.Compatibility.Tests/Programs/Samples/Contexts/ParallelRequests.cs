@@ -1,7 +1,6 @@
 // A controller, and then a handler, sends three requests in parallel in its scope.
-// Release: afc9352
 // Uses: Ledger
-await using Request request = new(await Ledger.StartAsync(await NewPostgresAsync(), defaults: 2));
+await using Request request = new(await Ledger.StartAsync(await NewPostgresAsync()));
 
 await SendThreeAsync();
 Assert.True(await request.SendAsync(SendThreeAsync));

@@ -1,11 +1,11 @@
-// With CATGA4807 as an error, a behavior that resolves a conflict too late fails its own command, but no later one.
+// A behavior that resolves a conflict too late fails its own command, but no later one.
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 using Cases cases = new();
-WebApplication app = await StartReplicaAsync(await NewPostgresAsync(), ["Catga:WarningsAsErrors=CATGA4807"]);
+WebApplication app = await StartReplicaAsync(await NewPostgresAsync());
 
 foreach (bool isInside in (bool[])[true, false])
 {

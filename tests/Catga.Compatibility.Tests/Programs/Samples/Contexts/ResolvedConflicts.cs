@@ -1,5 +1,4 @@
 // A behavior or a caller handles a failed save through the entries of its exception. No success loses the change.
-// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
@@ -7,7 +6,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 using Cases cases = new();
 WebApplication app = await StartReplicaAsync(await NewPostgresAsync());
-const string Refused = "was resolved after Catga had rolled back";
+const string Refused = "CATGA4807: A change to a Seat was not saved";
 
 foreach (bool isInside in (bool[])[true, false])
 {
@@ -180,7 +179,7 @@ await cases.RunAsync("A retry changes the cached entity of a conflict", async ()
             await (await Assert.ThrowsAsync<DbUpdateConcurrencyException>(next)).Entries[0].ReloadAsync();
             await next();
         })));
-    Assert.Contains("Catga:UndoesFailedAttempts", failure.Message);
+    Assert.Contains("has detached its entry", failure.Message);
 });
 
 await cases.RunAsync("A behavior detaches a duplicate row, and writes another", async () =>
@@ -207,14 +206,13 @@ await cases.RunAsync("The caller detaches its duplicate row, and keeps its other
     Assert.Equal(["kept"], await request.ReadNotesAsync());
 });
 
-await cases.RunAsync("A strict caller can't save a resolved conflict", async () =>
+await cases.RunAsync("A caller can't save a resolved conflict", async () =>
 {
-    WebApplication strict = await StartReplicaAsync(await NewPostgresAsync(), ["Catga:WarningsAsErrors=CATGA4807"]);
-    await using Request request = await strict.BeginAsync();
+    await using Request request = await app.BeginAsync();
     var conflict = await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => request.SendAsync(async () =>
     {
         (await request.LoadSeatAsync()).Holder = "ann";
-        await strict.InterfereAsync();
+        await app.InterfereAsync();
     }));
     conflict.Entries[0].OriginalValues.SetValues((await conflict.Entries[0].GetDatabaseValuesAsync())!);
     Assert.StartsWith("CATGA4807: ", (await Assert.ThrowsAsync<InvalidOperationException>(() => request.Ledger.SaveChangesAsync())).Message);

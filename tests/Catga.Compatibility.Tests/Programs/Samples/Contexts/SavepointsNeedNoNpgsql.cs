@@ -1,6 +1,5 @@
 // An application with SQLite has no Npgsql assembly. Savepoints undo its failed attempts and nested commands.
-// Release: cc462ac
-// Package: Catga.Service
+// Without: Npgsql
 // Uses: Works
 WebApplicationBuilder builder = CreateBuilder();
 string database = NewSqlite();

@@ -1,13 +1,10 @@
-// afc9352 left the changes of nested commands to the commit, and 456fcfd saves them early. Each case shows both results:
-// the default keeps the newer one and warns, and a setting chooses either one without a warning.
-// Release: f72347e
+// The changes of nested commands are saved early, unless a setting leaves them to the commit. Each case shows both results.
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();
-foreach (bool? saves in new bool?[] { null, true, false })
+foreach (bool isEarly in (bool[])[true, false])
 {
-    bool isEarly = saves != false;
-    await CheckAsync("An invoice for an unfinished order", defaults: 2, "unfinished entities", async request =>
+    await CheckAsync("An invoice for an unfinished order", async request =>
     {
         Order order = new();
         order.Events.Add(new OrderPlaced(order));
@@ -21,7 +18,7 @@ foreach (bool? saves in new bool?[] { null, true, false })
     });
 
     // A preview clears the context to discard rows, and an import clears it to free memory. No rule can serve both.
-    await CheckAsync("A cleared context", defaults: 2, "Clear()", async request =>
+    await CheckAsync("A cleared context", async request =>
     {
         await request.SendAsync(async () =>
         {
@@ -31,7 +28,7 @@ foreach (bool? saves in new bool?[] { null, true, false })
         Assert.Equal(isEarly ? ["stock"] : [], await request.ReadNotesAsync());
     });
 
-    await CheckAsync("The count of the sender's save", defaults: 2, "returns 0", request => request.SendAsync(async () =>
+    await CheckAsync("The count of the sender's save", request => request.SendAsync(async () =>
     {
         Note note = new() { Text = "purchase" };
         await request.SendAsync(async () => request.Ledger.Add(note));
@@ -39,33 +36,28 @@ foreach (bool? saves in new bool?[] { null, true, false })
         Assert.Equal(isEarly ? 0 : 1, await request.Ledger.SaveChangesAsync());
     }));
 
-    foreach (int defaults in new[] { 1, 2 })
+    await CheckAsync("An import", async request =>
     {
-        await CheckAsync("An import", defaults, "100 saves", async request =>
+        int writes = 0;
+        request.Ledger.SavedChanges += (_, saved) => writes += int.Sign(saved.EntitiesSavedCount);
+        await request.SendAsync(async () =>
         {
-            int writes = 0;
-            request.Ledger.SavedChanges += (_, saved) => writes += int.Sign(saved.EntitiesSavedCount);
-            await request.SendAsync(async () =>
-            {
-                for (int row = 0; row < 120; row++)
-                    await request.SendAsync(async () => request.Write("row"));
-            });
-            Assert.Equal((isEarly ? 120 : 1, 120), (writes, await request.Ledger.Notes.CountAsync()));
+            for (int row = 0; row < 120; row++)
+                await request.SendAsync(async () => request.Write("row"));
         });
-    }
+        Assert.Equal((isEarly ? 120 : 1, 120), (writes, await request.Ledger.Notes.CountAsync()));
+    });
 
-    Task CheckAsync(string name, int defaults, string effect, Func<Request, Task> run) => cases.RunAsync($"{name} ({saves}, {defaults})", async () =>
+    Task CheckAsync(string name, Func<Request, Task> run) => cases.RunAsync($"{name} ({isEarly})", async () =>
     {
-        WebApplication app = await Ledger.StartAsync(NewSqlite(), defaults, services => services.Configure<EntityFrameworkOptions>(options =>
+        WebApplication app = await Ledger.StartAsync(NewSqlite(), services => services.Configure<EntityFrameworkOptions>(options =>
         {
-            options.SavesNestedCommands = saves;
+            if (!isEarly)
+                options.SavesNestedCommands = false;
             options.PublishDomainEvents<Order>(order => order.Events, order => order.Events.Clear());
         }));
-        (int all, int own) = (Logged("Warning", "SavesNestedCommands"), Logged("Warning", "handler of Do", effect));
         await using (Request request = new(app))
             await run(request);
-        int expected = saves is null ? 1 : 0;
-        Assert.Equal((all + expected, own + expected), (Logged("Warning", "SavesNestedCommands"), Logged("Warning", "handler of Do", effect)));
         await app.StopAsync();
     });
 }

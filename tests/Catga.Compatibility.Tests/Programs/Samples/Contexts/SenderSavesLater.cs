@@ -1,15 +1,15 @@
-// The sender of a command with an id saves what its handler has added.
-// Release: 19c72f5
+// The handler of a command with an id leaves the save to its sender. That is refused, because a crash would lose the row.
 // Uses: Shop
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddShop(NewSqlite());
 WebApplication app = await StartAsync<Shop>(builder.Build());
 await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
 
-Assert.True((await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new Place(Guid.NewGuid()))).IsSuccess);
-await scope.ServiceProvider.GetRequiredService<Shop>().SaveChangesAsync();
+Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(async () =>
+    await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new Place(Guid.NewGuid())));
 
-Assert.Single(await app.TotalsAsync());
+Assert.Contains("SaveChangesAsync", refusal.Message);
+Assert.Empty(await app.TotalsAsync());
 
 record Place(Guid MessageId) : ICommand<Order>, IIdentified;
 

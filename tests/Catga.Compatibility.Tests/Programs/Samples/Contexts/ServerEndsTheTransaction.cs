@@ -1,4 +1,3 @@
-// Release: 456fcfd
 // A handler catches an error with which the server has rolled back, and goes on. Nothing of it may be written.
 // Uses: Cases
 // Uses: Ledger
@@ -6,58 +5,55 @@ using System.Data.Common;
 using Dapper;
 
 using Cases cases = new();
-foreach (int defaults in new[] { 1, 2 })
+WebApplication app = await Ledger.StartAsync(await NewMariaDbAsync());
+foreach ((bool isOfCaller, bool usesDapper) in new[] { (true, false), (true, true), (false, false) })
 {
-    WebApplication app = await Ledger.StartAsync(await NewMariaDbAsync(), defaults);
-    foreach ((bool isOfCaller, bool usesDapper) in new[] { (true, false), (true, true), (false, false) })
-    {
-        await cases.RunAsync($"A conflict of snapshots ({defaults}, {isOfCaller}, {usesDapper})", async () =>
-        {
-            await using Request request = new(app);
-            DbContext ledger = request.Ledger;
-            async Task HandleAsync()
-            {
-                const string Raise = "UPDATE Accounts SET Total = Total + 1 WHERE Id = 1";
-                await ledger.Database.ExecuteSqlRawAsync("SET SESSION innodb_snapshot_isolation = ON");
-                await request.Ledger.Accounts.CountAsync();
-                await InScopeAsync(app, (Ledger rival) => rival.Database.GetDbConnection().ExecuteAsync(Raise));
-                DbException conflict = await Assert.ThrowsAnyAsync<DbException>(() => usesDapper
-                    ? ledger.Database.GetDbConnection().ExecuteAsync(Raise, transaction: ledger.Database.CurrentTransaction!.GetDbTransaction())
-                    : ledger.Database.ExecuteSqlRawAsync(Raise));
-                Assert.Equal(1020, conflict.Data["Server Error Code"]);
-                request.Write("order");
-                request.Enqueue("ordered");
-                if (!usesDapper)
-                    await ledger.SaveChangesAsync();
-            }
-
-            await request.Ledger.Notes.ExecuteDeleteAsync();
-            request.Get<IOptions<EntityFrameworkOptions>>().Value.IsolationLevel = System.Data.IsolationLevel.RepeatableRead;
-            Exception? failure = await Record.ExceptionAsync(() => !isOfCaller
-                ? request.SendAsync(HandleAsync)
-                : ledger.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
-                {
-                    await using IDbContextTransaction own = await ledger.Database.BeginTransactionAsync(System.Data.IsolationLevel.RepeatableRead);
-                    await request.SendAsync(HandleAsync);
-                    await own.CommitAsync();
-                }));
-
-            Assert.Empty(await request.ReadNotesAsync());
-            Assert.Empty(await request.ReadHeardAsync());
-            Assert.Matches("Record has changed|has ended before its handler", failure?.Message);
-        });
-    }
-
-    await cases.RunAsync($"An error that leaves the transaction open ({defaults})", async () =>
+    await cases.RunAsync($"A conflict of snapshots ({isOfCaller}, {usesDapper})", async () =>
     {
         await using Request request = new(app);
-        await request.Ledger.Notes.ExecuteDeleteAsync();
-        Assert.True(await request.SendAsync(async () =>
+        DbContext ledger = request.Ledger;
+        async Task HandleAsync()
         {
-            await Assert.ThrowsAnyAsync<DbException>(() => request.Ledger.Database.ExecuteSqlRawAsync("INSERT INTO Accounts VALUES (1, 0, 0)"));
+            const string Raise = "UPDATE Accounts SET Total = Total + 1 WHERE Id = 1";
+            await ledger.Database.ExecuteSqlRawAsync("SET SESSION innodb_snapshot_isolation = ON");
+            await request.Ledger.Accounts.CountAsync();
+            await InScopeAsync(app, (Ledger rival) => rival.Database.GetDbConnection().ExecuteAsync(Raise));
+            DbException conflict = await Assert.ThrowsAnyAsync<DbException>(() => usesDapper
+                ? ledger.Database.GetDbConnection().ExecuteAsync(Raise, transaction: ledger.Database.CurrentTransaction!.GetDbTransaction())
+                : ledger.Database.ExecuteSqlRawAsync(Raise));
+            Assert.Equal(1020, conflict.Data["Server Error Code"]);
             request.Write("order");
-        }));
-        Assert.Equal(["order"], await request.ReadNotesAsync());
+            request.Enqueue("ordered");
+            if (!usesDapper)
+                await ledger.SaveChangesAsync();
+        }
+
+        await request.Ledger.Notes.ExecuteDeleteAsync();
+        request.Get<IOptions<EntityFrameworkOptions>>().Value.IsolationLevel = System.Data.IsolationLevel.RepeatableRead;
+        Exception? failure = await Record.ExceptionAsync(() => !isOfCaller
+            ? request.SendAsync(HandleAsync)
+            : ledger.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            {
+                await using IDbContextTransaction own = await ledger.Database.BeginTransactionAsync(System.Data.IsolationLevel.RepeatableRead);
+                await request.SendAsync(HandleAsync);
+                await own.CommitAsync();
+            }));
+
+        Assert.Empty(await request.ReadNotesAsync());
+        Assert.Empty(await request.ReadHeardAsync());
+        Assert.Matches("Record has changed|has ended before its handler", failure?.Message);
     });
-    await app.StopAsync();
 }
+
+await cases.RunAsync("An error that leaves the transaction open", async () =>
+{
+    await using Request request = new(app);
+    await request.Ledger.Notes.ExecuteDeleteAsync();
+    Assert.True(await request.SendAsync(async () =>
+    {
+        await Assert.ThrowsAnyAsync<DbException>(() => request.Ledger.Database.ExecuteSqlRawAsync("INSERT INTO Accounts VALUES (1, 0, 0)"));
+        request.Write("order");
+    }));
+    Assert.Equal(["order"], await request.ReadNotesAsync());
+});
+await app.StopAsync();

@@ -1,5 +1,4 @@
 // Only the tables of Catga are in another schema. A queued command and its event pass through them.
-// Release: afc9352
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Service;
@@ -8,7 +7,7 @@ using Microsoft.EntityFrameworkCore.Metadata;
 string database = await NewPostgresAsync();
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddDbContext<Store>(options => options.UseNpgsql(database));
-builder.Services.AddCatga().UseDefaults(2).UseDatabase<Store>();
+builder.Services.AddCatga().WithDatabase<Store>();
 WebApplication app = await StartAsync<Store>(builder.Build());
 
 (await app.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Order())).GetValueOrThrow();
@@ -31,7 +30,7 @@ class Store(DbContextOptions<Store> options) : DbContext(options)
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         modelBuilder.Entity<Parcel>();
-        modelBuilder.AddCatgaModel(version: 2);
+        modelBuilder.UseCatga();
         foreach (IMutableEntityType table in modelBuilder.Model.GetEntityTypes())
         {
             if (table.GetTableName()?.StartsWith("Catga", StringComparison.Ordinal) == true)

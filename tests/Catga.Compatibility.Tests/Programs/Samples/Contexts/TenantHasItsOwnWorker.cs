@@ -1,5 +1,4 @@
 // A request enqueues an event and a delayed command in the database of its tenant, which has a worker of its own.
-// Release: 19c72f5
 // Uses: Shop
 string north = NewSqlite();
 WebApplication worker = Build(north);
@@ -15,7 +14,7 @@ await UntilAsync("the worker has handled both", async () => (await worker.Totals
 
 static WebApplication Build(string database)
 {
-    WebApplicationBuilder builder = CreateBuilder();
+    WebApplicationBuilder builder = CreateBuilder("Catga:Database:TenantsHaveWorkers=true");
     builder.Services.AddScoped(_ => new Tenant { Database = database })
         .AddDbContext<Shop>((services, options) => options.UseSqlite(services.GetRequiredService<Tenant>().Database))
         .AddCatga().AddCatgaEntityFramework<Shop>().AddOutboxRelay().AddJobs();

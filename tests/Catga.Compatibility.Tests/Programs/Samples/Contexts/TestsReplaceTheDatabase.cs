@@ -1,5 +1,4 @@
 // A test replaces the database after the registrations, as WebApplicationFactory does. That works, or names the remedy.
-// Release: afc9352
 // Uses: Ledger
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -16,18 +15,18 @@ Assert.Equal(["event"], await request.ReadHeardAsync());
 Assert.Equal(0, Logged("by hand"));
 
 Assert.Contains(Remedy, (await Record.ExceptionAsync(() => StartWithAsync(options => options.UseInMemoryDatabase("test"))))?.Message);
-Assert.Contains(Remedy, (await Record.ExceptionAsync(() => StartWithAsync(options => options.UseSqlite(open), "Catga:Defaults=2")))?.Message);
+Assert.Contains(Remedy, (await Record.ExceptionAsync(() => StartWithAsync(options => options.UseSqlite(open))))?.Message);
 
 // Without a host, the first command names it.
 await using ServiceProvider alone = new ServiceCollection().AddLogging()
-    .AddDbContext<Ledger>(options => options.UseInMemoryDatabase("test")).AddCatga().UseDatabase<Ledger>().BuildServiceProvider();
+    .AddDbContext<Ledger>(options => options.UseInMemoryDatabase("test")).AddCatga().WithDatabase<Ledger>().BuildServiceProvider();
 Do command = new(() => Task.CompletedTask, Refuses: false);
 Assert.Contains(Remedy, (await Record.ExceptionAsync(() => alone.GetRequiredService<ISender>().SendAsync(command).AsTask()))?.Message);
 
-static Task<WebApplication> StartWithAsync(Action<DbContextOptionsBuilder> replacement, params string[] settings)
+static Task<WebApplication> StartWithAsync(Action<DbContextOptionsBuilder> replacement)
 {
-    WebApplicationBuilder builder = CreateBuilder(settings);
-    builder.Services.AddSingleton<Heard>().AddDbContext<Ledger>(options => options.UseNpgsql()).AddCatga().UseDatabase<Ledger>();
+    WebApplicationBuilder builder = CreateBuilder();
+    builder.Services.AddSingleton<Heard>().AddDbContext<Ledger>(options => options.UseNpgsql()).AddCatga().WithDatabase<Ledger>();
     builder.Services.RemoveAll<IDbContextOptionsConfiguration<Ledger>>().RemoveAll<DbContextOptions<Ledger>>();
     builder.Services.AddDbContext<Ledger>(replacement);
     return StartAsync<Ledger>(builder.Build());

@@ -1,5 +1,4 @@
 // A unit of work commits the current transaction. That is refused before the commit, and never retried.
-// Release: afc9352
 // Uses: Ledger
 await using Request request = new(await Ledger.StartAsync(await NewPostgresAsync()));
 int calls = 0;

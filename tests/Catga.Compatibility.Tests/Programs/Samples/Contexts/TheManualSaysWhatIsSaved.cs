@@ -1,5 +1,4 @@
 // Runs each situation of the table "What is saved" in the transactions guide, and compares the outcome with its row.
-// Release: 2f4a496
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
@@ -9,36 +8,34 @@ using ErrorOr;
 
 string database = await NewPostgresAsync();
 WebApplication leader = await StartReplicaAsync(database);
-WebApplication follower = await StartReplicaAsync(database, beside: leader);
-WebApplication keeping = await StartReplicaAsync(await NewPostgresAsync(), ["Catga:UndoesFailedAttempts=false"]);
 
 // Each situation writes the note "it" and enqueues the event "it".
-Dictionary<string, (WebApplication Node, Func<Request, Task<bool>> Run)> situations = new()
+Dictionary<string, Func<Request, Task<bool>>> situations = new()
 {
-    ["The handler succeeds, with or without SaveChangesAsync"] = (leader, request => request.SendAsync(async () => Change(request))),
-    ["The handler saves, and then returns an error"] = (leader, request => request.SendAsync(() => SaveAsync(request), refuses: true)),
-    ["The handler saves, and then returns a failure in a result type"] = (leader, async request =>
-        (await request.Get<ISender>().SendAsync(new Decline(() => SaveAsync(request)))).FindError() is null),
-    ["The handler saves, and then throws"] = (leader, request => request.SendAsync(() => ThrowAsync(request))),
-    ["The caller cancels, but the handler completes"] = (leader, async request =>
+    ["The handler succeeds, with or without SaveChangesAsync"] = request => request.SendAsync(async () => Change(request)),
+    ["The handler saves, and then returns an error"] = request => request.SendAsync(() => SaveAsync(request), refuses: true),
+    ["The handler saves, and then returns a failure in a result type"] = async request =>
+        (await request.Get<ISender>().SendAsync(new Decline(() => SaveAsync(request)))).FindError() is null,
+    ["The handler saves, and then throws"] = request => request.SendAsync(() => ThrowAsync(request)),
+    ["The caller cancels, but the handler completes"] = async request =>
     {
         using CancellationTokenSource caller = new();
         Do command = new(() => Task.WhenAll(SaveAsync(request), caller.CancelAsync()), Refuses: false);
         return (await request.Get<ISender>().SendAsync(command, caller.Token)).IsSuccess;
-    }),
-    ["An interceptor or its event handler makes the change after the save"] = (leader, request => request.SendAsync(async () =>
+    },
+    ["An interceptor or its event handler makes the change after the save"] = request => request.SendAsync(async () =>
         request.Get<AfterSave>().Action = async () =>
         {
             request.Get<AfterSave>().Action = null;
             Change(request);
-        })),
-    ["An IAfterCommit action makes the change"] = (leader, request => request.SendAsync(() =>
-        request.Get<IAfterCommit>().RunAsync(async () => Change(request)).AsTask())),
-    ["A nested command succeeds, and its sender then fails"] = (leader, request =>
-        request.SendAsync(() => request.SendAsync(() => SaveAsync(request)), refuses: true)),
-    ["A nested command fails, and its sender succeeds"] = (leader, request =>
-        request.SendAsync(() => request.SendAsync(() => SaveAsync(request), refuses: true))),
-    ["The handler succeeds, and the caller rolls back its own transaction"] = (leader, async request =>
+        }),
+    ["An IAfterCommit action makes the change"] = request => request.SendAsync(() =>
+        request.Get<IAfterCommit>().RunAsync(async () => Change(request)).AsTask()),
+    ["A nested command succeeds, and its sender then fails"] = request =>
+        request.SendAsync(() => request.SendAsync(() => SaveAsync(request)), refuses: true),
+    ["A nested command fails, and its sender succeeds"] = request =>
+        request.SendAsync(() => request.SendAsync(() => SaveAsync(request), refuses: true)),
+    ["The handler succeeds, and the caller rolls back its own transaction"] = async request =>
     {
         bool hasSucceeded = false;
         await request.InTransactionAsync(async transaction =>
@@ -47,30 +44,28 @@ Dictionary<string, (WebApplication Node, Func<Request, Task<bool>> Run)> situati
             await transaction.RollbackAsync();
         });
         return hasSucceeded;
-    }),
-    ["The handler succeeds, and a behavior then throws"] = (leader, request => request.SendAsync(new Inside(
+    },
+    ["The handler succeeds, and a behavior then throws"] = request => request.SendAsync(new Inside(
         () => SaveAsync(request),
         async next =>
         {
             await next();
             throw new IOException();
-        }))),
-    ["The handler fails, and a behavior returns a fallback"] = (leader, FallBackAsync),
-    ["The same, with Catga:UndoesFailedAttempts set to false"] = (keeping, FallBackAsync),
-    ["A behavior catches a concurrency conflict, and calls next again"] = (leader, request => ConflictAsync(request, async (conflict, next) =>
+        })),
+    ["The handler fails, and a behavior returns a fallback"] = FallBackAsync,
+    ["A behavior catches a concurrency conflict, and calls next again"] = request => ConflictAsync(request, async (conflict, next) =>
     {
         await conflict.Entries[0].ReloadAsync();
         await next();
-    })),
-    ["A behavior resolves that conflict, and saves without calling next"] = (leader, request => ConflictAsync(request, async (conflict, _) =>
+    }),
+    ["A behavior resolves that conflict, and saves without calling next"] = request => ConflictAsync(request, async (conflict, _) =>
     {
         conflict.Entries[0].OriginalValues.SetValues((await conflict.Entries[0].GetDatabaseValuesAsync())!);
         await request.Ledger.SaveChangesAsync();
-    })),
-    ["A [NotTransactional] handler saves, and then returns an error"] = (leader, request => request.SendAsync(new Unguarded(() => SaveAsync(request), Refuses: true))),
-    ["A [NotTransactional] handler succeeds without saving"] = (leader, request => request.SendAsync(new Unguarded(async () => Change(request), Refuses: false))),
-    ["On the leader, a handler sends a [ForwardToLeader] command, and then fails"] = (leader, ForwardAndFailAsync),
-    ["The same, on a follower"] = (follower, ForwardAndFailAsync),
+    }),
+    ["A [NotTransactional] handler saves, and then returns an error"] = request => request.SendAsync(new Unguarded(() => SaveAsync(request), Refuses: true)),
+    ["A [NotTransactional] handler succeeds without saving"] = request => request.SendAsync(new Unguarded(async () => Change(request), Refuses: false)),
+    ["A handler that can run on any node sends a leader command"] = request => request.SendAsync(() => request.SendAsync(new AddNote("it"))),
 };
 
 string[][] rows =
@@ -86,12 +81,12 @@ foreach (string[] row in rows)
 {
     await cases.RunAsync(row[0], async () =>
     {
-        (WebApplication node, Func<Request, Task<bool>> run) = situations[row[0]];
+        Func<Request, Task<bool>> run = situations[row[0]];
         string result = "An exception";
-        await using (Request request = await node.BeginAsync())
+        await using (Request request = await leader.BeginAsync())
             _ = await Record.ExceptionAsync(async () => result = await run(request) ? "A success" : "An error");
 
-        await using Request reader = new(node);
+        await using Request reader = new(leader);
         Assert.Equal((row[1], row[2], row[3]), (Describe(await reader.ReadNotesAsync()), Describe(await reader.ReadHeardAsync()), result));
     });
 }
@@ -118,8 +113,6 @@ static async Task ThrowAsync(Request request)
 
 static Task<bool> FallBackAsync(Request request) =>
     request.SendAsync(new Inside(() => ThrowAsync(request), next => Assert.ThrowsAsync<IOException>(next)));
-
-static Task<bool> ForwardAndFailAsync(Request request) => request.SendAsync(() => request.SendAsync(new AddNote("it")), refuses: true);
 
 Task<bool> ConflictAsync(Request request, Func<DbUpdateConcurrencyException, Func<Task>, Task> resolve)
 {

@@ -1,5 +1,4 @@
 // 300 commands at once share a pool of 100 connections, in each way to the database. Their ids need a transaction.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 using Dapper;

@@ -1,9 +1,8 @@
 // Behaviors overlap attempts, abandon one, replace its token, or repair the command between attempts.
-// Release: f72347e
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();
-WebApplication app = await Ledger.StartAsync(NewSqlite(), defaults: 2);
+WebApplication app = await Ledger.StartAsync(NewSqlite());
 Task CheckAsync(string name, Func<Request, Task> run, params string[] notes) => cases.RunAsync(name, async () =>
 {
     await using Request request = new(app);
@@ -13,47 +12,40 @@ Task CheckAsync(string name, Func<Request, Task> run, params string[] notes) => 
 });
 
 await CheckAsync(
-    "The loser of two concurrent attempts does not erase the winner",
+    "A second attempt beside the first one is refused",
     async request =>
     {
-        TaskCompletionSource hasWon = new();
-        int attempts = 0;
+        TaskCompletionSource isRefused = new();
         Assert.True(await request.SendAsync(new Hedged(
             async _ =>
             {
-                if (++attempts == 1)
-                {
-                    await hasWon.Task;
-                    throw new IOException("The other attempt was faster.");
-                }
-
-                request.Write("winner");
+                await isRefused.Task;
+                request.Write("first");
             },
             async next =>
             {
-                Task loser = next(default);
-                await next(default);
-                hasWon.SetResult();
-                await Assert.ThrowsAsync<IOException>(() => loser);
+                Task running = next(default);
+                Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => next(default));
+                Assert.Matches("^CATGA7414: .*Hedged again while it is running", refusal.Message);
+                isRefused.SetResult();
+                await running;
             })));
-        Assert.Equal(1, Logged("Warning", "Hedged again while it is running"));
     },
-    "winner");
+    "first");
 
 await CheckAsync(
-    "An abandoned attempt is reported",
+    "An abandoned attempt is not committed",
     async request =>
     {
-        Assert.True(await request.SendAsync(new Abandoned(
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => request.SendAsync(new Abandoned(
             async _ =>
             {
                 request.Write("half");
                 await new TaskCompletionSource().Task;
             },
             async next => _ = next(default))));
-        Assert.Equal(1, Logged("Warning", "Abandoned did not succeed"));
-    },
-    "half");
+        Assert.Matches("^CATGA4839: .*Abandoned", refusal.Message);
+    });
 
 using CancellationTokenSource first = new(), second = new();
 await CheckAsync(
@@ -127,7 +119,6 @@ await CheckAsync(
                 await Assert.ThrowsAsync<InvalidOperationException>(() => next(default));
                 await Assert.ThrowsAsync<InvalidOperationException>(() => next(default));
             })));
-        Assert.Equal(2, Logged("Warning", "has detached its entry"));
     });
 
 delegate Task Work(CancellationToken cancellationToken);

@@ -1,5 +1,4 @@
 // A connection has no savepoints, as with MultipleActiveResultSets on SQL Server. A handler schedules a known id.
-// Release: afc9352
 // Uses: Ledger
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Diagnostics;

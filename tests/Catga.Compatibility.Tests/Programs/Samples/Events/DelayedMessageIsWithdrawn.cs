@@ -1,9 +1,8 @@
 // An application that removes a message from the outbox is not a second relay, and gets no warning.
-// Release: 2f4a496
 // Uses: Works
 using Catga.Testing;
 
-WebApplication app = await LaunchAsync(NewSqlite(), "Catga:Defaults=2");
+WebApplication app = await LaunchAsync(NewSqlite());
 IOutboxStore outbox = app.Services.GetRequiredService<IOutboxStore>();
 MessageEnvelope reminder = new() { Id = Guid.NewGuid(), Name = "reminder", Payload = "{}"u8.ToArray() };
 await outbox.AppendAsync([new(reminder, TimeSpan.FromDays(1))]).OkAsync();

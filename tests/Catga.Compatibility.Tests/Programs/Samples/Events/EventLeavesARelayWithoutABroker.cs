@@ -1,5 +1,4 @@
 // A process that cannot publish gives the relay to one that can.
-// Release: afc9352
 // Uses: Works
 string database = await NewPostgresAsync();
 WebApplication cutOff = await LaunchAsync(database, "Web", services => services.AddSingleton<IMessageBus>(new Broker(isReached: false)));

@@ -1,5 +1,4 @@
 // The web process reads the queue alone. It keeps an event for the worker's handler, and a command that it does not know.
-// Release: afc9352
 // Uses: Bus
 await using Bus bus = await Bus.OpenAsync(await NewPostgresAsync());
 await bus.StartAsync("Web", services => services.AddNotificationHandler<Placed, Audit>());

@@ -1,16 +1,14 @@
 // Waiting events reach a handler under its new name. Those of a removed one wait until an operator retires it.
-// Release: afc9352
 // Uses: Works
 using Catga.Testing;
 
 string database = NewSqlite();
 WebApplication old = await LaunchAsync(
-    database, "Web", services => services.AddNotificationHandler<Placed, Mail>().AddNotificationHandler<Placed, Audit>(),
-    "Catga:Defaults=2", "Catga:Jobs:QueueLimits:default=0");
+    database, "Web", services => services.AddNotificationHandler<Placed, Mail>().AddNotificationHandler<Placed, Audit>(), "Catga:Jobs:QueueLimits:default=0");
 await old.PlaceAsync(1);
 await old.RelayedAsync();
 await old.StopAsync();
-WebApplication updated = await LaunchAsync(database, "Web", services => services.AddNotificationHandler<Placed, Mailer>(), "Catga:Defaults=2");
+WebApplication updated = await LaunchAsync(database, "Web", services => services.AddNotificationHandler<Placed, Mailer>());
 await updated.PlaceAsync(1, first: 1);
 await updated.RelayedAsync();
 

@@ -1,5 +1,4 @@
 // During a rolling update, the old relay keeps the events for the handler that the update adds.
-// Release: afc9352
 // Uses: Works
 using Catga.Testing;
 

@@ -1,5 +1,4 @@
 // Slow handlers spread over the replicas, and neither the relay nor their neighbour waits for them.
-// Release: afc9352
 // Uses: Works
 using Catga.Testing;
 

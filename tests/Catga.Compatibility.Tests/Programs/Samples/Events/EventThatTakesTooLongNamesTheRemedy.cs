@@ -1,5 +1,4 @@
 // The error of a handler that the relay cancels says what to do.
-// Release: afc9352
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite(), "Catga:Outbox:Timeout=00:00:02");
 

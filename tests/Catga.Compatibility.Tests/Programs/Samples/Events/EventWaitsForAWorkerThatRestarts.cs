@@ -1,13 +1,28 @@
-// An update leaves a handler to the worker, which starts after the web application. The handler misses no event.
-// Release: afc9352
+// An update leaves a handler to the worker, which starts after the web application. The handler misses no event,
+// and the other handler of those events does not wait for it.
 // Uses: Works
-// Uses: Mailing
 string database = await NewPostgresAsync();
-WebApplication web = await Mailing.RemoveHandlerAsync(database);
+WebApplication web = await LaunchAsync(database, "Web", AddBoth);
+await (await LaunchAsync(database, "Worker", AddBoth)).StopAsync();
+await web.StopAsync();
+web = await LaunchAsync(database, "Web", services => services.AddNotificationHandler<Placed, Audit>());
 await web.PlaceAsync(3, key: "order");
-await UntilAsync("the first event waits", () => Logged("waits for the handler") > 0);
-
-await LaunchAsync(database, "Worker", Mailing.AddBoth);
 await web.RelayedAsync();
+Assert.Equal(["Audit 0", "Audit 1", "Audit 2"], await web.RowsAsync());
 
-Assert.Equal(["Audit 0", "Audit 1", "Audit 2", "Mail 0", "Mail 1", "Mail 2"], (await web.RowsAsync()).Order());
+await LaunchAsync(database, "Worker", AddBoth);
+await UntilAsync("the mails", async () => (await web.RowsAsync()).Length >= 6);
+Assert.Equal(["Audit 0", "Audit 1", "Audit 2", "Mail 0", "Mail 1", "Mail 2"], await web.RowsAsync());
+
+static void AddBoth(IServiceCollection services) =>
+    services.AddNotificationHandler<Placed, Audit>().AddNotificationHandler<Placed, Mail>();
+
+class Mail(Desk desk) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken) => desk.Write($"Mail {placed.Order}");
+}
+
+class Audit(Desk desk) : INotificationHandler<Placed>
+{
+    public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken) => desk.Write($"Audit {placed.Order}");
+}

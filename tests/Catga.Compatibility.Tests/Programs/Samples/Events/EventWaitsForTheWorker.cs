@@ -1,5 +1,4 @@
 // The web process keeps the events of a worker that is down, in their order.
-// Release: afc9352
 // Uses: Works
 using Catga.Testing;
 

@@ -1,15 +1,14 @@
-// Handlers that wait for an API leave a part of the pool to requests.
-// Release: afc9352
+// Handlers that wait for an API leave half of the pool to requests.
 // Uses: Works
 WebApplication app = await LaunchAsync(await NewPostgresAsync() + ";Maximum Pool Size=20", "Catga:Outbox:Timeout=00:05:00");
 await app.PlaceAsync(200);
-await UntilAsync("busy handlers", () => Seen.Count >= 13);
+await UntilAsync("busy handlers", () => Seen.Count >= 10);
 
 for (int request = 0; request < 10; request++)
     await app.Services.GetRequiredService<ISender>().SendAsync(new Remind()).OkAsync();
 
 Assert.Equal(HttpStatusCode.OK, (await ClientOf(app).GetAsync("/health/ready")).StatusCode);
-Assert.Equal(13, Seen.Count);
+Assert.Equal(10, Seen.Count);
 Gate.SetResult();
 await app.RelayedAsync();
 Assert.Equal(210, (await app.RowsAsync()).Length);

@@ -1,8 +1,7 @@
-// Release: 456fcfd
-// Three handlers of an event share a scope. The second one changes rows and fails twice, and the third one saves.
+// An event has three handlers. The second one changes rows and fails twice, and the third one saves.
 // Uses: Shop
 WebApplicationBuilder builder = CreateBuilder();
-builder.Services.AddShop(NewSqlite()).AddScoped<Draft>();
+builder.Services.AddShop(NewSqlite());
 WebApplication app = await StartAsync<Shop>(builder.Build());
 await InScopeAsync(app, (Shop shop) =>
 {
@@ -13,18 +12,18 @@ await InScopeAsync(app, (Shop shop) =>
 await app.DeliverAsync(new Placed());
 
 int[] totals = await app.TotalsAsync();
-Assert.Equal([90, 3, 10], totals);
+Assert.Equal([90, 1, 10], totals);
 
 record Placed : INotification;
 
-class Draft;
-
-class Attempts(Shop shop, Draft draft) : INotificationHandler<Placed>
+[Transactional]
+class Attempts(Shop shop) : INotificationHandler<Placed>
 {
     public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken) => (await shop.Orders.FindAsync(2))!.Total++;
 }
 
-class Charges(Shop shop, Draft draft) : INotificationHandler<Placed>
+[Transactional]
+class Charges(Shop shop) : INotificationHandler<Placed>
 {
     private static int _attempts;
 
@@ -37,7 +36,7 @@ class Charges(Shop shop, Draft draft) : INotificationHandler<Placed>
     }
 }
 
-class Saves(Shop shop, Draft draft) : INotificationHandler<Placed>
+class Saves(Shop shop) : INotificationHandler<Placed>
 {
     public async ValueTask HandleAsync(Placed placed, CancellationToken cancellationToken) => await shop.SaveChangesAsync();
 }

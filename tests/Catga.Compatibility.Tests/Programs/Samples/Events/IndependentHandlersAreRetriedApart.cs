@@ -1,5 +1,4 @@
 // A handler that has saved its row does not run again when its neighbour fails.
-// Release: 7d556ea
 // Uses: Shop
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddShop(NewSqlite());

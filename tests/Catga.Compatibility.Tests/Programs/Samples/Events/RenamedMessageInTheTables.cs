@@ -1,5 +1,4 @@
 // An event of the outbox, an enqueued and a delayed command, and a recorded reply outlive the renaming of their types.
-// Release: afc9352
 // Uses: Bus
 using Catga.Jobs;
 
@@ -22,7 +21,7 @@ Assert.Equal(["Bill", "Charge", "Charge", "Ordered"], seen.Order());
 WebApplication Build(Func<IServiceCollection, IServiceCollection> register)
 {
     WebApplicationBuilder builder = CreateBuilder();
-    register(builder.Services.AddSingleton(seen).AddDbContext<Books>(options => options.UseSqlite(database))).UseDatabase<Books>();
+    register(builder.Services.AddSingleton(seen).AddDbContext<Books>(options => options.UseSqlite(database))).WithDatabase<Books>();
     return builder.Build();
 }
 

@@ -1,5 +1,4 @@
 // [Transactional] saves the changes of a handler of an event, also with the individual calls.
-// Release: 7d556ea
 // Uses: Shop
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddShop(NewSqlite());

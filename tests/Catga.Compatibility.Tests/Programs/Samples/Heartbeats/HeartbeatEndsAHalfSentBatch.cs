@@ -1,8 +1,8 @@
 // A transaction of Catga itself loses its connection in the middle of a request, so no idle limit of the server ends it.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction
+// Uses: StoredRuns
 string database = await NewPostgresAsync();
 await using (Ledger creator = new(new DbContextOptionsBuilder<Ledger>().UseNpgsql(database).Options))
     await creator.Database.EnsureCreatedAsync();
@@ -10,10 +10,10 @@ using Gateway gateway = new(database);
 WebApplication app = await Ledger.StartAsync($"{gateway.Connection};Command Timeout=3");
 await app.PassBeatsAsync();
 DateTimeOffset later = TimeProvider.System.GetUtcNow().AddDays(1);
-JobRun run = new() { Id = Guid.NewGuid(), Job = "", Message = "HalfSent", Content = "{}", DueAt = later, StartAt = later };
+JobRun run = new() { Id = Guid.NewGuid(), Job = "", Queue = "default", Message = "HalfSent", Content = "{}", DueAt = later, StartAt = later };
 
 gateway.CutsShort = "HalfSent";
 
-Assert.True(await app.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [run] }));
+await app.StoreAsync(run);
 await UntilAsync("the log names it", () => Logged("Warning", "ended 1 of its own database sessions") == 1);
 await app.StopAsync();

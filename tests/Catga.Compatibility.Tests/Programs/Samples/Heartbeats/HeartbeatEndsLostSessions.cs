@@ -1,5 +1,4 @@
 // A gateway forgets the connection of a transaction. The process ends that session, and no other one.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction

@@ -1,5 +1,4 @@
 // An idle replica is light on its database, whether it has the leases or waits for them.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction

@@ -1,6 +1,5 @@
 // Two replicas have different database users, and one is cut off. The log and the health check of the other name the
 // remedy, and the remedy works.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction

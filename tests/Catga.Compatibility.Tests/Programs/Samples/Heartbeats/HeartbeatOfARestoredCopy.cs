@@ -1,5 +1,4 @@
 // A process starts on a copy of the database, on the same server and with the same secret. It never touches the original.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction
@@ -44,7 +43,7 @@ WebApplication Build(string database, bool hasLock)
 {
     WebApplicationBuilder builder = CreateNodeBuilder($"Cluster:QuickTakeover={hasLock}");
     builder.Services.AddSingleton<Heard>().AddDbContext<Ledger>(options => Ledger.Connect(options, database));
-    builder.Services.AddCatga().UseDatabase<Ledger>();
+    builder.Services.AddCatga().WithDatabase<Ledger>();
     return builder.Build();
 }
 

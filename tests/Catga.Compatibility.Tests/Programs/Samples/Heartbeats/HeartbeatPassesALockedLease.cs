@@ -1,5 +1,4 @@
 // A transaction keeps the row of the relay's lease. Its process cannot renew that, and still does not look frozen.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction

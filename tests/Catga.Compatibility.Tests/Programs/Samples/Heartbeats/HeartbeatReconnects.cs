@@ -1,5 +1,4 @@
 // A process loses the connection of its heartbeat, or all idle ones too. The other replica ends none of its transactions.
-// Release: afc9352
 // Clock: real
 // Uses: Ledger
 // Uses: OpenTransaction

@@ -1,5 +1,4 @@
-// With two settings, MapBackground rejects an invalid command and unwraps a result type, as MapPost does.
-// Release: 2f4a496
+// MapBackground rejects an invalid command and unwraps a result type, as MapPost does.
 // Uses: Works
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json;
@@ -8,7 +7,7 @@ using ErrorOr;
 [assembly: RecognizeResultType]
 
 WebApplicationBuilder builder =
-    CreateBuilder("Catga:Http:ValidatesBeforeEnqueue=true", "Catga:Http:UnwrapsBackgroundResults=true");
+    CreateBuilder();
 builder.Services.AddDesk(NewSqlite()).AddCatga().WithDatabase<Desk>();
 WebApplication app = builder.Build();
 app.MapBackground<Export>("/exports");

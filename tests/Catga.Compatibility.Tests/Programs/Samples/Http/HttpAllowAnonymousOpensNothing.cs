@@ -1,5 +1,4 @@
 // The attribute is for the code of the application. An endpoint, a group and the fallback policy demand a login.
-// Release: 19c72f5
 using System.Security.Claims;
 using Catga.AspNetCore;
 using Microsoft.AspNetCore.Authorization;

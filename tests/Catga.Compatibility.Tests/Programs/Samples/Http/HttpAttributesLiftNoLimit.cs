@@ -1,5 +1,4 @@
 // The limits of a group, and the token of a form, hold whatever attributes a request has.
-// Release: 19c72f5
 using Catga.AspNetCore;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Cors;

@@ -1,5 +1,4 @@
 // Only the attributes protect these requests. Their behavior checks nothing.
-// Release: 7d556ea
 using System.Security.Claims;
 using Catga.AspNetCore;
 using Microsoft.AspNetCore.Authorization;

@@ -1,5 +1,4 @@
 // The fallback policy demands more than the attribute.
-// Release: 19c72f5
 using System.Security.Claims;
 using Catga.AspNetCore;
 using Microsoft.AspNetCore.Authorization;

@@ -1,5 +1,4 @@
 // A command without members needs no body, unless a page of another site posts it.
-// Release: afc9352
 // Uses: Logins
 WebApplication app = CreateBuilder().WithDatabase().Build();
 app.MapPost<Ping>("/ping");

@@ -1,5 +1,4 @@
 // A missing antiforgery token is a mistake of the client.
-// Release: afc9352
 using Catga.AspNetCore;
 using Microsoft.AspNetCore.Mvc;
 

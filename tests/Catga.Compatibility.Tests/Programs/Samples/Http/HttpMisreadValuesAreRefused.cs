@@ -1,5 +1,4 @@
-// .NET would read these values as 15 and as January 2.
-// Release: 7d556ea
+// Clients in different cultures mean different things by these values, so the endpoint does not guess.
 using Catga.AspNetCore;
 
 WebApplicationBuilder builder = CreateBuilder();
@@ -8,8 +7,9 @@ WebApplication app = builder.Build();
 app.MapGet<Find>("/");
 using HttpClient client = ClientOf(await StartAsync(app));
 
-Assert.Equal(400, (int)(await client.GetAsync("/?price=1,5")).StatusCode);
-Assert.Equal(400, (int)(await client.GetAsync("/?day=01.02.2026")).StatusCode);
+foreach (string query in (string[])["price=1,5", "price=1,500", "day=01.02.2026", "day=02/03/2026", "status=599"])
+    Assert.Equal((query, 400), (query, (int)(await client.GetAsync($"/?{query}")).StatusCode));
+Assert.Equal("2026-02-03", await client.GetFromJsonAsync<string>("/?day=2026-02-03"));
 
 record Find(DateOnly? Day, decimal? Price, HttpStatusCode? Status) : IQuery<string>;
 

@@ -1,5 +1,4 @@
 // A behavior checks the policy of the attribute, and gives it the request as the resource.
-// Release: 19c72f5
 using System.Reflection;
 using System.Security.Claims;
 using Catga.AspNetCore;

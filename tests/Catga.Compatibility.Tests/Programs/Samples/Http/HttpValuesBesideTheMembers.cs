@@ -1,5 +1,4 @@
-// Clients send a value that a filter reads, a file that nobody needs, and a name that two types have.
-// Release: 19c72f5
+// Clients send a value that a filter reads, a file with a wrong name, and a name that two types have.
 using Catga.AspNetCore;
 
 WebApplicationBuilder builder = CreateBuilder();
@@ -16,7 +15,7 @@ using HttpClient client = ClientOf(await StartAsync(app));
 
 Assert.Equal("Rome", await client.GetFromJsonAsync<string>("/?near=Rome"));
 MultipartFormDataContent form = new() { { new StringContent("a"), "preview", "preview.png" } };
-Assert.Equal(200, (int)(await client.PostAsync("/", form)).StatusCode);
+Assert.Equal(400, (int)(await client.PostAsync("/", form)).StatusCode);
 HttpResponseMessage edited = await client.PutAsJsonAsync("/1", new { name = "Tea", city = "Rome", phone = "5" });
 Assert.Equal("Tea 5", await edited.Content.ReadFromJsonAsync<string>());
 
@@ -28,6 +27,7 @@ record Edit(int Id, string? Name, string? Phone, Company Company) : ICommand<str
 
 record Search : IQuery<string>
 {
+    [System.Text.Json.Serialization.JsonIgnore]
     public Company? Near { get; set; }
 }
 

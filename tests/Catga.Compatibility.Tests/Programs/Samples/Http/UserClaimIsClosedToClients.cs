@@ -1,5 +1,4 @@
 // A client never sets a claim: the endpoint ignores its value, or the application does not start.
-// Release: afc9352
 // Uses: Logins
 WebApplication app = CreateBuilder().WithDatabase().BuildWithLogins();
 app.MapPost<Greet>("/greet");

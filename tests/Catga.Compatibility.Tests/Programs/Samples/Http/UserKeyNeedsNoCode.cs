@@ -1,11 +1,10 @@
-// With the new defaults, a mapped command gets its id from the header, unless it has one of its own.
-// Release: afc9352
+// A mapped command gets its id from the header, unless it has one of its own.
 // Uses: Logins
 using Microsoft.AspNetCore.Mvc.ApiExplorer;
 
 [assembly: HandledOnce]
 
-WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
+WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddCatga().AddInMemoryInbox().AddEndpointsApiExplorer();
 WebApplication app = builder.BuildWithLogins();
 app.MapPost<Buy>("/buy");
@@ -25,7 +24,8 @@ foreach (string path in new[] { "/buy", "/seats/A1", "/random", "/required" })
 }
 
 var body = new { seat = "A1", messageId = Guid.NewGuid() };
-Assert.Equal(await app.TicketAsync("/buy", "ann", "a", body), await app.TicketAsync("/buy", "ann", "b", body));
+Assert.Equal(await app.TicketAsync("/buy", "ann", body: body), await app.TicketAsync("/buy", "ann", body: body));
+Assert.Equal("400", await app.PostAsync("/buy", "ann", "another id", body));
 Assert.Equal(await app.TicketAsync("/derived", "ann", "a"), await app.TicketAsync("/derived", "bob", "b"));
 Assert.NotEqual(await app.TicketAsync("/none", "ann", "a"), await app.TicketAsync("/none", "ann", "a"));
 Assert.Equal(1, Logged("Warning", "idempotency key for WithoutId", "IIdentified"));
@@ -37,10 +37,6 @@ Assert.Equal(6, endpoints.Length);
 Assert.All(endpoints, endpoint => Assert.Equal(
     endpoint.RelativePath != "none",
     endpoint.ParameterDescriptions.Any(each => each is { Name: "Idempotency-Key", Source.Id: "Header", IsRequired: false })));
-
-WebApplication old = CreateBuilder().WithDatabase().Build();
-old.MapPost<Buy>("/buy");
-Assert.Equal("400", await (await StartAsync<Office>(old)).PostAsync("/buy", key: "a"));
 
 record Buy(Guid MessageId, string Seat) : ICommand<Guid>, IIdentified;
 

@@ -1,5 +1,4 @@
 // Two users with the same key get their own replies, wherever the application reads the key.
-// Release: afc9352
 // Uses: Logins
 Guid invoice = Guid.NewGuid();
 foreach (string store in new[] { "sqlite", "postgres", "replicated", "memory" })
@@ -8,7 +7,7 @@ foreach (string store in new[] { "sqlite", "postgres", "replicated", "memory" })
     if (store == "memory")
         builder.Services.AddCatga().AddInMemoryInbox().AddCatgaExceptionHandler();
     else if (store == "replicated")
-        builder.Services.AddCatga().UseReplicatedStore();
+        builder.Services.AddCatga().WithReplicatedStore();
     else
         builder.WithDatabase(store == "postgres" ? await NewPostgresAsync() : null);
     WebApplication app = builder.BuildWithLogins();

@@ -1,5 +1,4 @@
 // The user of a command and the owner of its key arrive on the leader and in a queue.
-// Release: afc9352
 // Uses: Logins
 string database = await NewPostgresAsync();
 ConcurrentQueue<string> mailed = new();
@@ -17,7 +16,7 @@ Assert.Equal(["ann", "bob"], mailed.Order());
 
 async Task<WebApplication> StartNodeAsync()
 {
-    WebApplicationBuilder builder = CreateNodeBuilder("Catga:Defaults=2");
+    WebApplicationBuilder builder = CreateNodeBuilder();
     builder.WithDatabase(database).Services.AddSingleton(mailed);
     WebApplication app = builder.BuildWithLogins();
     app.MapPost<Buy>("/buy/{seat}");

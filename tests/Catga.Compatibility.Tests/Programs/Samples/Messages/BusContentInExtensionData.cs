@@ -1,5 +1,4 @@
-// The handler reads the name of another language from the extension data.
-// Release: 19c72f5
+// A name in snake case sets its member, and an unknown name goes to the extension data.
 using System.Text;
 using System.Text.Json.Serialization;
 using Catga.Cluster;
@@ -9,9 +8,9 @@ ConcurrentQueue<string> seen = new();
 builder.Services.AddCatga().AddSingleton(seen).AddMessageReceiver();
 WebApplication app = await StartAsync(builder.Build());
 
-await ReceiveAsync("""{"in_stock":7}""");
+await ReceiveAsync("""{"in_stock":7,"on_order":2}""");
 
-Assert.Equal(["7"], seen);
+Assert.Equal(["7 2"], seen);
 
 async Task ReceiveAsync(string content) => (await app.Services.GetRequiredService<IMessageReceiver>().ReceiveAsync(
     new() { Id = Guid.NewGuid(), Name = "counted", Payload = Encoding.UTF8.GetBytes(content) },
@@ -28,7 +27,7 @@ class Handler(ConcurrentQueue<string> seen) : INotificationHandler<Counted>
 {
     public ValueTask HandleAsync(Counted message, CancellationToken cancellationToken)
     {
-        seen.Enqueue($"{message.Rest["in_stock"]}");
+        seen.Enqueue($"{message.InStock} {message.Rest["on_order"]}");
         return default;
     }
 }

@@ -1,5 +1,4 @@
-// Snake case is understood, and a message whose values would be lost is refused.
-// Release: 7d556ea
+// Snake case is understood, and a message that lacks a value is refused.
 using System.Text;
 using Catga.Cluster;
 
@@ -11,6 +10,7 @@ WebApplication app = await StartAsync(builder.Build());
 await ReceiveAsync("""{"in_stock":5}""");
 await Assert.ThrowsAsync<UndeliverableMessageException>(() => ReceiveAsync("""{"data":{"inStock":7}}"""));
 
+await Assert.ThrowsAsync<UndeliverableMessageException>(() => ReceiveAsync("{}"));
 Assert.Equal(["5"], seen);
 
 async Task ReceiveAsync(string content) => (await app.Services.GetRequiredService<IMessageReceiver>().ReceiveAsync(

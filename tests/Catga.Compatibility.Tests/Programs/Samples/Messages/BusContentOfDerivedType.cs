@@ -1,5 +1,4 @@
-// Another sender writes snake case in a polymorphic member, and the discriminator in any place.
-// Release: afc9352
+// Another sender writes snake case in a polymorphic member, and the discriminator in any place. A missing value is refused.
 // Uses: Bus
 using System.Text.Json.Serialization;
 
@@ -11,7 +10,7 @@ await bus.PublishAsync("paid", """{"payment":{"cardHolder":"Bob","$type":"card",
 await bus.PublishAsync("paid", """{"payment":{"$type":"card","cardHolder":"Cem"}}""");
 
 await UntilAsync("all messages", () => bus.Seen.Count + Logged("could not be handled") == 3);
-Assert.Equal(["Ann 1", "Bob 2", "Cem 0"], bus.Seen.Order());
+Assert.Equal(["Ann 1", "Bob 2"], bus.Seen.Order());
 
 [JsonDerivedType(typeof(Card), "card")]
 abstract record Payment;

@@ -1,5 +1,4 @@
 // The id in the content counts only if the setting says so. Otherwise, the log names the setting.
-// Release: afc9352
 using System.Text;
 using Catga.RabbitMQ;
 using RabbitMQ.Client;

@@ -1,17 +1,11 @@
-// A value that its own type changes gets one warning, and the new defaults refuse it.
-// Release: afc9352
-await SerializeTwiceAsync();
-await Assert.ThrowsAsync<InvalidOperationException>(() => SerializeTwiceAsync("Catga:Defaults=2"));
+// A message whose own type changes a value during deserialization cannot be sent.
+WebApplicationBuilder builder = CreateBuilder();
+builder.Services.AddMessage<Charged>();
+MessageSerializer serializer = (await StartAsync(builder.Build())).Services.GetRequiredService<MessageSerializer>();
 
-Assert.Equal(1, Logged("Warning", "Charged", "'amount'"));
+Exception refusal = Assert.Throws<InvalidOperationException>(() => serializer.Serialize(new Charged[] { new(3), new(4) }));
 
-static async Task SerializeTwiceAsync(params string[] settings)
-{
-    WebApplicationBuilder builder = CreateBuilder(settings);
-    builder.Services.AddMessage<Charged>();
-    WebApplication app = await StartAsync(builder.Build());
-    app.Services.GetRequiredService<MessageSerializer>().Serialize(new Charged[] { new(3), new(4) });
-}
+Assert.Matches("Charged.*'amount'", refusal.Message);
 
 class Charged(int amount) : INotification
 {

@@ -1,5 +1,4 @@
 // Another service with this release sends a shared type under its own name, whatever [MessageUrn] says.
-// Release: 19c72f5
 using System.Text;
 using Catga.RabbitMQ;
 using RabbitMQ.Client;

@@ -1,5 +1,4 @@
 // The log says once why a caller with MassTransit's IRequestClient times out.
-// Release: afc9352
 // Uses: Bus
 await using Bus bus = await Bus.OpenAsync();
 await bus.StartAsync("Shop", services => services.AddCatga(), "Catga:RabbitMq:UsesMassTransit=true");

@@ -1,5 +1,4 @@
 // A gateway in front of the broker allows this service one connection.
-// Release: 19c72f5
 using System.Net.Sockets;
 using System.Text;
 using Catga.RabbitMQ;

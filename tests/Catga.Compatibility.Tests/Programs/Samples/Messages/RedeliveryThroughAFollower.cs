@@ -1,13 +1,11 @@
-// Each origin repeats a command as it did in the release, through a follower that shares the leader's database.
-// Release: f72347e
+// Each origin repeats a command after each outcome, through a follower that shares the leader's database.
 // Uses: Ledger
-// Uses: Cases
 // Uses: Redeliveries
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 
 // The first attempt:                 success throws  503     409     custom  permanent
-const string Version2 = """
+const string Expected = """
     client, transaction               new     new     new     new     new     new
     custom source, transaction        stored  same    same    same    same    same
     broker, transaction               stored  same    same    same    same    same
@@ -37,44 +35,30 @@ const string Version2 = """
     event, no transaction             new     new     new     new     new     new
     queued event, transaction         stored  same    same    same    same    same!
     """;
-const string Version1 = """
-    delayed, transaction              stored  new     new     new     new     new!
-    delayed, no transaction           stored  new     new     new     new     new!
-    delayed, IIdentified              stored  new     new     new     new     new!
-    delayed, owner, transaction       stored  same    same    same    same    same!
-    delayed, owner, none              stored  same    same    same    same    same!
-    """;
 
-using Cases cases = new();
-foreach (int defaults in (int[])[1, 2])
-    await cases.RunAsync($"Version {defaults}", () => CheckAsync(defaults));
+(Attempts attempts, string database) = ([], await NewPostgresAsync());
+WebApplication leader = await LaunchAsync();
+await UntilAsync("a leader", () => leader.Services.GetRequiredService<IClusterCoordinator>().IsLeader);
+WebApplication follower = await LaunchAsync();
+await using KeyClaim claim = await leader.Services.GetRequiredService<IKeyClaims<Device>>().ClaimAsync("east", new());
+Redeliveries table = new(follower, attempts);
+table.AddCommand("transaction", (id, outcome) => new Stored(id, outcome));
+table.AddCommand("no transaction", (id, outcome) => new Plain(id, outcome));
+table.AddCommand("IIdentified", (id, outcome) => new Identified(id, outcome));
+table.AddCommand("owner, transaction", (id, outcome) => new StoredForOwner(id, outcome, "east"));
+table.AddCommand("owner, none", (id, outcome) => new PlainForOwner(id, outcome, "east"));
+table.AddEvents();
+await table.CheckAsync(Expected);
 
-async Task CheckAsync(int defaults)
+Task<WebApplication> LaunchAsync()
 {
-    (Attempts attempts, string database) = ([], await NewPostgresAsync());
-    WebApplication leader = await LaunchAsync();
-    await UntilAsync("a leader", () => leader.Services.GetRequiredService<IClusterCoordinator>().IsLeader);
-    WebApplication follower = await LaunchAsync();
-    await using KeyClaim claim = await leader.Services.GetRequiredService<IKeyClaims<Device>>().ClaimAsync("east", new());
-    Redeliveries table = new(follower, attempts);
-    table.AddCommand("transaction", (id, outcome) => new Stored(id, outcome));
-    table.AddCommand("no transaction", (id, outcome) => new Plain(id, outcome));
-    table.AddCommand("IIdentified", (id, outcome) => new Identified(id, outcome));
-    table.AddCommand("owner, transaction", (id, outcome) => new StoredForOwner(id, outcome, "east"));
-    table.AddCommand("owner, none", (id, outcome) => new PlainForOwner(id, outcome, "east"));
-    table.AddEvents();
-    Redeliveries.Check(await table.ReadAsync(), defaults, Version2, Version1);
-
-    Task<WebApplication> LaunchAsync()
-    {
-        WebApplicationBuilder builder = CreateNodeBuilder("Cluster:Lease=00:01:00", $"Catga:Defaults={defaults}");
-        builder.Logging.AddFilter("Microsoft", LogLevel.None);
-        builder.Services.AddSingleton(attempts).AddSingleton<Steps>().AddSingleton<Heard>()
-            .AddDbContext<Ledger>(options => Ledger.Connect(options, database));
-        builder.Services.AddCatga().UseDatabase<Ledger>().UseLeader();
-        builder.Services.AddKeyClaims<Device>().AddMessageReceiver();
-        return StartAsync<Ledger>(builder.Build());
-    }
+    WebApplicationBuilder builder = CreateNodeBuilder("Cluster:Lease=00:01:00");
+    builder.Logging.AddFilter("Microsoft", LogLevel.None);
+    builder.Services.AddSingleton(attempts).AddSingleton<Steps>().AddSingleton<Heard>()
+        .AddDbContext<Ledger>(options => Ledger.Connect(options, database));
+    builder.Services.AddCatga().WithDatabase<Ledger>().UseLeader();
+    builder.Services.AddKeyClaims<Device>().AddMessageReceiver();
+    return StartAsync<Ledger>(builder.Build());
 }
 
 [ForwardToLeader]

@@ -1,13 +1,11 @@
-// Each origin repeats a command as it did in the release, through a follower of the replicated store.
-// Release: f72347e
-// Uses: Cases
+// Each origin repeats a command after each outcome, through a follower of the replicated store.
 // Uses: Redeliveries
 global using Catga.Jobs;
 using Catga.Cluster;
 using Catga.Service;
 
 // The first attempt:                 success throws  503     409     custom  permanent
-const string Version2 = """
+const string Expected = """
     client, transaction               new     new     new     new     new     new
     custom source, transaction        same    same    same    same    same    same
     broker, transaction               same    same    same    same    same    same
@@ -27,41 +25,29 @@ const string Version2 = """
     event, no transaction             new     new     new     new     new     new
     queued event, transaction         stored  same    same    same    same    same!
     """;
-const string Version1 = """
-    delayed, transaction              stored  new     new     new     new     new!
-    delayed, no transaction           stored  new     new     new     new     new!
-    delayed, IIdentified              stored  new     new     new     new     new!
-    """;
 
-using Cases cases = new();
-foreach (int defaults in (int[])[1, 2])
-    await cases.RunAsync($"Version {defaults}", () => CheckAsync(defaults));
-
-async Task CheckAsync(int defaults)
+(Attempts attempts, string[] addresses) = ([], NewAddresses(2));
+WebApplication[] nodes = await Task.WhenAll(addresses.Select(address =>
 {
-    (Attempts attempts, string[] addresses) = ([], NewAddresses(2));
-    WebApplication[] nodes = await Task.WhenAll(addresses.Select(address =>
-    {
-        // A busy machine must not cause elections.
-        WebApplicationBuilder builder = CreateNodeBuilder(
-        [
-            $"Catga:Defaults={defaults}", "Cluster:ElectionTimeout=00:00:05", "Cluster:HeartbeatInterval=00:00:00.2",
-            $"Cluster:PersistentStatePath={NewFolder()}", $"Cluster:LocalNodeEndpoint={address}",
-            .. addresses.Select((member, place) => $"Cluster:Members:{place}={member}"),
-        ]);
-        builder.Configuration["urls"] = address;
-        builder.Services.AddSingleton(attempts).AddSingleton<Steps>().AddCatga().UseReplicatedStore();
-        builder.Services.AddMessageReceiver();
-        return StartAsync(builder.Build());
-    }));
-    await UntilAsync("a leader", () => nodes.Any(node => ClusterOf(node).IsLeader) && nodes.All(node => ClusterOf(node).LeaderEndpoint is not null));
-    Redeliveries table = new(nodes.First(node => !ClusterOf(node).IsLeader), attempts);
-    table.AddCommand("transaction", (id, outcome) => new Stored(id, outcome));
-    table.AddCommand("no transaction", (id, outcome) => new Plain(id, outcome));
-    table.AddCommand("IIdentified", (id, outcome) => new Identified(id, outcome));
-    table.AddEvents();
-    Redeliveries.Check(await table.ReadAsync(), defaults, Version2, Version1);
-}
+    // A busy machine must not cause elections.
+    WebApplicationBuilder builder = CreateNodeBuilder(
+    [
+        "Cluster:ElectionTimeout=00:00:05", "Cluster:HeartbeatInterval=00:00:00.2",
+        $"Cluster:PersistentStatePath={NewFolder()}", $"Cluster:LocalNodeEndpoint={address}",
+        .. addresses.Select((member, place) => $"Cluster:Members:{place}={member}"),
+    ]);
+    builder.Configuration["urls"] = address;
+    builder.Services.AddSingleton(attempts).AddSingleton<Steps>().AddCatga().WithReplicatedStore();
+    builder.Services.AddMessageReceiver();
+    return StartAsync(builder.Build());
+}));
+await UntilAsync("a leader", () => nodes.Any(node => ClusterOf(node).IsLeader) && nodes.All(node => ClusterOf(node).LeaderEndpoint is not null));
+Redeliveries table = new(nodes.First(node => !ClusterOf(node).IsLeader), attempts);
+table.AddCommand("transaction", (id, outcome) => new Stored(id, outcome));
+table.AddCommand("no transaction", (id, outcome) => new Plain(id, outcome));
+table.AddCommand("IIdentified", (id, outcome) => new Identified(id, outcome));
+table.AddEvents();
+await table.CheckAsync(Expected);
 
 static IClusterCoordinator ClusterOf(WebApplication node) => node.Services.GetRequiredService<IClusterCoordinator>();
 

@@ -1,12 +1,10 @@
-// Each origin repeats a command as it did in the release, with a database and one process.
-// Release: f72347e
+// Each origin repeats a command after each outcome, with a database and one process.
 // Uses: Ledger
-// Uses: Cases
 // Uses: Redeliveries
 using Catga.Cluster;
 
 // The first attempt:                 success throws  503     409     custom  permanent
-const string Version2 = """
+const string Expected = """
     client, transaction               new     new     new     new     new     new
     custom source, transaction        stored  same    same    same    same    same
     broker, transaction               stored  same    same    same    same    same
@@ -26,25 +24,13 @@ const string Version2 = """
     event, no transaction             new     new     new     new     new     new
     queued event, transaction         stored  same    same    same    same    same!
     """;
-const string Version1 = """
-    delayed, transaction              stored  new     new     new     new     new!
-    delayed, no transaction           stored  new     new     new     new     new!
-    delayed, IIdentified              stored  new     new     new     new     new!
-    """;
 
-using Cases cases = new();
-foreach (int defaults in (int[])[1, 2])
-    await cases.RunAsync($"Version {defaults}", () => CheckAsync(defaults));
-
-async Task CheckAsync(int defaults)
-{
-    Attempts attempts = [];
-    WebApplication app = await Ledger.StartAsync(
-        await NewPostgresAsync(), defaults, services => services.AddSingleton(attempts).AddSingleton<Steps>().AddMessageReceiver());
-    Redeliveries table = new(app, attempts);
-    table.AddCommand("transaction", (id, outcome) => new Stored(id, outcome));
-    table.AddCommand("no transaction", (id, outcome) => new Plain(id, outcome));
-    table.AddCommand("IIdentified", (id, outcome) => new Identified(id, outcome));
-    table.AddEvents();
-    Redeliveries.Check(await table.ReadAsync(), defaults, Version2, Version1);
-}
+Attempts attempts = [];
+WebApplication app = await Ledger.StartAsync(
+    await NewPostgresAsync(), services => services.AddSingleton(attempts).AddSingleton<Steps>().AddMessageReceiver());
+Redeliveries table = new(app, attempts);
+table.AddCommand("transaction", (id, outcome) => new Stored(id, outcome));
+table.AddCommand("no transaction", (id, outcome) => new Plain(id, outcome));
+table.AddCommand("IIdentified", (id, outcome) => new Identified(id, outcome));
+table.AddEvents();
+await table.CheckAsync(Expected);

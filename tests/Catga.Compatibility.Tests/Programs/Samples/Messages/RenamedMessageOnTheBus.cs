@@ -1,5 +1,4 @@
 // An event and a command arrive under both names, and a repeat from before the rename has no second effect.
-// Release: afc9352
 // Uses: Bus
 foreach (bool massTransit in new[] { false, true })
 {
@@ -11,7 +10,7 @@ foreach (bool massTransit in new[] { false, true })
     await UntilAsync("the first messages", () => bus.Seen.Count == 2);
     await old.StopAsync();
 
-    // A queue that is new has only the bindings of the new release.
+    // A queue that is new has only the bindings of the updated application.
     await bus.Channel.QueueDeleteAsync($"{bus.Name}Shop");
     await bus.Channel.ExchangeDeleteAsync($"{bus.Name}Shop");
     await bus.StartAsync("Shop", Add<Ordered, Charge>, settings);

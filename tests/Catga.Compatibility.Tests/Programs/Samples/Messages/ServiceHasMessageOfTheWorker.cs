@@ -1,11 +1,10 @@
 // The receiver of the web project gets a message that only the worker knows, under the name that it has there.
-// Release: afc9352
 // Uses: Bus
 await using Bus bus = await Bus.OpenAsync();
 WebApplication worker = await bus.StartAsync(
     "Worker", services => services.AddCatga().Configure<RabbitMqOptions>(options => options.NameOf = _ => "on-the-bus"));
 await worker.StopAsync();
-await bus.StartAsync("Web", services => services.AddCatga().AddSingleton<IMessageReceiver, Receiver>(), "Catga:Defaults=2");
+await bus.StartAsync("Web", services => services.AddCatga().AddSingleton<IMessageReceiver, Receiver>());
 
 await bus.PublishAsync("on-the-bus", """{"order":7}""");
 

@@ -1,5 +1,4 @@
 // A web project and a worker that share their tables and a handler send one mail for each event.
-// Release: afc9352
 // Uses: Bus
 await using Bus bus = await Bus.OpenAsync(await NewPostgresAsync());
 await bus.StartAsync("Web", services => services.AddCatga());

@@ -1,5 +1,4 @@
 // The worker repeats a message that the web project has published, as after a crash. It takes effect once.
-// Release: afc9352
 // Uses: Bus
 await using Bus bus = await Bus.OpenAsync();
 string[] settings = [$"Catga:RabbitMq:Queue={bus.Name}", "Catga:RabbitMq:MaxParallelMessages=1"];

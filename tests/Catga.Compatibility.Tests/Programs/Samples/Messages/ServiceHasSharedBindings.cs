@@ -1,10 +1,9 @@
 // A worker leaves the binding that only the web project needs, and the web project passes the worker's retries on.
-// Release: afc9352
 // Uses: Bus
 await using Bus bus = await Bus.OpenAsync();
-await bus.StartAsync("Web", services => services.AddNotificationHandler<Placed, Billing>(), "Catga:Defaults=2");
+await bus.StartAsync("Web", services => services.AddNotificationHandler<Placed, Billing>());
 WebApplication worker =
-    await bus.StartAsync("Worker", services => services.AddNotificationHandler<Placed, Mail>(), "Catga:Defaults=2");
+    await bus.StartAsync("Worker", services => services.AddNotificationHandler<Placed, Mail>());
 Assert.Equal(2u, await bus.Channel.ConsumerCountAsync($"{bus.Name}Web"));
 await worker.StopAsync();
 

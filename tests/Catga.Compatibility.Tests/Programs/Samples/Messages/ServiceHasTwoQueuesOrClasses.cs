@@ -1,5 +1,4 @@
 // An application keeps a queue that it has, and the log says what to do. A second service on the tables is named.
-// Release: afc9352
 // Uses: Bus
 await using Bus bus = await Bus.OpenAsync();
 await (await bus.StartAsync("Worker", Add<Billing>, $"Catga:RabbitMq:Queue={bus.Name}Worker")).StopAsync();

@@ -1,5 +1,4 @@
 // A service with the logging of "dotnet new web" logs nothing while it is idle, and still logs its own statements.
-// Release: afc9352
 // Uses: Ledger
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -9,7 +8,7 @@ Connections connections = new();
 WebApplicationBuilder builder = CreateBuilder(
     "Logging:LogLevel:Default=Information", "Logging:LogLevel:Microsoft.AspNetCore=Warning", "Catga:Database:RelayLease=00:01:00");
 builder.Services.AddDbContextPool<Ledger>(options => options.UseNpgsql(database).AddInterceptors(connections));
-builder.Services.AddSingleton<Heard>().AddCatga().UseDatabase<Ledger>().AddSchedule(new Remind("yearly"), every: TimeSpan.FromDays(300));
+builder.Services.AddSingleton<Heard>().AddCatga().WithDatabase<Ledger>().AddSchedule(new Remind("yearly"), every: TimeSpan.FromDays(300));
 await using Request request = new(await StartAsync<Ledger>(builder.Build()));
 Assert.True(await request.SendAsync(async () =>
 {
@@ -21,7 +20,7 @@ Assert.Equal(["event", "run"], await request.ReadHeardAsync());
 
 await UntilAsync("the background work has asked the database often", () => connections.Opened > opened + 60);
 
-Assert.Empty(Log.Skip(lines));
+Assert.True(Log.Count == lines, string.Join('\n', Log.Skip(lines)));
 await request.ReadNotesAsync();
 Assert.Contains("Notes", Assert.Single(Log.Skip(lines)));
 

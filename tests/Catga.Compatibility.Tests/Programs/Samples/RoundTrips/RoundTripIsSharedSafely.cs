@@ -1,10 +1,9 @@
 // Enqueues share their round trips, but neither a refused row nor a silent connection holds the others up.
-// Release: afc9352
 // Uses: Works
 using Catga.Compatibility.Tests.Programs;
 
 using Gateway gateway = new(await NewPostgresAsync());
-WebApplication app = await LaunchAsync($"{gateway.Connection};Command Timeout=600", "Catga:Defaults=2", "Logging:LogLevel:Default=Warning");
+WebApplication app = await LaunchAsync($"{gateway.Connection};Command Timeout=600", "Logging:LogLevel:Default=Warning");
 await InScopeAsync(app, (Desk desk) => desk.Database.ExecuteSqlRawAsync("""
     ALTER TABLE "CatgaWork" ADD CHECK ("Content" NOT LIKE '%bad%'), ADD CHECK (pg_advisory_xact_lock_shared(1)::text = '')
     """));

@@ -1,23 +1,17 @@
 // A handler that only waits keeps no snapshot. Its first statement has the mark, also if it bypasses Entity Framework.
-// Release: afc9352
 // Uses: Ledger
 // Uses: OpenTransaction
-await Task.WhenAll(RunAsync(defaults: 1), RunAsync(defaults: 2));
-
-async Task RunAsync(int defaults)
+WebApplication app = await Ledger.StartAsync(await NewPostgresAsync());
+await app.PassBeatsAsync();
+await using Request request = new(app), observer = new(app);
+Assert.True(await request.SendAsync(async () =>
 {
-    WebApplication app = await Ledger.StartAsync(await NewPostgresAsync(), defaults);
-    await app.PassBeatsAsync();
-    await using Request request = new(app), observer = new(app);
-    Assert.True(await request.SendAsync(async () =>
-    {
-        var connection = (Npgsql.NpgsqlConnection)request.Ledger.Database.GetDbConnection();
-        Assert.Equal([true], await observer.Ledger.Database.SqlQuery<bool>(
-            $"SELECT backend_xmin IS NULL AND backend_xid IS NULL FROM pg_stat_activity WHERE pid = {connection.ProcessID}").ToListAsync());
+    var connection = (Npgsql.NpgsqlConnection)request.Ledger.Database.GetDbConnection();
+    Assert.Equal([true], await observer.Ledger.Database.SqlQuery<bool>(
+        $"SELECT backend_xmin IS NULL AND backend_xid IS NULL FROM pg_stat_activity WHERE pid = {connection.ProcessID}").ToListAsync());
 
-        using Npgsql.NpgsqlCommand locks = new("SELECT COUNT(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()", connection);
-        Assert.Equal(2L, locks.ExecuteScalar());
-    }));
-    Assert.False(await request.SendAsync(() => Task.CompletedTask, refuses: true));
-    Assert.Empty(await request.ReadNotesAsync());
-}
+    using Npgsql.NpgsqlCommand locks = new("SELECT COUNT(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()", connection);
+    Assert.Equal(2L, locks.ExecuteScalar());
+}));
+Assert.False(await request.SendAsync(() => Task.CompletedTask, refuses: true));
+Assert.Empty(await request.ReadNotesAsync());

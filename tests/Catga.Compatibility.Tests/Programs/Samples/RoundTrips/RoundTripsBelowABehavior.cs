@@ -1,5 +1,4 @@
 // A behavior that only passes a command on adds no wait for PostgreSQL, and its statements are the same each time.
-// Release: 456fcfd
 using System.Text.RegularExpressions;
 using Catga.EntityFrameworkCore;
 using Catga.Service;

@@ -1,5 +1,4 @@
 // Counts the round trips to PostgreSQL through a proxy, for the whole life of an operation whose handler adds one row.
-// Release: 2f4a496
 // Uses: Works
 using Catga.Compatibility.Tests.Programs;
 
@@ -15,7 +14,6 @@ WebApplication app = await LaunchAsync(
     $"{gateway.Connection};SSL Mode=Disable;GSS Encryption Mode=Disable",
     "Web",
     services => services.AddSingleton<TimeProvider>(clock).AddCatga(),
-    "Catga:Defaults=2",
     "Logging:LogLevel:Default=Warning");
 ISender sender = app.Services.GetRequiredService<ISender>();
 await UntilAsync("it listens", () => Count("LISTEN") > 0);
@@ -28,7 +26,7 @@ gateway.Requests.Clear();
 // Each run has its own queue, so that a late notification of the one before cannot cause a claim.
 await CountAsync(3, () => app.Jobs().EnqueueAsync(new Write()).OkAsync());
 await CountAsync(6, DelayAsync, isRun: true);
-await CountAsync(8, () => app.Jobs().EnqueueAsync(new WriteWithId(), Guid.NewGuid()).OkAsync(), isRun: true);
+await CountAsync(7, () => app.Jobs().EnqueueAsync(new WriteWithId(), Guid.NewGuid()).OkAsync(), isRun: true);
 await CountAsync(3, () => sender.SendAsync(new WriteOnce(Guid.NewGuid())).OkAsync());
 await CountAsync(3, () => sender.SendAsync(new WriteInTurn(Guid.NewGuid())).OkAsync());
 await CountAsync(2, () => sender.SendAsync(new Write()).OkAsync());

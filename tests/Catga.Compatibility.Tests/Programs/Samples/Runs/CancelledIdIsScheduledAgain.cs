@@ -1,22 +1,16 @@
-// A cancelled id can be used again, as on 7d556ea. The log names the setting that keeps it cancelled, as on 19c72f5.
-// Release: afc9352
+// The id of a cancelled run can be used again.
 using Catga.Jobs;
 
-Assert.Equal(JobRunState.Waiting, await RepeatAsync());
-Assert.Equal(JobRunState.Cancelled, await RepeatAsync("Catga:Jobs:ReplacesCancelled=false"));
-Assert.Equal(1, Logged("Warning", "Catga:Jobs:ReplacesCancelled"));
+WebApplicationBuilder builder = CreateBuilder();
+builder.Services.AddCatga().AddJobs();
+IJobScheduler jobs = (await StartAsync(builder.Build())).Services.GetRequiredService<IJobScheduler>();
+DateTimeOffset due = DateTimeOffset.UtcNow.AddDays(1);
+Guid id = (await jobs.SendAtAsync(new Expire(), due)).Value;
+Assert.True((await jobs.CancelAsync(id)).IsSuccess);
 
-static async Task<JobRunState> RepeatAsync(params string[] settings)
-{
-    WebApplicationBuilder builder = CreateBuilder(settings);
-    builder.Services.AddCatga().AddJobs();
-    IJobScheduler jobs = (await StartAsync(builder.Build())).Services.GetRequiredService<IJobScheduler>();
-    DateTimeOffset due = DateTimeOffset.UtcNow.AddDays(1);
-    Guid id = (await jobs.SendAtAsync(new Expire(), due)).Value;
-    Assert.True((await jobs.CancelAsync(id)).IsSuccess);
-    Assert.True((await jobs.SendAtAsync(new Expire(), due, id)).IsSuccess);
-    return (await jobs.FindRunAsync(id)).Value.State;
-}
+Assert.True((await jobs.SendAtAsync(new Expire(), due, id)).IsSuccess);
+
+Assert.Equal(JobRunState.Waiting, (await jobs.FindRunAsync(id)).Value.State);
 
 record Expire : ICommand;
 

@@ -1,9 +1,8 @@
-// Release: 456fcfd
 // An interval that returns catches up on its newest run and repeats none, although the database cuts its due times short.
 // Uses: Works
 string[] intervals = ["00:00:02", "00:00:02.0000009"];
 string database = await NewPostgresAsync();
-WebApplication web = await LaunchAsync(database, "Web", _ => { }, "Catga:Defaults=2");
+WebApplication web = await LaunchAsync(database, "Web", _ => { });
 await LaunchWorkerAsync(interval => interval);
 await ForEachJobAsync("two runs", async job => (await RunsAsync(job)).Count(run => run.EndedAt is not null) >= 2);
 
@@ -25,8 +24,7 @@ foreach (string name in intervals)
 Task<WebApplication> LaunchWorkerAsync(Func<string, string> schedule) => LaunchAsync(
     database,
     "Worker",
-    services => Array.ForEach(intervals, each => services.AddSchedule(new Place(0, 0, null), new JobSchedule(schedule(each)), each)),
-    "Catga:Defaults=2");
+    services => Array.ForEach(intervals, each => services.AddSchedule(new Place(0, 0, null), new JobSchedule(schedule(each)), each)));
 
 Task<IReadOnlyList<JobRun>> RunsAsync(JobRecord job) => web.Jobs().ReadRunsAsync(job.Name).OkAsync();
 

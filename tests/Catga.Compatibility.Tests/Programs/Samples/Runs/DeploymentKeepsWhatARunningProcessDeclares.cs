@@ -1,9 +1,8 @@
 // Nobody can remove a job or a handler that a running worker has, and a schedule does not outlive its process.
-// Release: afc9352
 // Uses: Works
 const string Often = "*/2 * * * * *";
 string database = await NewPostgresAsync();
-WebApplication web = await LaunchAsync(database, "Web", _ => { }, "Catga:Defaults=2");
+WebApplication web = await LaunchAsync(database, "Web", _ => { });
 WebApplication worker = await LaunchWorkerAsync(Often);
 await ScheduledAsync(Often);
 
@@ -32,8 +31,7 @@ await web.Jobs().RemoveJobAsync("Place").OkAsync();
 Task<WebApplication> LaunchWorkerAsync(string schedule) => LaunchAsync(
     database,
     "Worker",
-    services => services.AddNotificationHandler<Placed, Mail>().AddSchedule(new Place(0, 1, null), new JobSchedule(schedule)),
-    "Catga:Defaults=2");
+    services => services.AddNotificationHandler<Placed, Mail>().AddSchedule(new Place(0, 1, null), new JobSchedule(schedule)));
 
 Task ScheduledAsync(string schedule) =>
     UntilAsync(schedule, async () => await web.Jobs().ReadJobsAsync().OkAsync() is [var job] && job.Schedule == schedule);

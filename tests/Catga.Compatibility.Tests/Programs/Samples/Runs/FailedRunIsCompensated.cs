@@ -1,7 +1,6 @@
 // A timer that has fired cannot be canceled. Its failure sends an event, which prevents a manual retry by default.
-// Release: 2f4a496
 // Uses: Works
-WebApplication app = await LaunchAsync(NewSqlite(), "Catga:Defaults=2");
+WebApplication app = await LaunchAsync(NewSqlite());
 await app.Jobs().SetTimerAsync("order-1", "payment", new Charge("cups"), DateTimeOffset.UtcNow.AddDays(1)).OkAsync();
 await app.Jobs().SetTimerAsync("order-2", "payment", new Charge("tea"), DateTimeOffset.UtcNow).OkAsync();
 
@@ -19,10 +18,10 @@ await app.Jobs().RetryRunAsync(reported).OkAsync();
 await UntilAsync("both reports", async () => (await app.RowsAsync()).Length >= 3);
 Assert.Equal([CatgaErrorCodes.HandlerFailed, CatgaErrorCodes.HandlerFailed], (await app.RowsAsync()).Skip(1));
 
-// A repeated webhook enqueues the ID of a run that has failed. It is a duplicate, and causes no warning.
+// A repeated webhook enqueues the ID of a run that has failed. That is refused, and the run stays failed.
 Guid webhook = await app.Jobs().EnqueueAsync(new Charge("pots"), id: Guid.NewGuid()).OkAsync();
 await app.EndedAsync(webhook);
-Assert.Equal(webhook, await app.Jobs().EnqueueAsync(new Charge("pots"), id: webhook).OkAsync());
+Assert.Equal("catga.id_of_failed_run", (await app.Jobs().EnqueueAsync(new Charge("pots"), id: webhook)).Error?.Code);
 Assert.Equal(JobRunState.Failed, (await app.FindAsync(webhook)).State);
 Assert.Equal(0, Logged("CATGA76"));
 

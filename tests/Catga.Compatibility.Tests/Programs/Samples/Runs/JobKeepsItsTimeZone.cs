@@ -1,5 +1,4 @@
 // A job with a valid time zone keeps the name of that zone and its local time when it is saved again or resumed.
-// Release: f72347e
 // Uses: Works
 string[] zones =
 [

@@ -1,5 +1,4 @@
 // A process whose scheduler has not begun yet does not report that no replica takes an overdue run.
-// Release: afc9352
 // Uses: Shop
 WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddShop(NewSqlite()).AddJobs();

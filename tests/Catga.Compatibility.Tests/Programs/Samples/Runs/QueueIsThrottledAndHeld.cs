@@ -1,8 +1,7 @@
 // A rate limit delays the second run of one queue. A handler holds another queue, which does not use up its only attempt.
-// Release: f72347e
 // Uses: Works
 WebApplication app = await LaunchAsync(
-    NewSqlite(), "Web", services => services.AddCatga().AddJobs(jobs => jobs.LimitRate("mail", 1, per: TimeSpan.FromHours(1))), "Catga:Defaults=2");
+    NewSqlite(), "Web", services => services.AddCatga().AddJobs(jobs => jobs.LimitRate("mail", 1, per: TimeSpan.FromHours(1))));
 async Task<QueueStatus> ReadAsync(string name) => (await app.Jobs().ReadQueuesAsync().OkAsync()).Single(queue => queue.Name == name);
 
 await app.Jobs().EnqueueAsync(new Mail("first")).OkAsync();

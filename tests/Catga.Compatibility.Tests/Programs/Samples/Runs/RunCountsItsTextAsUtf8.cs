@@ -1,5 +1,4 @@
 // Cyrillic letters count as two bytes, and a huge command is refused before it is serialized.
-// Release: afc9352
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite());
 await app.Jobs().EnqueueAsync(new Place(0, 0, new string('Ж', 45_000))).OkAsync();

@@ -1,13 +1,11 @@
 // A worker's own logger does not implement scopes. Its runs and events still complete in their first attempt.
-// Release: 2f4a496
 // Uses: Works
 foreach (bool beginsScopes in (bool[])[false, true])
 {
     WebApplication app = await LaunchAsync(
         NewSqlite(),
         "Worker",
-        services => services.AddCatga().AddSingleton<ILoggerProvider>(new IncompleteLogger(beginsScopes)),
-        "Catga:Defaults=2");
+        services => services.AddCatga().AddSingleton<ILoggerProvider>(new IncompleteLogger(beginsScopes)));
 
     Guid run = await app.Jobs().EnqueueAsync(new Place(First: 7, Count: 1, Key: null)).OkAsync();
     await app.EndedAsync(run);

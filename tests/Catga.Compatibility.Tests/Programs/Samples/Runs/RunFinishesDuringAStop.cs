@@ -1,5 +1,4 @@
 // A mail that takes no token, and ends after its cancellation, is not sent again.
-// Release: afc9352
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite(), "Catga:Jobs:StopTimeout=00:00:00");
 Guid id = await app.Jobs().EnqueueAsync(new Mail()).OkAsync();

@@ -1,5 +1,4 @@
 // A job that leaves its loop when the service stops has not succeeded.
-// Release: afc9352
 // Uses: Works
 string database = NewSqlite();
 WebApplication first = await LaunchAsync(database, "Catga:Jobs:StopTimeout=00:00:00");

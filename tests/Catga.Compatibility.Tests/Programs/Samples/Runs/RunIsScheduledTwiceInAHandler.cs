@@ -1,5 +1,4 @@
 // The second call with one id adds nothing.
-// Release: afc9352
 // Uses: Works
 WebApplication app = await LaunchAsync(await NewPostgresAsync());
 

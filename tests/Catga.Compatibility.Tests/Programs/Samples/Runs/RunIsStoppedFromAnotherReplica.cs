@@ -1,5 +1,4 @@
 // A delayed command that was stopped cannot commit.
-// Release: afc9352
 // Uses: Works
 string database = await NewPostgresAsync();
 WebApplication scheduler = await LaunchAsync(database);

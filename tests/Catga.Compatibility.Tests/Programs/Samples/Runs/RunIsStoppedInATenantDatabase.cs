@@ -1,10 +1,9 @@
 // A stop in a tenant's database does not change which handlers get the events of the main database.
-// Release: 2f4a496
 // Uses: Works
 (string main, string tenant) = (NewSqlite(), NewSqlite());
 AsyncLocal<string?> current = new();
 await (await LaunchWorkerAsync()).StopAsync();
-WebApplication own = await LaunchAsync(tenant, "Catga:Defaults=2");
+WebApplication own = await LaunchAsync(tenant);
 Guid run = await own.Jobs().SendAtAsync(new Place(0, 0, null), DateTimeOffset.UtcNow.AddDays(1)).OkAsync();
 
 WebApplicationBuilder builder = CreateBuilder("Catga:Database:TenantsHaveWorkers=true");
@@ -24,7 +23,7 @@ await LaunchWorkerAsync();
 await UntilAsync("the worker handles the event", async () => await web.RowsAsync() is ["shipped 0"]);
 
 Task<WebApplication> LaunchWorkerAsync() => LaunchAsync(
-    main, "Worker", services => services.AddCatga().AddNotificationHandler<Placed, Shipping>(), "Catga:Defaults=2");
+    main, "Worker", services => services.AddCatga().AddNotificationHandler<Placed, Shipping>());
 
 [NotRegistered]
 class Shipping(Desk desk) : INotificationHandler<Placed>

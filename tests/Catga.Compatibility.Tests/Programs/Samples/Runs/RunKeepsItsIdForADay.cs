@@ -1,5 +1,4 @@
 // A chosen id outlasts the history of the delayed commands, until its time is over.
-// Release: afc9352
 // Uses: Works
 using Catga.Store;
 using Catga.Testing;

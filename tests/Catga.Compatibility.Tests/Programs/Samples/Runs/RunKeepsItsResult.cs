@@ -1,5 +1,4 @@
 // A caller waits for the result of a background command, and a client polls for it.
-// Release: f72347e
 // Uses: Works
 using System.Text.Json;
 

@@ -1,5 +1,4 @@
 // The attempts of [Background] apply to a recurring job.
-// Release: afc9352
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite());
 

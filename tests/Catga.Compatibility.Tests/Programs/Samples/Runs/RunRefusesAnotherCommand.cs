@@ -1,5 +1,4 @@
 // A reminder and an expiry cannot share an id.
-// Release: afc9352
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite());
 Guid booking = Guid.NewGuid();

@@ -1,5 +1,4 @@
 // A job commits although it stops its own run and removes itself.
-// Release: 7d556ea
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite());
 

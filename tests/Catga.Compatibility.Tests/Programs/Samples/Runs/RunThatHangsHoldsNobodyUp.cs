@@ -1,5 +1,4 @@
 // A node that loses its leadership beside a job that ignores its token runs other jobs when it leads again.
-// Release: afc9352
 // Uses: Works
 using Catga.Store;
 using Catga.Testing;

@@ -1,5 +1,4 @@
 // The log, the run and the health check name a handler that ignores its time limit.
-// Release: afc9352
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite());
 Guid id = await app.Jobs().EnqueueAsync(new Fetch()).OkAsync();

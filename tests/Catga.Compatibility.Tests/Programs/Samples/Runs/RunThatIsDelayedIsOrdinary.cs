@@ -1,7 +1,6 @@
-// With the new defaults, a delayed mail outlasts an outage of its server, and keeps its tenant.
-// Release: afc9352
+// A delayed mail outlasts an outage of its server, and keeps its tenant.
 // Uses: Works
-WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2");
+WebApplicationBuilder builder = CreateBuilder();
 builder.Services.AddDesk(NewSqlite()).AddRequestHandler<Mail, Unit, MailHandler>().AddCatgaEntityFramework<Desk>().AddJobs()
     .AddScoped<Tenant>().AddScoped<IContextHook>(services => services.GetRequiredService<Tenant>());
 WebApplication app = await StartAsync<Desk>(builder.Build());

@@ -1,7 +1,6 @@
 // A repeated id adds nothing. If the caller has probably meant new work, it learns of that.
-// Release: afc9352
 // Uses: Works
-WebApplication app = await LaunchAsync(NewSqlite(), "Web", services => services.AddCatga().AddScoped<IContextHook, Tenant>(), "Catga:Defaults=2");
+WebApplication app = await LaunchAsync(NewSqlite(), "Web", services => services.AddCatga().AddScoped<IContextHook, Tenant>());
 (Guid delayed, Guid running, DateTimeOffset tomorrow) = (Guid.NewGuid(), Guid.NewGuid(), DateTimeOffset.UtcNow.AddDays(1));
 
 await DelayAsync(tomorrow);

@@ -1,11 +1,11 @@
 // Two runs of different queues have been through two crashes. They do not make their last attempts together.
-// Release: afc9352
+// Uses: StoredRuns
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite());
 DateTimeOffset now = DateTimeOffset.UtcNow;
 JobRun run = new() { Id = Guid.NewGuid(), Job = "", Message = "Step", Content = "{}", DueAt = now, StartAt = now, Starts = 2, Queue = "steps" };
 
-await app.Services.GetRequiredService<IJobStore>().SaveAsync(new() { Runs = [run, run with { Id = Guid.NewGuid(), Queue = "default" }] });
+await app.StoreAsync(run, run with { Id = Guid.NewGuid(), Queue = "default" });
 await UntilAsync("both decisions", async () => Seen.Count
     + (await app.Jobs().FindRunsAsync(new() { State = JobRunState.Waiting }).OkAsync()).Count(each => each.Version > 1) == 2);
 

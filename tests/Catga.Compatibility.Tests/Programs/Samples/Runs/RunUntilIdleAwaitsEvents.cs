@@ -1,5 +1,4 @@
 // One call awaits a delayed command and its events. A jump of the clock is no standstill.
-// Release: afc9352
 // Uses: Works
 using Catga.Testing;
 using Microsoft.Extensions.Time.Testing;

@@ -1,12 +1,10 @@
 // The overlapping runs of a timer fill their queue for minutes. A probe that fails on Degraded must still succeed.
-// Release: 2f4a496
 // Uses: Works
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 SkippingClock clock = new();
 WebApplication app = await LaunchAsync(
-    NewSqlite(), "Web", services => services.AddSingleton<TimeProvider>(clock).AddCatga(),
-    "Catga:Defaults=2", "Catga:Jobs:QueueLimits:default=3");
+    NewSqlite(), "Web", services => services.AddSingleton<TimeProvider>(clock).AddCatga(), "Catga:Jobs:QueueLimits:default=3");
 await app.Jobs().SetTimerAsync("feed", "poll", new PollFeed(), clock.GetUtcNow()).OkAsync();
 await UntilAsync("a full queue", () => Seen.Count >= 3);
 

@@ -1,7 +1,6 @@
 // An owner and a name identify a timer. Setting it again replaces its command and its time.
-// Release: f72347e
 // Uses: Works
-WebApplication app = await LaunchAsync(NewSqlite(), "Catga:Defaults=2");
+WebApplication app = await LaunchAsync(NewSqlite());
 DateTimeOffset tomorrow = DateTimeOffset.UtcNow.AddDays(1);
 await app.Jobs().SetTimerAsync("order-1", "payment", new Expire("replaced"), tomorrow).OkAsync();
 await app.Jobs().SetTimerAsync("order-1", "delivery", new Expire("canceled"), tomorrow).OkAsync();

@@ -1,5 +1,4 @@
 // Strangers see only the status of the application's checks, whatever their names are.
-// Release: afc9352
 // Uses: Logins
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

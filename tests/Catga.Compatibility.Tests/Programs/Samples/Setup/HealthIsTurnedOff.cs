@@ -1,5 +1,4 @@
 // The setting also works without a cluster.
-// Release: afc9352
 // Uses: Logins
 using HttpClient client = ClientOf(await StartAsync<Office>(CreateBuilder("Cluster:MapHealth=false").WithDatabase().Build()));
 foreach (string path in new[] { "/health", "/health/live", "/health/ready" })

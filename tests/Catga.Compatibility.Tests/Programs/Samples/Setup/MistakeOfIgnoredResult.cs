@@ -1,5 +1,4 @@
 // The log names a command that was not enqueued, although nobody reads the result.
-// Release: afc9352
 // Uses: Logins
 WebApplication app = await StartAsync<Office>(CreateBuilder().WithDatabase().Build());
 Mail mail = new(new string('x', 300_000));

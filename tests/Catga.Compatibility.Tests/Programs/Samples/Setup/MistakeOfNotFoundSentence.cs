@@ -1,5 +1,4 @@
 // NotFound takes the name of a thing, or a sentence.
-// Release: afc9352
 // Uses: Logins
 foreach (string sentence in new[] { "No such booking.", "No such booking", "Booking not found", "The booking is gone." })
     Assert.Equal(sentence, CatgaError.NotFound(sentence).Message);

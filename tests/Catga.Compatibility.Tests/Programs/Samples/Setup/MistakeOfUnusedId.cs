@@ -1,5 +1,4 @@
 // The start names a command whose id the inbox does not see.
-// Release: afc9352
 // Uses: Logins
 await StartAsync<Office>(CreateBuilder().WithDatabase().Build());
 Assert.Equal(1, Logged("Warning", "again: Buy.", "IIdentified"));

@@ -1,5 +1,4 @@
 // The start names a validator that neither a behavior nor the handler takes.
-// Release: afc9352
 // Uses: Logins
 using FluentValidation;
 

@@ -1,12 +1,11 @@
 // The start or the log names each of these likely mistakes once.
-// Release: afc9352
 // Uses: Works
 using Catga.AspNetCore;
 using Microsoft.AspNetCore.Authorization;
 
 string database = await NewPostgresAsync();
-WebApplicationBuilder builder = CreateBuilder("Catga:Defaults=2", "DOTNET_WATCH=1");
-builder.Services.AddAuthorization().AddDbContext<HiLoDesk>(options => options.UseNpgsql(database)).AddCatga().UseDatabase<HiLoDesk>();
+WebApplicationBuilder builder = CreateBuilder("DOTNET_WATCH=1");
+builder.Services.AddAuthorization().AddDbContext<HiLoDesk>(options => options.UseNpgsql(database)).AddCatga().WithDatabase<HiLoDesk>();
 WebApplication app = builder.Build();
 app.MapPost<Open>("/open");
 await StartAsync<HiLoDesk>(app);

@@ -1,8 +1,7 @@
 // The log names a command that commits inside of another handler, and the loss of dead letters.
-// Release: afc9352
 // Uses: Works
 WebApplicationBuilder builder = CreateNodeBuilder("Catga:Store:DeadLetterCapacity=1");
-builder.Services.AddCatga().UseReplicatedStore();
+builder.Services.AddCatga().WithReplicatedStore();
 WebApplication app = await StartAsync(builder.Build());
 
 await app.PlaceAsync(2);

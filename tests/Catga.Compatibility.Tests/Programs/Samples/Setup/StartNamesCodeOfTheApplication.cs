@@ -1,19 +1,16 @@
 // A behavior begins a transaction through a method of its context, and an exception handler comes after that of Catga.
-// The application has logins, so older replicas would not find the replies to its keys.
-// Release: afc9352
 // Uses: Ledger
 using Microsoft.AspNetCore.Diagnostics;
 
 string database = NewSqlite();
 WebApplicationBuilder builder = CreateBuilder();
-builder.Services.AddDbContext<Ledger>(options => options.UseSqlite(database)).AddCatga().UseDatabase<Ledger>();
-builder.Services.AddPipelineBehavior(typeof(Pipeline.Transaction<,>)).AddExceptionHandler<Apology>().AddAuthentication().AddCookie();
+builder.Services.AddDbContext<Ledger>(options => options.UseSqlite(database)).AddCatga().WithDatabase<Ledger>();
+builder.Services.AddPipelineBehavior(typeof(Pipeline.Transaction<,>)).AddExceptionHandler<Apology>();
 
 await StartAsync<Ledger>(builder.Build());
 
 Assert.Equal(1, Logged("Warning", "can begin a transaction", "Pipeline.Transaction", "PayHandler"));
-Assert.Equal(1, Logged("Warning", "Apology", "before UseDatabase"));
-Assert.Equal(1, Logged("Warning", "Idempotency-Key", "stop them first"));
+Assert.Equal(1, Logged("Warning", "Apology", "before WithDatabase"));
 
 record Pay(Guid MessageId) : ICommand, IIdentified;
 

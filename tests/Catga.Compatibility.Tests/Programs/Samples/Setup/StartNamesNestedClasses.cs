@@ -1,5 +1,4 @@
 // Each feature nests classes with the same names, so the warnings include the outer class.
-// Release: 2f4a496
 // Uses: Logins
 using FluentValidation;
 

@@ -1,5 +1,4 @@
 // A context and a service have methods that conflict with a transaction. The warnings name only the handlers that call them.
-// Release: 2f4a496
 // Uses: Ledger
 using Microsoft.AspNetCore.Authentication;
 

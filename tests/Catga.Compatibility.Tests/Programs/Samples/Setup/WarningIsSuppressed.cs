@@ -1,5 +1,4 @@
 // A warning has a code, with which a setting or an option suppresses it. An unknown code is reported.
-// Release: f72347e
 // Uses: Logins
 using FluentValidation;
 

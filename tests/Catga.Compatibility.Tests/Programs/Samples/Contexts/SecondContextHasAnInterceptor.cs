@@ -1,0 +1,27 @@
+// A handler leaves the save of a second context to Catga, but that context has an interceptor for its connections.
+// Uses: Ledger
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+const string Setting = "Catga:Database:SharesDespiteInterceptors";
+
+Assert.Equal(["archived"], await ArchiveAsync(options => options.SharesDespiteInterceptors = true));
+Assert.Equal(0, Logged(Setting));
+
+Assert.Contains(Setting, (await Assert.ThrowsAsync<InvalidOperationException>(() => ArchiveAsync(_ => { }))).Message);
+
+static async Task<List<string>> ArchiveAsync(Action<EntityFrameworkOptions> configure)
+{
+    string database = NewSqlite();
+    WebApplication app = await Ledger.StartAsync(database, register: services => services.Configure(configure)
+        .AddDbContext<Archive>(options => options.UseSqlite(database).AddInterceptors(new Timing())));
+    await using Request request = new(app);
+    Assert.True(await request.SendAsync(async () => request.Get<Archive>().Add(new Note { Text = "archived" })));
+    return await request.ReadNotesAsync();
+}
+
+class Archive(DbContextOptions<Archive> options) : DbContext(options)
+{
+    public DbSet<Note> Notes => Set<Note>();
+}
+
+class Timing : DbConnectionInterceptor;

@@ -1,0 +1,25 @@
+// A caller only looks at an entity with a concurrency token. After the conflict, it can send its command again.
+// Uses: Ledger
+WebApplication app = await Ledger.StartAsync(NewSqlite());
+await using Request late = new(app), early = new(app);
+await late.Ledger.Accounts.LoadAsync();
+Assert.True(await early.SendAsync(new AddOne(1)));
+
+await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => late.SendAsync(new AddOne(1)));
+Assert.True(await late.SendAsync(new AddOne(1)));
+
+Assert.Equal(2, await early.Ledger.Accounts.SumAsync(account => account.Total));
+
+partial class Ledger
+{
+    partial void AddEntities(ModelBuilder model) => model.Entity<Account>().Property(each => each.Total).IsConcurrencyToken();
+}
+
+record AddOne(int Id) : ICommand<int>;
+
+[OneAtATime(nameof(AddOne.Id))]
+class AddOneHandler(Ledger ledger) : IRequestHandler<AddOne, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(AddOne add, CancellationToken cancellationToken) =>
+        ++(await ledger.Accounts.SingleAsync(account => account.Id == add.Id)).Total;
+}

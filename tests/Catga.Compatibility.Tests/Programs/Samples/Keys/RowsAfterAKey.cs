@@ -1,0 +1,26 @@
+// Ten requests load an account to check it, and then add one to it with a key. Half of them have a transaction.
+// Uses: Ledger
+WebApplication app = await Ledger.StartAsync(await NewPostgresAsync());
+Request[] requests = [.. Enumerable.Range(0, 10).Select(_ => new Request(app))];
+foreach (Request request in requests)
+    await request.Ledger.Accounts.LoadAsync();
+
+await Task.WhenAll(requests.Select(request => request.SendAsync(new AddOne(1))));
+Assert.Equal(10, await requests[0].Ledger.Accounts.SumAsync(account => account.Total));
+
+await Task.WhenAll(requests.Select((request, place) => request.Ledger.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+{
+    await using IDbContextTransaction? own = place % 2 == 0 ? await request.Ledger.Database.BeginTransactionAsync() : null;
+    Assert.True(await request.SendAsync(new AddOne(1)) && await request.SendAsync(new AddOne(1)));
+    own?.Commit();
+})));
+Assert.Equal(30, await requests[0].Ledger.Accounts.SumAsync(account => account.Total));
+
+record AddOne(int Id) : ICommand<int>;
+
+[OneAtATime(nameof(AddOne.Id))]
+class AddOneHandler(Ledger ledger) : IRequestHandler<AddOne, int>
+{
+    public async ValueTask<CatgaResult<int>> HandleAsync(AddOne add, CancellationToken cancellationToken) =>
+        ++(await ledger.Accounts.SingleAsync(account => account.Id == add.Id)).Total;
+}

@@ -1,0 +1,21 @@
+// A rollback of the caller undoes CancelAsync.
+// Uses: Works
+WebApplication app = await LaunchAsync(await NewPostgresAsync());
+
+Assert.Equal(JobRunState.Cancelled, await CancelAsync("commit"));
+Assert.Equal(JobRunState.Waiting, await CancelAsync("roll back"));
+Assert.Equal(JobRunState.Waiting, await CancelAsync("dispose"));
+
+async Task<JobRunState> CancelAsync(string end)
+{
+    Guid id = await app.Jobs().SendAtAsync(new Place(0, 0, null), DateTimeOffset.UtcNow.AddDays(1)).OkAsync();
+    await using (AsyncServiceScope scope = app.Services.CreateAsyncScope())
+    {
+        var database = scope.ServiceProvider.GetRequiredService<Desk>().Database;
+        await using var transaction = await database.BeginTransactionAsync();
+        await scope.ServiceProvider.GetRequiredService<IJobScheduler>().CancelAsync(id).OkAsync();
+        await (end == "commit" ? database.CommitTransactionAsync() : end == "roll back" ? database.RollbackTransactionAsync() : Task.CompletedTask);
+    }
+
+    return (await app.FindAsync(id)).State;
+}

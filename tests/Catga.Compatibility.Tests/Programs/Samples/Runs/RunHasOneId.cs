@@ -1,0 +1,39 @@
+// An id is one run, whether it is enqueued or delayed, also while the first caller has not committed.
+// Uses: Works
+foreach (string database in new[] { NewSqlite(), await NewPostgresAsync(), await NewMariaDbAsync() })
+{
+    WebApplication app = await LaunchAsync(database, "Catga:Jobs:QueueLimits:default=0");
+    foreach (bool isDelayedFirst in new[] { false, true })
+    {
+        Guid id = Guid.NewGuid();
+        await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
+        await using var transaction = await scope.ServiceProvider.GetRequiredService<Desk>().Database.BeginTransactionAsync();
+        await AddAsync(scope.ServiceProvider.GetRequiredService<IJobScheduler>(), id, isDelayedFirst);
+        Task second = Task.Run(() => AddAsync(app.Jobs(), id, !isDelayedFirst));
+        if (database.StartsWith("Host="))
+        {
+            await UntilAsync("the second caller", async () => second.IsCompleted || await InScopeAsync(app, (Desk desk) => desk.Database
+                .SqlQuery<int>($"SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()").AnyAsync()));
+        }
+
+        await transaction.CommitAsync();
+        await second;
+        await app.Jobs().CancelAsync(id).OkAsync();
+
+        Assert.Empty(await app.Jobs().FindRunsAsync(new() { State = JobRunState.Waiting }).OkAsync());
+    }
+}
+
+static Task AddAsync(IJobScheduler jobs, Guid id, bool isDelayed) =>
+    (isDelayed ? jobs.SendAtAsync(new Remind(), DateTimeOffset.UtcNow.AddDays(1), id) : jobs.EnqueueAsync(new Remind(), id)).OkAsync();
+
+record Remind : ICommand;
+
+class RemindHandler(Desk desk) : IRequestHandler<Remind>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Remind request, CancellationToken cancellationToken)
+    {
+        desk.Write("reminded");
+        return Unit.Value;
+    }
+}
