@@ -30,6 +30,7 @@ public sealed class CatgaHttpOptions
         ["catga.not_leader"] = 421,
         ["catga.id_reused"] = 422,
         ["catga.unknown_message"] = 501,
+        ["catga.unreadable_reply"] = 502,
         ["catga.no_leader"] = 503,
         ["catga.no_owner"] = 503,
         ["catga.state_lost"] = 503,

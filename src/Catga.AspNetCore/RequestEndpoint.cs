@@ -23,7 +23,6 @@ internal sealed class RequestEndpoint<TRequest>
     // compiler-generated class, because the OpenAPI document groups endpoints by the class of their functions.
     private readonly Func<TRequest, HttpContext, Task<IResult>> _send;
     private IdempotencyKeyBinder? _keyBinder;
-    private IgnoredValueCheck? _ignoredValues;
 
     internal RequestEndpoint(
         IEndpointRouteBuilder endpoints, string method, RoutePattern pattern,
@@ -97,12 +96,6 @@ internal sealed class RequestEndpoint<TRequest>
         plan.RefuseOpenMembers(binder);
         _routeParameters?.Run(endpoint.RoutePattern, binder);
         WarnOfLostMembers(binder);
-        if (Responder.Result is not null || IsForwarded)
-        {
-            _ignoredValues ??= IgnoredValueCheck.Create(
-                typeof(TRequest), binder, isCompletedLater: _prepare is not null, _endpoints.ServiceProvider);
-        }
-
         EndpointFilterFactoryContext context = new()
         {
             MethodInfo = _send.Method,
@@ -187,7 +180,6 @@ internal sealed class RequestEndpoint<TRequest>
         if (_keyBinder is not null)
             prepared = (TRequest)_keyBinder.Complete(prepared, bound, context);
 
-        _ignoredValues?.Watch(prepared);
         return await Responder.SendAsync(prepared, context).ConfigureAwait(false);
     }
 

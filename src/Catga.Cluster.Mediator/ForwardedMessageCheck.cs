@@ -38,16 +38,14 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages, IService
         bool hasHooks = services.IsService(typeof(IContextHook));
         CommandTarget[] affected =
         [
-            .. messages.All.Where(message => hasHooks || message.Type.IsAssignableTo(typeof(IIdentified))
-                || message.Type.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false)),
+            .. messages.All.Where(message => hasHooks || message.Type.IsAssignableTo(typeof(IIdentified))),
         ];
         if (affected.Length > 0 && !messages.ForwardsAsCommands)
         {
             report.Add(
                 WarningCode.MediatorContextNotForwarded,
-                $"Catga would ignore {(hasHooks ? "context hooks, " : "")}IIdentified.MessageId and "
-                + $"[RefuseLostValues] for these messages of the Mediator package: {List(affected)}. Call "
-                + "AddMediatorCommandForwarding().");
+                $"Catga would ignore {(hasHooks ? "context hooks and " : "")}IIdentified.MessageId for these messages "
+                + $"of the Mediator package: {List(affected)}. Call AddMediatorCommandForwarding().");
         }
 
         return default;

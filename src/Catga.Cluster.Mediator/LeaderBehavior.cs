@@ -1,5 +1,5 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Leadership;
 using Catga.Execution;
 using Catga.Messaging;
@@ -59,10 +59,10 @@ public sealed class LeaderBehavior<TMessage, TResponse>(ClusterGate gate, IOptio
         CatgaResult<JsonElement> answer = await behavior
             .HandleAsync(new(wrapped, _json) { Name = _name }, new HandleHere(wrapped, next), cancellationToken)
             .ConfigureAwait(false);
-        JsonElement response = answer.GetValueOrThrow();
+        _ = answer.GetValueOrThrow();
         return wrapped.HasResponse
             ? (TResponse)wrapped.Response!
-            : response.Deserialize((JsonTypeInfo<TResponse>)_json.GetTypeInfo(typeof(TResponse)))!;
+            : options.Value.Values.ReadReply<TResponse>(JsonMarshal.GetRawUtf8Value(answer.Value)).GetValueOrThrow();
     }
 
     private readonly struct HandleHere(

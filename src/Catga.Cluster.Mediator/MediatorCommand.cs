@@ -29,10 +29,12 @@ internal sealed class MediatorCommand : ICommand<JsonElement>, IMessageWrapper
         get => _wrapped is { } wrapped
             ? JsonSerializer.SerializeToElement(wrapped.Message, _json!.GetTypeInfo(wrapped.MessageType))
             : field;
-        init;
+        set;
     }
 
     WrappedMessage? IMessageWrapper.Wrapped => _wrapped;
+
+    void IMessageWrapper.Replace(byte[] json) => Body = JsonElement.Parse(json);
 }
 
 /// <summary>Sends the message through Mediator on the leader, unless the receiver has unwrapped it.</summary>
@@ -48,16 +50,24 @@ internal sealed class MediatorCommandHandler(
         if (messages.Find(request.Name) is not { } target)
             return ClusterErrors.UnknownMessage(request.Name);
 
+        object? message = null;
         try
         {
-            object message = request.Body.Deserialize(_json.GetTypeInfo(target.Type))!;
+            message = request.Body.Deserialize(_json.GetTypeInfo(target.Type))!;
             CatgaResult<object?> result =
                 await target.SendAsync(services, message, cancellationToken).ConfigureAwait(false);
             if (!result.IsSuccess)
                 return result.Error;
 
             gate.Check?.CheckResponse(target.Type, result.Value, target.ResponseType);
-            return JsonSerializer.SerializeToElement(result.Value, _json.GetTypeInfo(target.ResponseType));
+            return JsonElement.Parse(options.Value.Values.WriteResponse(result.Value, target.ResponseType));
+        }
+        catch (JsonException) when (message is null)
+        {
+            return new CatgaError(
+                ClusterErrorCodes.UnknownMessage,
+                $"The leader has another release of {request.Name}, in which a member has another type. Nothing was "
+                + "done; retry after all nodes are updated.");
         }
         catch (CatgaException refusal)
         {

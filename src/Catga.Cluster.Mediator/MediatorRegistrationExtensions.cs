@@ -43,7 +43,7 @@ public static class MediatorRegistrationExtensions
 
     /// <summary>
     /// Forwards messages of the Mediator package like Catga's own commands: with their IDs, the values of the context
-    /// hooks, <see cref="RefuseLostValuesAttribute"/> and the same error codes. Call this method on every node, after
+    /// hooks and the same error codes. Call this method on every node, after
     /// <see cref="AddMediatorCluster"/>.
     /// </summary>
     /// <remarks>

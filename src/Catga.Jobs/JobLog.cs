@@ -158,6 +158,10 @@ internal static partial class JobLog
             + "may have missed events in the meantime")]
     internal static partial void RetiredTooEarly(ILogger logger, string handler);
 
+    [LoggerMessage(EventId = 4551, Level = LogLevel.Warning,
+        Message = "Work of {Name} waits for a replica that can read it. {Problem} This is logged once")]
+    internal static partial void WorkIsUnreadable(ILogger logger, string name, string problem);
+
     [LoggerMessage(EventId = 4560, Level = LogLevel.Information,
         Message = "Moved {Count} stored runs that had no queue into the queues")]
     internal static partial void RunsMoved(ILogger logger, int count);

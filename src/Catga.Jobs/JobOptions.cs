@@ -44,12 +44,6 @@ public sealed class JobOptions
     /// <value>Zero to 1 day. Default: two thirds of the host's shutdown timeout, which is usually 20 s.</value>
     public TimeSpan StopTimeout { get => ChosenStop ?? TimeSpan.FromSeconds(20); set => ChosenStop = value; }
 
-    /// <summary>
-    /// Whether a run fails if its command has lost a stored member and gained a new one, as after a rename.
-    /// </summary>
-    /// <value>Default: true.</value>
-    public bool RefusesRenamedMembers { get; set; } = true;
-
     internal TimeSpan? ChosenStop { get; private set; }
 
     /// <summary>

@@ -122,6 +122,8 @@ public static class JobRegistrationExtensions
         .AddSingleton<DeclaredJobs>()
         .AddSingleton<ActiveRuns>()
         .AddSingleton<StoredCommandReader>()
+        .AddSingleton<UnreadableWorkFinder>()
+        .AddSingleton<UnreadableWorkMonitor>()
         .AddSingleton<JobAttempt>()
         .AddSingleton<RunCommandSender>()
         .AddSingleton<JobHistoryTrimmer>()
@@ -168,7 +170,6 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunResultSerializer>()
         .AddSingleton<RunCompletionPoller>()
         .AddSingleton<RunResultWaiter>()
-        .AddSingleton<ResultTypeCheck>()
         .AddSingleton<ClockSkewRepair>()
         .AddSingleton<RunReader>();
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
+using Catga.Messaging.Values;
 
 namespace Catga.Store;
 
@@ -27,14 +28,22 @@ public interface IStoreSerializer
 /// <summary>Serializes values as JSON, with the same type information as messages.</summary>
 internal sealed class JsonStoreSerializer(IOptions<MessageSerializerOptions> options) : IStoreSerializer
 {
-    internal JsonSerializerOptions Json { get; } = options.Value.Json;
+    internal ValueSerializer Values { get; } = options.Value.Values;
 
-    public byte[] Serialize<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, GetTypeInfo<T>());
+    public byte[] Serialize<T>(T value) =>
+        Values.Embed(SerializeWithoutNotes(value), GetTypeInfo<T>(), ValueRole.Stored);
 
-    public T Deserialize<T>(ReadOnlySpan<byte> bytes) => JsonSerializer.Deserialize(bytes, GetTypeInfo<T>())!;
+    public T Deserialize<T>(ReadOnlySpan<byte> bytes) =>
+        (T)Values.Read(bytes, notes: null, GetTypeInfo<T>(), ValueRole.Stored)!;
+
+    internal byte[] SerializeWithoutNotes<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, GetTypeInfo<T>());
+
+    /// <inheritdoc cref="ValueSerializer.KeepUnknownMembers"/>
+    internal byte[]? KeepUnknownMembers<T>(ReadOnlySpan<byte> stored, byte[] written) =>
+        Values.KeepUnknownMembers(stored, written, GetTypeInfo<T>());
 
     private JsonTypeInfo<T> GetTypeInfo<T>() =>
-        Json.TryGetTypeInfo(typeof(T), out JsonTypeInfo? typeInfo)
+        options.Value.Json.TryGetTypeInfo(typeof(T), out JsonTypeInfo? typeInfo)
             ? (JsonTypeInfo<T>)typeInfo
             : throw new InvalidOperationException(
                 $"The JSON options do not contain {typeof(T)}. Add the type to a JsonSerializerContext, and add the "

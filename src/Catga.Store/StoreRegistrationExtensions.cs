@@ -9,7 +9,6 @@ using Catga.Settings;
 using Catga.Startup;
 using Catga.Store.Adapters;
 using Catga.Store.Machine;
-using Catga.Store.Transactions;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -91,7 +90,6 @@ public static class StoreRegistrationExtensions
 
     private static void AddTransactions(IServiceCollection services)
     {
-        services.TryAddSingleton<DroppedMemberCheck>();
         services.TryAddSingleton<TransactionalHandlerRunner>();
         services.TryAddSingleton<ITransactionRunner>(
             static provider => provider.GetRequiredService<TransactionalHandlerRunner>());

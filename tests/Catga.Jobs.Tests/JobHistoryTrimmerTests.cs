@@ -1,5 +1,4 @@
 using Catga.Jobs.Execution;
-using Catga.Jobs.Planning;
 using Catga.Jobs.Stores;
 using Microsoft.Extensions.Options;
 

@@ -54,8 +54,8 @@
     href: ../docs/guides/cluster-members.md
   - name: The replicated store
     href: ../docs/guides/store.md
-  - name: Change a stored type
-    href: ../docs/guides/store-types.md
+  - name: Change a message
+    href: ../docs/guides/change-message.md
   - name: Route HTTP requests and messages in a cluster
     href: ../docs/guides/cluster-http.md
   - name: Use the Mediator library in a cluster

@@ -1,6 +1,5 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
-using Catga.Store;
 
 namespace OrderSystem.Hosting;
 

@@ -54,7 +54,6 @@ internal static class ForwardingRegistration
 
         // Member names in serialization warnings can come from other nodes, or from converters that generate them.
         services.TryAddSingleton(static _ => new WarningDeduplicator(capacity: 1000));
-        services.TryAddSingleton<VersionMismatchReporter>();
         services.TryAddSingleton<SerializationLossCheck>();
         services.TryAddSingleton<CommandSerializer>();
         services.TryAddSingleton<RecordedReplyPolicy>();

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Messaging;
 using Catga.Startup;
@@ -10,16 +9,7 @@ internal sealed class JsonOptionsCheck(IOptions<MessageSerializerOptions> option
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        JsonSerializerOptions json = options.Value.Json;
-        if (json.DictionaryKeyPolicy is not null)
-        {
-            report.Add(
-                WarningCode.UnsafeJsonOption,
-                "MessageSerializerOptions.Json has a DictionaryKeyPolicy, which changes the keys of forwarded, "
-                + "enqueued and stored dictionaries. Reading does not restore them. Remove the policy.");
-        }
-
-        if (json.ReferenceHandler == ReferenceHandler.Preserve)
+        if (options.Value.Json.ReferenceHandler == ReferenceHandler.Preserve)
         {
             report.Add(
                 WarningCode.UnsafeJsonOption,

@@ -55,7 +55,6 @@ internal static class EnvelopeReader
                 case "exception": response.Exception = reader.GetString(); break;
                 case "mayRetry": response.MayRetry = reader.GetBoolean(); break;
                 case "isFinal": response.IsFinal = reader.GetBoolean(); break;
-                case "differences": response.Differences = Read(ref reader, json, Json.IReadOnlyListString); break;
                 case "node": response.Node = reader.GetString(); break;
                 case "leader": response.Leader = reader.GetString(); break;
                 case "term": response.Term = reader.GetInt64(); break;
@@ -81,6 +80,7 @@ internal static class EnvelopeReader
                 case "hasNoMessageId": command.HasNoMessageId = reader.GetBoolean(); break;
                 case "message": command.Message = reader.GetString()!; break;
                 case "body": command.Body = ReadRaw(ref reader, json).ToArray(); break;
+                case "notes": command.Notes = reader.GetString(); break;
                 case "isForThisNode": command.IsForThisNode = reader.GetBoolean(); break;
                 case "recipient": command.Recipient = reader.GetString(); break;
                 case "owner": command.Owner = reader.GetString(); break;

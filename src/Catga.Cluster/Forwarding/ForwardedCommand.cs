@@ -13,6 +13,7 @@ namespace Catga.Cluster.Forwarding;
 /// </remarks>
 internal sealed record ForwardedCommand
 {
+    // A follower of Preview 9 asks with this prefix for what is now the rule.
     private const string WholePrefix = "whole:";
     private const string FencedPrefix = "fenced:";
     private const string OwnerPrefix = "owner:";
@@ -98,9 +99,8 @@ internal sealed record ForwardedCommand
     /// <summary>The key of the keyed task that sends the command; null if there is none.</summary>
     public KeyFence? Fence { get; set; }
 
-    /// <summary>Whether the receiver must reject the command if deserializing it would lose a value.</summary>
-    [JsonIgnore]
-    public bool RefusesLostValues { get; set; }
+    /// <summary>What another release needs to read the message; null if it needs nothing.</summary>
+    public string? Notes { get; set; }
 
     /// <summary>Whether the message is <see cref="IIdempotentRequest"/>.</summary>
     [JsonIgnore]
@@ -119,24 +119,20 @@ internal sealed record ForwardedCommand
     public bool NeedsFence => Fence is not null && !Message.StartsWith("catga.", StringComparison.Ordinal);
 
     /// <summary>
-    /// Encodes <see cref="Owner"/>, <see cref="NeedsFence"/> and <see cref="RefusesLostValues"/> as prefixes of the
-    /// message name. A node that does not support one of them rejects the name, but would ignore a property.
+    /// Encodes <see cref="Owner"/> and <see cref="NeedsFence"/> as prefixes of the message name. A node that does not
+    /// support one of them rejects the name, but would ignore a property.
     /// </summary>
-    public ForwardedCommand AsSent() => Owner is null && !NeedsFence && !RefusesLostValues ? this : this with
+    public ForwardedCommand AsSent() => Owner is null && !NeedsFence ? this : this with
     {
-        Message = (Owner is null ? "" : OwnerPrefix) + (NeedsFence ? FencedPrefix : "")
-            + (RefusesLostValues ? WholePrefix : "") + Message,
+        Message = (Owner is null ? "" : OwnerPrefix) + (NeedsFence ? FencedPrefix : "") + Message,
     };
 
     /// <summary>Reverses <see cref="AsSent"/>.</summary>
     public ForwardedCommand AsReceived()
     {
         string name = Owner is null ? Message : Without(OwnerPrefix, Message);
-        name = Fence is null ? name : Without(FencedPrefix, name);
-        string plain = Without(WholePrefix, name);
-        return plain.Length == Message.Length
-            ? this
-            : this with { Message = plain, RefusesLostValues = RefusesLostValues || plain.Length < name.Length };
+        name = Without(WholePrefix, Fence is null ? name : Without(FencedPrefix, name));
+        return name.Length == Message.Length ? this : this with { Message = name };
 
         static string Without(string prefix, string name) =>
             name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;

@@ -32,9 +32,6 @@ internal sealed record ForwardedCommandResponse
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsFinal { get; set; }
 
-    /// <summary>The members in which the command differs from its type on the responding node.</summary>
-    public IReadOnlyList<string>? Differences { get; set; }
-
     /// <summary>Why the sender received no response, as a sentence; null if it received one.</summary>
     [JsonIgnore]
     public string? Failure { get; set; }

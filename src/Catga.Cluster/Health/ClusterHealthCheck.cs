@@ -2,7 +2,6 @@ using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding.Sending;
 using Catga.Cluster.Leadership;
-using Catga.Startup;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Catga.Cluster.Health;

@@ -2,11 +2,9 @@ using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Inbox;
 using Catga.Outbox;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 

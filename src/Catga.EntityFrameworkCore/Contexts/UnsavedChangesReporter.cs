@@ -3,10 +3,8 @@ using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 

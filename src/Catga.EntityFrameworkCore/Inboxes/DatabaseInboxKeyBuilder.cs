@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster;
@@ -24,11 +23,8 @@ internal sealed class DatabaseInboxKeyBuilder(
     public InboxKey Complete<TRequest>(InboxKey key, TRequest request)
     {
         JsonTypeInfo typeInfo = messageOptions.Value.Json.GetTypeInfo(typeof(TRequest));
-        return key with
-        {
-            Caller = caller.NameFor(key.MessageId),
-            Digest = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(request, typeInfo)),
-        };
+        return (key with { Caller = caller.NameFor(key.MessageId) })
+            .WithContent(typeof(TRequest), JsonSerializer.SerializeToUtf8Bytes(request, typeInfo));
     }
 
     public async ValueTask<InboxTurn<TResponse>> FindAsync<TResponse>(InboxKey key, CancellationToken cancellationToken)

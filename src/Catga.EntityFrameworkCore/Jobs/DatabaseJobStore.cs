@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
-using System.Transactions;
 using Catga.Background;
-using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Outboxes;
 using Catga.EntityFrameworkCore.Tables;

@@ -32,6 +32,13 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
         return [.. rows.Select(row => row.ToRun())];
     }
 
+    public async ValueTask<IReadOnlyList<Guid>> FindIdsAsync(RunQuery query, CancellationToken cancellationToken) =>
+        await database.RunAsync(
+            (context, token) =>
+                Rows(context, query).OrderBy(run => run.StartAt).Take(query.Max).Select(run => run.Id)
+                    .ToListAsync(token),
+            cancellationToken).ConfigureAwait(false);
+
     public async ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
         string queue, IReadOnlyList<string> except, CancellationToken cancellationToken)
     {
@@ -94,8 +101,10 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
             }
         }
 
-        Task<DateTime?> FindTimeAsync(IQueryable<WorkRow> rows) =>
-            rows.Select(run => (DateTime?)run.StartAt).FirstOrDefaultAsync(cancellationToken);
+        // An idle process also trims its history.
+        async Task<DateTime?> FindTimeAsync(IQueryable<WorkRow> rows) => await context
+            .ReadQuietlyAsync(_ => rows.Select(run => run.StartAt).Take(1), r => r.GetDateTime(0), cancellationToken)
+            .ConfigureAwait(false) is [var time] ? DateTime.SpecifyKind(time, DateTimeKind.Utc) : null;
     }
 
     private static IQueryable<WorkRow> Rows(DbContext context, RunQuery query, bool isPoll = false)

@@ -63,9 +63,8 @@ internal static class TransactionalRunCompletion
             (nameof(WorkRow.StartAt), ended.StartAt.UtcDateTime),
             (nameof(WorkRow.EndedAt), ended.EndedAt?.UtcDateTime),
             (nameof(WorkRow.Version), ended.Version + 1),
-            .. ended.Starts > 1 || ended.Failures > 0
-                ? [(nameof(WorkRow.Error), null), (nameof(WorkRow.StackTrace), null)]
-                : ((string, object?)[])[],
+            (nameof(WorkRow.Error), null),
+            .. ended.Starts > 1 || ended.Failures > 0 ? [(nameof(WorkRow.StackTrace), null)] : ((string, object?)[])[],
             .. ended.Result is not null
                 ? [(nameof(WorkRow.Headers), WorkRow.WriteHeaders(ended)), (nameof(WorkRow.HasOwnId), ended.HasOwnId)]
                 : ((string, object?)[])[],

@@ -1,7 +1,6 @@
 using Catga.EntityFrameworkCore.Leases;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Jobs;
-using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Jobs;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Tables;

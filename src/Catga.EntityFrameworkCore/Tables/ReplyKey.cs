@@ -13,6 +13,9 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <param name="Digest">The digest of the message's content; null when contents are not compared.</param>
 internal sealed record ReplyKey(Guid Id, string MessageName, Guid MessageId, byte[]? Digest)
 {
+    /// <summary>The key that this one is derived from.</summary>
+    internal InboxKey Message { get; private init; }
+
     /// <summary>The key of a message that the inbox handles.</summary>
     internal static ReplyKey Of(InboxKey key) => Create("inbox", key);
 
@@ -26,7 +29,8 @@ internal sealed record ReplyKey(Guid Id, string MessageName, Guid MessageId, byt
         CreateId(kind, key.MessageName, key.MessageId, key.Caller),
         key.MessageName,
         key.MessageId,
-        key.Digest.IsEmpty ? null : key.Digest.ToArray());
+        key.Digest.IsEmpty ? null : key.Digest.ToArray())
+    { Message = key };
 
     // The length before each text prevents two different keys from having the same bytes.
     private static Guid CreateId(string kind, string messageName, Guid messageId, string? caller) =>

@@ -1,9 +1,10 @@
 using System.Data;
 using System.Data.Common;
+using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster;
 using Catga.Messaging;
+using Catga.Messaging.Values;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Options;
@@ -19,7 +20,7 @@ internal sealed class ReplyStatements(
 {
     private static readonly TimeSpan ProofWindow = TimeSpan.FromHours(1);
 
-    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
+    private readonly ValueSerializer _values = messageOptions.Value.Values;
 
     private DateTime Now => clock.GetUtcNow().UtcDateTime;
 
@@ -176,16 +177,16 @@ internal sealed class ReplyStatements(
 
     internal ReplyRow Write<TResponse>(ReplyKey key, CatgaResult<TResponse> reply) =>
         reply.TryGetValue(out TResponse? value, out CatgaError? error)
-            ? CreateRow(key, JsonSerializer.Serialize(value, TypeInfoOf<TResponse>()))
+            ? CreateRow(key, Encoding.UTF8.GetString(_values.WriteResponse(value, typeof(TResponse))))
             : CreateRow(key, error: JsonSerializer.Serialize(error, TableJson.Default.CatgaError));
 
     /// <summary>Reads the reply for a duplicate. Returns an error if the duplicate's content differs.</summary>
     internal CatgaResult<TResponse> Read<TResponse>(ReplyRow row, ReplyKey key)
     {
-        if (row.Digest is { } first && key.Digest is { } repeat && !first.AsSpan().SequenceEqual(repeat))
+        if (!key.Message.HasDigest(row.Digest, _values))
             return ClusterErrors.IdReused(key.MessageName);
         return row.Response is not null
-            ? CatgaResult<TResponse>.Success(JsonSerializer.Deserialize(row.Response, TypeInfoOf<TResponse>())!)
+            ? _values.ReadReply<TResponse>(Encoding.UTF8.GetBytes(row.Response))
             : JsonSerializer.Deserialize(row.Error!, TableJson.Default.CatgaError)!;
     }
 
@@ -203,11 +204,4 @@ internal sealed class ReplyStatements(
         Error = error,
         ExpiresAt = Now + options.Value.ReplyWindow,
     };
-
-    private JsonTypeInfo<T> TypeInfoOf<T>() =>
-        _json.TryGetTypeInfo(typeof(T), out JsonTypeInfo? typeInfo)
-            ? (JsonTypeInfo<T>)typeInfo
-            : throw new InvalidOperationException(
-                $"The JSON options do not contain {typeof(T)}. Add it to a JsonSerializerContext, and insert that "
-                + "context into MessageSerializerOptions.Json.TypeInfoResolverChain.");
 }

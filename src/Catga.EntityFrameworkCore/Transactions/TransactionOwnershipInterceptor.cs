@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Catga.EntityFrameworkCore.Transactions;

@@ -3,7 +3,6 @@ using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
-using Catga.Outbox;
 using Catga.Startup;
 
 namespace Catga.EntityFrameworkCore.Transactions;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Execution;
@@ -51,7 +50,7 @@ internal sealed class DeclaredJobs
                     + "AddCatga().");
             }
 
-            string content = Encoding.UTF8.GetString(serializer.Serialize(schedule.Command));
+            string content = serializer.SerializeForJob(schedule.Command);
             lostMembers.CheckCommand(schedule.Command);
             Add(handlers.CreateJob(schedule.Name ?? command.RecordedName, command.Name, content, schedule.Schedule));
         }

@@ -35,11 +35,13 @@ internal sealed class JobAttempt(
     /// <summary>Makes one attempt, under the leadership that the run needs, if any. It never throws.</summary>
     internal async Task<AttemptOutcome> RunAsync(ActiveRun active, Func<JobRun, LeadershipTerm?> findLeadership)
     {
-        // 1. Find the handler, and reject a second start if the handler allows only one.
+        // 1. Find the handler. Skip an event that it has had, and reject a second start if it allows only one.
         JobRun run = active.Run;
         using IDisposable? scope = RunMetrics.LogScopeOf(run).Begin(logger);
         if (handlers.Find(run.Message) is not { } handler)
             return new(run, AttemptOutcomeKind.Interrupted);
+        if (MessageRunConverter.WasServed(run, handler.Target))
+            return new(run, AttemptOutcomeKind.Succeeded);
         if (handler.BeginsOnce && run.Starts - run.Failures > 1)
             return new(run, AttemptOutcomeKind.PermanentFailure, NotRepeatedMessage);
 

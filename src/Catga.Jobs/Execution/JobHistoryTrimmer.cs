@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Catga.Jobs.Batches;
-using Catga.Jobs.Planning;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Execution;

@@ -4,6 +4,7 @@ using Catga.Background;
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Jobs.Planning;
+using Catga.Messaging.Values;
 using Catga.Redelivery;
 using Catga.Telemetry;
 
@@ -17,7 +18,7 @@ namespace Catga.Jobs.Execution;
 internal sealed class RunCommandSender(
     StoredCommandReader commands, CommandExecutor executor, IRunStore store,
     RunResultSerializer results, NextRunClaimPolicy claimPolicy, HungHandlers hung,
-    TimeProvider clock, WorkLogger<RunCommandSender> logger)
+    UnreadableWorkMonitor unreadable, TimeProvider clock, WorkLogger<RunCommandSender> logger)
 {
     internal const int MaxErrorLength = 2_000;
     private const int MaxStackTraceLength = 6_000;
@@ -51,6 +52,9 @@ internal sealed class RunCommandSender(
                 return result;
             },
             active.CancelToken).ConfigureAwait(false);
+        if (command is null && UnreadableValueException.In(outcome.Exception) is { } refusal)
+            return unreadable.Postpone(run, refusal);
+
         bool isHeld = active.Hold is not null
             && CurrentRun.IsHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
         if (outcome.Exception is { } failure && !isHeld)

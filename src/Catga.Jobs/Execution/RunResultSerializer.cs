@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Messaging.Values;
 using Catga.Telemetry;
 using Microsoft.Extensions.Options;
 
@@ -32,11 +33,12 @@ internal sealed class RunResultSerializer(
         try
         {
             // Text counts as UTF-8, although an escape sequence has six bytes.
-            JsonTypeInfo contract = options.Value.Json.GetTypeInfo(handler.Target.ResponseType);
+            JsonTypeInfo contract = options.Value.Values.ResponseContractOf(handler.Target.ResponseType);
             if (SizeLimitedJsonWriter.Write(response!, contract, 6 * MaxBytes) is { } json
                 && SizeLimitedJsonWriter.CountAsUtf8(json) <= MaxBytes)
             {
-                return $"{Value} {Encoding.UTF8.GetString(json)}";
+                byte[] annotated = options.Value.Values.Embed(json, contract, ValueRole.Response);
+                return $"{Value} {Encoding.UTF8.GetString(annotated)}";
             }
         }
         catch (Exception failure)
@@ -60,8 +62,8 @@ internal sealed class RunResultSerializer(
         (null, _) => new CatgaError(
             RunErrorCodes.NotFound, $"There is no run with the ID {run.Id}. Results are kept for Catga:Jobs:IdWindow."),
         _ when !run.HasEnded => new CatgaError(RunErrorCodes.Pending, $"The run {run.Id} has not ended yet."),
-        (JobRunState.Succeeded, [Value, var json]) => CatgaResult<TResponse>.Success(
-            (TResponse)JsonSerializer.Deserialize(json, options.Value.Json.GetTypeInfo(typeof(TResponse)))!),
+        (JobRunState.Succeeded, [Value, var json]) =>
+            options.Value.Values.ReadReply<TResponse>(Encoding.UTF8.GetBytes(json)),
         (JobRunState.Succeeded, [Lost, var reason]) => NotKeptError(reason),
         (JobRunState.Succeeded, _) =>
             NotKeptError("Its handler lacks [Background(KeepsResult = true)], or ran on an older Catga release."),

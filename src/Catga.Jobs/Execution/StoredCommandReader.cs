@@ -18,7 +18,6 @@ namespace Catga.Jobs.Execution;
 internal sealed class StoredCommandReader(
     MessageSerializer serializer,
     IOptions<MessageSerializerOptions> options,
-    IOptions<JobOptions> jobOptions,
     IMessageRegistry registry,
     MessageReader reader,
     ContextHeaders headers,
@@ -48,14 +47,15 @@ internal sealed class StoredCommandReader(
             Envelope = envelope,
             Attempt = run.Failures + 1,
             Headers = envelope is not null ? headers.Choose(envelope)
-                : run.WithResult(null).WithHeader(JobRun.MovedHeader, null).Headers is { } own
+                : run.WithHidden(result: null, notes: null).WithHeader(JobRun.MovedHeader, null).Headers is { } own
                     ? ContextHeaders.Join(own)
-                : null,
+                    : null,
         };
     }
 
     /// <summary>Reads the content, and gives the run of a job its own id for the inbox.</summary>
-    /// <exception cref="JsonException">The deserialized command would differ from the stored one.</exception>
+    /// <exception cref="JsonException">The command cannot be read whole.</exception>
+    /// <exception cref="UndeliverableMessageException">The message of a delivery cannot be read.</exception>
     internal object Read(JobRun run, CommandTarget target, byte[] content)
     {
         if (run.IsDelivery)
@@ -65,33 +65,32 @@ internal sealed class StoredCommandReader(
             if (!registry.TryGetType(envelope.Name, out _))
                 envelope = envelope with { Name = MessageNames.Of(target.Type) };
 
-            // The event of a run must not compensate for a command whose members have lost their values.
-            if (RunEventNames.FindCommand(target.Type) is { } failed)
-            {
-                JsonElement original = JsonElement.Parse(content).GetProperty(RunEventNames.Command);
-                _ = Deserialize(failed, Encoding.UTF8.GetBytes(original.GetRawText()));
-            }
-
             return busReader is null || MessageRunConverter.OriginOf(run) == CommandContext.OutboxOrigin
-                ? reader.Read(envelope)
-                : busReader.Read(envelope);
+                ? reader.Read(envelope, isOwn: MessageRunConverter.OriginOf(run) == CommandContext.OutboxOrigin)
+                : busReader.Read(envelope, MessageRunConverter.HasOwnSender(run));
         }
 
-        object command = Deserialize(target.Type, content);
+        object command = serializer.DeserializeWhole(content, run.Notes, target.Type);
         return run.Job.Length > 0 && target.IsHandledOnce
             ? WithOwnId(run, command, options.Value.Json.GetTypeInfo(target.Type))
             : command;
     }
 
-    private object Deserialize(Type type, byte[] content)
+    /// <summary>Whether two runs have the same command, also if different releases have written them.</summary>
+    internal bool HaveSameCommand(JobRun one, JobRun other, CommandTarget target)
     {
-        object command = serializer.Deserialize(content, type);
-        JsonTypeInfo contract = options.Value.Json.GetTypeInfo(type);
-        byte[] again = "{}"u8.SequenceEqual(content) ? content : JsonSerializer.SerializeToUtf8Bytes(command, contract);
-        return jobOptions.Value.RefusesRenamedMembers && !again.AsSpan().SequenceEqual(content)
-            && RenamedMemberDetector.Find(JsonElement.Parse(content), JsonElement.Parse(again)) is { } renamed
-                ? throw new JsonException(renamed)
-                : command;
+        try
+        {
+            return Rewrite(one).AsSpan().SequenceEqual(Rewrite(other));
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+
+        byte[] Rewrite(JobRun run) =>
+            serializer.Serialize(
+                serializer.DeserializeWhole(Encoding.UTF8.GetBytes(run.Content), run.Notes, target.Type));
     }
 
     // All runs of a job have the same content, so the inbox would treat all but the first as duplicates.

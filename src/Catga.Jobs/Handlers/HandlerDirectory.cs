@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 using Catga.Background;
 using Catga.Delivery;
 using Catga.Jobs.Queues;
-using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Handlers;
 

@@ -7,6 +7,7 @@ using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Messaging;
 using Catga.Outbox;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
@@ -26,6 +27,7 @@ internal sealed class DeliveryEnqueuer(
     EventOrderCheck order,
     IOptions<EventOptions> options,
     TimeProvider clock,
+    IHostEnvironment? environment = null,
     IBusQueueIdentity? bus = null) : IDeliveryQueue
 {
     public async ValueTask<RecordedHandler[]> FindAbsentAsync(
@@ -64,11 +66,15 @@ internal sealed class DeliveryEnqueuer(
         return [.. absent];
     }
 
-    public async Task EnqueueAsync(ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken)
+    public bool IsOfThisApplication(RecordedHandler handler) =>
+        handler.Application == (environment?.ApplicationName ?? "");
+
+    public async Task EnqueueAsync(
+        ArrivedEvent arrived, RecordedHandler handler, EventTarget[] served, CancellationToken cancellationToken)
     {
         string? line =
             await FindLineAsync(arrived, handler.Name, handler.Queue, cancellationToken).ConfigureAwait(false);
-        JobRun run = Create(arrived, handler.Name, handler.IsTransactional) with
+        JobRun run = MessageRunConverter.WithServed(Create(arrived, handler.Name, handler.IsTransactional), served) with
         {
             Queue = line ?? handler.Queue,
             Starts = MayBePoison(arrived) && handler.IsTransactional ? 1 : 0,

@@ -1,14 +1,14 @@
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
 using Catga.Startup;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Decides how to handle a new run whose ID is already stored.</summary>
 internal sealed class DuplicateRunIdPolicy(
-    IRunStore store, BackgroundHandlerRegistry handlers, CurrentRun current, RuntimeWarnings runtimeWarnings)
+    IRunStore store, BackgroundHandlerRegistry handlers, StoredCommandReader commands, CurrentRun current,
+    RuntimeWarnings runtimeWarnings)
 {
     /// <summary>Whether a new run takes the place of a stored one. A repeated delivery stays canceled.</summary>
     internal static bool Replaces(JobRun stored, JobRun run) =>
@@ -80,6 +80,9 @@ internal sealed class DuplicateRunIdPolicy(
         _ => null,
     };
 
-    private bool IsRepeat(JobRun stored, JobRun run) =>
-        (handlers.Find(stored.Message)?.Target.Name ?? stored.Message, stored.Content) == (run.Message, run.Content);
+    private bool IsRepeat(JobRun stored, JobRun run) => handlers.Find(stored.Message)?.Target is { } target
+        ? target.Name == run.Message
+            && ((stored.Content == run.Content && (stored.Notes ?? run.Notes) == (run.Notes ?? stored.Notes))
+                || commands.HaveSameCommand(stored, run, target))
+        : (stored.Message, stored.Content) == (run.Message, run.Content);
 }

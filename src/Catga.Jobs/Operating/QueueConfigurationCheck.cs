@@ -1,4 +1,3 @@
-using Catga.Delivery;
 using Catga.Jobs.Execution;
 using Catga.Messaging;
 using Catga.Startup;

@@ -5,7 +5,6 @@ using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 using Catga.Startup;
 using Catga.Telemetry;
-using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 

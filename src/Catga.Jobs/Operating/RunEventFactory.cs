@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using Catga.Cluster;
 using Catga.Delivery;
@@ -6,6 +7,7 @@ using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
+using Catga.Messaging.Values;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -70,14 +72,18 @@ internal sealed class RunEventFactory(
         if (ended is { IsDelivery: true } or { Content: "" } or { Cause.IsUnreadable: true })
             return [];
 
+        ReadOnlySpan<byte> command = Encoding.UTF8.GetBytes(ended.Content);
+        string? notes = ValueNotes.Verify(ended.Notes, command) ?? ValueNotes.Extract(ref command);
         MessageEnvelope envelope = new()
         {
             Id = ended.NeedsStopEvent ? RunIds.OfStop(ended) : RunIds.OfFailure(ended),
             Name = RunEventNames.Of(ended.NeedsStopEvent ? RunEventNames.Stopped : RunEventNames.Failed, ended.Message),
-            Payload = Serialize(ended),
+            Payload = Serialize(ended, command),
             Headers = ended.Headers ?? MessageHeaders.None,
             TraceParent = ended.TraceParent,
         };
+        envelope = envelope.WithNotes(
+            ValueNotes.Sign(ValueNotes.Nest(notes, RunEventNames.Command), envelope.Payload.Span));
         EventTarget[] local = Targets.Of(envelope.Name);
         Type? type = local.FirstOrDefault()?.Type;
         RecordedHandler[] absent = recorded is null
@@ -97,14 +103,14 @@ internal sealed class RunEventFactory(
             MessageRunConverter.Write(message, handler, now) with { Queue = queue };
     }
 
-    private ReadOnlyMemory<byte> Serialize(JobRun run)
+    private ReadOnlyMemory<byte> Serialize(JobRun run, ReadOnlySpan<byte> command)
     {
         ArrayBufferWriter<byte> buffer = new();
         using (Utf8JsonWriter json = new(buffer))
         {
             json.WriteStartObject();
             json.WritePropertyName(RunEventNames.Command);
-            json.WriteRawValue(run.Content, skipInputValidation: true);
+            json.WriteRawValue(command, skipInputValidation: true);
             if (run.NeedsStopEvent)
             {
                 json.WriteString(RunEventNames.RunId, run.Id);

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
-using Catga.Jobs.Execution;
 using Catga.Messaging;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;

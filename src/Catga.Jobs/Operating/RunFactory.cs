@@ -4,7 +4,6 @@ using System.Text;
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Jobs.Execution;
-using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
@@ -45,9 +44,10 @@ internal sealed class RunFactory(
 
     internal (BackgroundHandlerDescriptor Handler, string Content) Write(object command)
     {
-        (BackgroundHandlerDescriptor handler, byte[] content) = (FindHandler(command), serializer.Serialize(command));
+        (BackgroundHandlerDescriptor handler, string content) =
+            (FindHandler(command), serializer.SerializeForJob(command));
         lostMembers.CheckCommand(command);
-        return (handler, Encoding.UTF8.GetString(content));
+        return (handler, content);
     }
 
     // After an error, the type stays unchecked, so each call fails.
@@ -103,7 +103,9 @@ internal sealed class RunFactory(
         };
         if (id == Guid.Empty)
             return CatgaError.Invalid("The run ID must not be empty. Pass null to generate one.");
-        return handler.Enqueue(WithContext(run, ScopeOf(services)) with { HasOwnId = id is not null }, command);
+        run = WithContext(run, ScopeOf(services))
+            .WithHidden(result: null, serializer.Annotate(content, command.GetType()));
+        return handler.Enqueue(run with { HasOwnId = id is not null }, command);
     }
 
     /// <summary>Creates the run of a timer. It has no key, so that it can be overwritten in any state.</summary>

@@ -32,8 +32,7 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
             .. from id in request.Ids
                let run = runs[id].FirstOrDefault()
                let shown = request.WithResults ? run : null
-               select new RunOutcome(id, run?.State, run?.Queue, shown?.Error, shown?.Result)
-                   { Message = shown?.Message },
+               select new RunOutcome(id, run?.State, run?.Queue, shown?.Error, shown?.Result),
         ]);
     }
 
@@ -80,7 +79,7 @@ internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader,
     }
 
     private static IReadOnlyList<JobRun> WithoutResults(IReadOnlyList<JobRun> runs) =>
-        [.. runs.Select(run => run.WithResult(null))];
+        [.. runs.Select(run => run.WithHidden(result: null, notes: null))];
 
     private async Task<Dictionary<Guid, RunProgress>> ReadProgressAsync(CancellationToken cancellationToken)
     {

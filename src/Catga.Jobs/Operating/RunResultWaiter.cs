@@ -7,16 +7,10 @@ namespace Catga.Jobs.Operating;
 
 /// <summary>Waits for the results of runs.</summary>
 internal sealed class RunResultWaiter(
-    RunResultSerializer results, RunCompletionPoller poller, CurrentRun current, ResultTypeCheck types,
-    RuntimeWarnings runtimeWarnings)
+    RunResultSerializer results, RunCompletionPoller poller, CurrentRun current, RuntimeWarnings runtimeWarnings)
 {
-    internal CatgaResult<TResponse> Read<TResponse>(CatgaResult<IReadOnlyList<RunOutcome>> found)
-    {
-        CatgaResult<TResponse> result = found.IsSuccess ? results.Read<TResponse>(found.Value[0]) : found.Error;
-        if (result.IsSuccess && found.Value[0].Message is { } command)
-            types.Run(command, typeof(TResponse));
-        return result;
-    }
+    internal CatgaResult<TResponse> Read<TResponse>(CatgaResult<IReadOnlyList<RunOutcome>> found) =>
+        found.IsSuccess ? results.Read<TResponse>(found.Value[0]) : found.Error;
 
     /// <summary>Repeats a read until the run has ended. The wait survives a change of leader.</summary>
     internal async ValueTask<CatgaResult<TResponse>> WaitAsync<TResponse>(

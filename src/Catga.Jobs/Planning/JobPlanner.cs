@@ -65,9 +65,12 @@ internal static class JobPlanner
         {
             PostAttemptAction.Done => Succeed(run, now, outcome.Result),
             _ when run.IsStopping => Stop(run, now),
-            PostAttemptAction.GiveBack => run with
+
+            // A run that waits for another release must not keep its job from starting the next run.
+            PostAttemptAction.GiveBack when !(outcome.IsUnreadable && now + outcome.Delay >= job?.NextRun) => run with
             {
                 State = JobRunState.Waiting,
+                Error = outcome.IsUnreadable ? outcome.Error : run.Error,
                 Starts = run.Starts - 1,
                 StartAt = delay == TimeSpan.Zero ? run.StartAt : now + (outcome.Delay ?? delay),
             },

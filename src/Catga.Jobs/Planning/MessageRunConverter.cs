@@ -1,5 +1,7 @@
 using System.Text;
 using Catga.Delivery;
+using Catga.Dispatch;
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.Redelivery;
 
@@ -13,6 +15,8 @@ internal static class MessageRunConverter
     private const string Origin = Prefix + "origin";
     private const string Key = Prefix + "key";
     private const string ContentType = Prefix + "content-type";
+    private const string OwnSender = Prefix + "own-sender";
+    private const string Served = Prefix + "served";
 
     /// <summary>Creates the run. Every process calculates the same id for one message and one handler.</summary>
     internal static JobRun Write(ArrivedMessage arrived, string handler, DateTimeOffset now)
@@ -23,6 +27,8 @@ internal static class MessageRunConverter
         headers[Origin] = delivery.Origin;
         if (envelope.Key is { } key)
             headers[Key] = key;
+        if (delivery.HasOwnSender)
+            headers[OwnSender] = "true";
         if (envelope.ContentType != MessageSerializer.ContentType)
             headers[ContentType] = envelope.ContentType;
         return new()
@@ -40,6 +46,22 @@ internal static class MessageRunConverter
     }
 
     internal static string OriginOf(JobRun run) => run.Headers![Origin];
+
+    internal static bool HasOwnSender(JobRun run) => run.Headers!.ContainsKey(OwnSender);
+
+    /// <summary>Records the handlers that have had the message of a run.</summary>
+    internal static JobRun WithServed(JobRun run, EventTarget[] served) => served.Length == 0
+        ? run
+        : run.WithHeader(
+            Served, string.Join(' ', served.Select(each => IHandlerDescriptorStore.KeyOf(each.HandlerNames[^1]))));
+
+    /// <summary>
+    /// Whether a handler has had the message of a run, before it was given the name that the run has.
+    /// </summary>
+    internal static bool WasServed(JobRun run, CommandTarget target) =>
+        target is EventTarget handler && run.Headers?.GetValueOrDefault(Served) is { } served
+        && handler.HandlerNames.Append(MessageNames.FullName(handler.HandlerType))
+            .Select(IHandlerDescriptorStore.KeyOf).Intersect(served.Split(' ')).Any();
 
     internal static MessageEnvelope Read(JobRun run, byte[] content) => new()
     {

@@ -8,8 +8,5 @@ namespace Catga.Jobs.Planning;
 /// <param name="Result">Its <see cref="JobRun.Result"/>.</param>
 internal sealed record RunOutcome(Guid Id, JobRunState? State, string? Queue, string? Error, string? Result)
 {
-    /// <summary>The name of the command; null if a leader of Preview 8 or earlier has read the run.</summary>
-    public string? Message { get; init; }
-
     internal bool HasEnded => State is not (JobRunState.Waiting or JobRunState.Running);
 }

@@ -6,7 +6,7 @@ namespace Catga.Jobs.Queues;
 /// <summary>Runs the maintenance services of the queues, each when it is due.</summary>
 internal sealed class QueueMaintainer(
     QueueStatusReader statusReader, ConcurrencyKeyScheduler keys, JobHistoryTrimmer history, QueueMetrics metrics,
-    QueueHealthReporter health, JobSignals signals)
+    QueueHealthReporter health, UnreadableWorkMonitor unreadable, JobSignals signals)
 {
     private const int ReadsBetweenTrims = 40;
 
@@ -19,6 +19,7 @@ internal sealed class QueueMaintainer(
     {
         metrics.Queues = [];
         health.MarkIdle();
+        unreadable.Reset();
     }
 
     /// <summary>Performs the maintenance that is due. Returns the status of the queues if it was read.</summary>
@@ -29,6 +30,7 @@ internal sealed class QueueMaintainer(
             return null;
 
         IReadOnlyList<QueueStatus>? beforeClockJump = now - metrics.ReadAt > ReadInterval * 3 ? metrics.Queues : null;
+        await unreadable.CheckAsync(cancellationToken).ConfigureAwait(false);
         IReadOnlyList<QueueStatus> queues = await statusReader.ReadAsync(cancellationToken).ConfigureAwait(false);
         (metrics.Queues, metrics.ReadAt) = (queues, now);
         if (queues.Any(queue => queue.Name == BatchRuns.Queue))

@@ -39,6 +39,7 @@ internal sealed class QueueRunSource(
 
     private readonly int _handlerCount = handlers.ByName.Count();
     private readonly List<string> _unknownCommands = [];
+    private readonly UnreadableCommandPauses _unreadable = new();
     private FreeSlot? _slot;
     private DateTimeOffset _nextCheck;
     private DateTimeOffset _nextPoll;
@@ -144,6 +145,7 @@ internal sealed class QueueRunSource(
         // The response to a commit that has claimed the next run can get lost too, so look for such a run.
         if (ended.Any(each => each.Run.HoldsKey))
             _reconcileUntil = now + ReconciliationWindow;
+        _unreadable.Record(ended, now);
         string[] except = ForLeader;
         int free = CountFree(running.Length, ended.Count);
         _isDrained &= free > 0
@@ -160,7 +162,7 @@ internal sealed class QueueRunSource(
         {
             Free = free,
             IsSure = (isWoken || _isDrained) && !_hasKeys && now < _nextPoll,
-            Except = [.. except, .. _unknownCommands],
+            Except = [.. except, .. _unknownCommands, .. _unreadable.FindPaused(now)],
             Known = (running.Length + ended.Count > 0 || _isDrained || now < _reconcileUntil) && now >= _nextComparison
                 ? [.. running.SelectMany(DetachedTimerRuns.FormsOf).Select(run => run.Id)]
                 : null,

@@ -4,7 +4,8 @@ namespace Catga.Jobs.Queues;
 
 /// <summary>Reads the status of all queues, and explains why due work is stuck.</summary>
 internal sealed class QueueStatusReader(
-    IRunStore store, BackgroundHandlerRegistry handlers, QueueRateLimiters rates, QueueHolds holds, TimeProvider clock)
+    IRunStore store, BackgroundHandlerRegistry handlers, QueueRateLimiters rates, QueueHolds holds,
+    UnreadableWorkMonitor unreadable, TimeProvider clock)
 {
     private const int MaxUnknownCommands = 10;
 
@@ -44,8 +45,10 @@ internal sealed class QueueStatusReader(
                 PausedAt = pauses.GetValueOrDefault(name)?.Since,
                 HeldUntil = pauses.GetValueOrDefault(name)?.Until,
             };
-            all.Add(queue is { IsPaused: false, Due: > 0 }
-                ? await ExplainAsync(queue, now, cancellationToken).ConfigureAwait(false)
+            if (queue is { IsPaused: false, Due: > 0 })
+                queue = await ExplainAsync(queue, now, cancellationToken).ConfigureAwait(false);
+            all.Add(unreadable.Describe(name) is { } problem
+                ? queue with { Problem = $"{problem} {queue.Problem}".TrimEnd() }
                 : queue);
         }
 

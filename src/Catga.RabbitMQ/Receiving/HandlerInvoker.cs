@@ -14,6 +14,7 @@ internal sealed class HandlerInvoker(
     ConsumedQueueRegistry consumed,
     QueueTopology queues,
     SiblingApplicationBindings siblings,
+    SharedServiceNameResolver names,
     IOptions<RabbitMqOptions> options,
     TimeProvider clock)
 {
@@ -63,6 +64,7 @@ internal sealed class HandlerInvoker(
                 Entry = entry,
                 Progress = progress,
                 Sender = properties.AppId,
+                HasOwnSender = properties.AppId == names.Sender,
                 System = "rabbitmq",
                 IsFirst = entry is not null && !received.Delivery.Redelivered
                     && properties.ReadText(HeaderNames.First) is not null,

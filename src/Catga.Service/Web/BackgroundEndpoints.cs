@@ -154,7 +154,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         CatgaResult<JobRun> run = await context.RequestServices.GetRequiredService<IJobScheduler>()
             .FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
         return context.RequestServices.GetRequiredService<MessageSerializer>()
-            .Deserialize(Encoding.UTF8.GetBytes(run.GetValueOrThrow().Content), typeof(TCommand));
+            .DeserializeWhole(Encoding.UTF8.GetBytes(run.GetValueOrThrow().Content), notes: null, typeof(TCommand));
     }
 
     private static string PathOf(HttpContext context) => (context.Request.Path.Value ?? "").TrimEnd('/');

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Catga.Cluster;
 using Catga.Inbox;
 using Catga.Store.Inboxes;
@@ -91,7 +90,7 @@ internal sealed class StoreInbox(
         if (ReplyTable.FindHandled(ReplyFormat.KeyOf(key), log.State, log.Time) is not { } reply)
             return InboxTurn<TResponse>.First;
 
-        return InboxTurn<TResponse>.Repeat(InboxKeyLocks.HaveSameContent(reply.Digest.Span, key.Digest.Span)
+        return InboxTurn<TResponse>.Repeat(ReplyFormat.IsDigestOf(key, reply.Digest.Span, serializer)
             ? ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer)
             : ClusterErrors.IdReused(key.MessageName));
     }
@@ -103,11 +102,12 @@ internal sealed class StoreInboxKeys(IStoreSerializer serializer, CommandCallerR
 {
     public bool IsDelivery => caller.IsDelivery;
 
-    public InboxKey Complete<TRequest>(InboxKey key, TRequest request) => key with
-    {
-        Caller = caller.NameFor(key.MessageId),
-        Digest = SHA256.HashData(serializer.Serialize(request)),
-    };
+    public InboxKey Complete<TRequest>(InboxKey key, TRequest request) =>
+        (key with { Caller = caller.NameFor(key.MessageId) }).WithContent(
+            typeof(TRequest),
+            serializer is JsonStoreSerializer json
+                ? json.SerializeWithoutNotes(request)
+                : serializer.Serialize(request));
 
     public ValueTask<InboxTurn<TResponse>> FindAsync<TResponse>(InboxKey key, CancellationToken cancellationToken) =>
         new(StoreInbox.Find<TResponse>(key, log, serializer));

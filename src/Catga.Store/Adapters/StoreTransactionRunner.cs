@@ -2,7 +2,7 @@ using Catga.Background;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Execution;
-using Catga.Outbox;
+using Catga.Messaging;
 using Catga.Startup;
 using Catga.Store.Machine;
 using Catga.Store.State;
@@ -20,7 +20,7 @@ internal sealed class StoreTransactionRunner(
     RouteCatalog catalog,
     IOptions<StoreOptions> options,
     IOptions<RaftClusterConfiguration> cluster,
-    DroppedMemberCheck droppedMembers,
+    LostMemberCheck lostMembers,
     TimeProvider clock,
     RuntimeWarnings? runtimeWarnings = null)
 {
@@ -90,7 +90,7 @@ internal sealed class StoreTransactionRunner(
     {
         // A nested transaction must not wait for a turn that cannot end without it.
         bool isInOuterTurn = current.Transaction is { IsInTurn: true };
-        return new(log.State, serializer, options.Value, droppedMembers)
+        return new(log.State, serializer, options.Value, lostMembers)
         {
             SkipsTurns = isInOuterTurn,
             IsInTurn = isInOuterTurn || turn.IsQueued,

@@ -173,7 +173,7 @@ internal sealed class TransactionalHandlerRunner(
 
     private CatgaResult<TResponse> Read<TResponse>(DeduplicationContext deduplication, StoredReply reply)
     {
-        if (!reply.Digest.Span.SequenceEqual(deduplication.Key.Digest.Span))
+        if (!ReplyFormat.IsDigestOf(deduplication.Key, reply.Digest.Span, serializer))
             return ClusterErrors.IdReused(deduplication.Key.MessageName);
         return reply.Reply.IsEmpty
             ? ClusterErrors.OutcomeUnknown(

@@ -23,13 +23,20 @@ internal static class ReplyFormat
 
     internal static byte[] Write<TResponse>(CatgaResult<TResponse> reply, IStoreSerializer serializer) =>
         reply.TryGetValue(out TResponse? value, out CatgaError? error)
-            ? [1, .. serializer.Serialize(value)]
+            ? [1, .. serializer is JsonStoreSerializer json ? json.Values.WriteResponse(value, typeof(TResponse))
+                : serializer.Serialize(value)]
             : [0, .. JsonSerializer.SerializeToUtf8Bytes(error, ErrorJson.Default.CatgaError)];
 
     internal static CatgaResult<TResponse> Read<TResponse>(ReadOnlySpan<byte> reply, IStoreSerializer serializer) =>
-        reply[0] == 1
-            ? CatgaResult<TResponse>.Success(serializer.Deserialize<TResponse>(reply[1..]))
-            : JsonSerializer.Deserialize(reply[1..], ErrorJson.Default.CatgaError)!;
+        reply[0] != 1 ? JsonSerializer.Deserialize(reply[1..], ErrorJson.Default.CatgaError)!
+        : serializer is JsonStoreSerializer json ? json.Values.ReadReply<TResponse>(reply[1..])
+        : CatgaResult<TResponse>.Success(serializer.Deserialize<TResponse>(reply[1..]));
+
+    /// <summary>Whether a recorded digest belongs to a message. An empty digest is not compared.</summary>
+    internal static bool IsDigestOf(InboxKey key, ReadOnlySpan<byte> digest, IStoreSerializer serializer) =>
+        serializer is JsonStoreSerializer json
+            ? key.HasDigest(digest, json.Values)
+            : InboxKeyLocks.HaveSameContent(digest, key.Digest.Span);
 }
 
 /// <summary>Errors as JSON. The serializer of the application may not know their type.</summary>

@@ -1,3 +1,4 @@
+using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Store.Inboxes;
 using Catga.Store.State;
@@ -9,7 +10,7 @@ namespace Catga.Store.Transactions;
 /// same time.
 /// </summary>
 internal sealed class StoreTransaction(
-    StoreState state, IStoreSerializer serializer, StoreOptions options, DroppedMemberCheck? droppedMembers = null)
+    StoreState state, IStoreSerializer serializer, StoreOptions options, LostMemberCheck? lostMembers = null)
     : StoreReader(state, serializer, options), IStoreTransaction
 {
     private readonly Lock _lock = new();
@@ -44,7 +45,19 @@ internal sealed class StoreTransaction(
     /// <summary>Adds an entry, optionally limited to a fraction of the maximum transaction size.</summary>
     internal void Put<T>(string key, T value, double? maxTransactionShare)
     {
-        byte[] bytes = Serializer.Serialize(value);
+        (byte[] keyBytes, byte[] bytes) = (StoreKeys.Of(key, Options), Serializer.Serialize(value));
+        if (Serializer is JsonStoreSerializer json && !StoreKeys.IsHidden(keyBytes, prefix: []))
+        {
+            lostMembers?.CheckValue(value);
+
+            // Like an SQL update, a write keeps what another release has added. It then depends on the stored value.
+            if (_entries.TryGet(keyBytes, out StoredRecord stored)
+                && json.KeepUnknownMembers<T>(stored.Value.Span, bytes) is { } merged && TryRead(keyBytes, out _))
+            {
+                bytes = merged;
+            }
+        }
+
         if (bytes.Length > Options.MaxValueBytes)
         {
             throw new StoreException(StoreErrors.TooLarge(
@@ -57,8 +70,6 @@ internal sealed class StoreTransaction(
                 "The command", bytes.Length, (long)limit, nameof(StoreOptions.MaxTransactionBytes)));
         }
 
-        byte[] keyBytes = StoreKeys.Of(key, Options);
-        droppedMembers?.Run(typeof(T), value, keyBytes, bytes, _entries);
         Write(keyBytes, bytes);
     }
 

@@ -59,6 +59,10 @@ public static class ClusterErrors
         $"{message} was sent before with the same ID and different content. Use a new ID for a new message. A member "
         + "whose default changes, such as DateTime.UtcNow, also causes this.");
 
+    /// <summary>The command has taken effect, but its response cannot be read. The reason is a sentence.</summary>
+    internal static CatgaError UnreadableReply(string why) => new(
+        ClusterErrorCodes.UnreadableReply, $"The command has taken effect, so do not send it with a new ID. {why}");
+
     /// <summary>Returns the reason in the message of <see cref="NoLeader"/> or <see cref="NoOwner"/>.</summary>
     internal static string ReasonIn(string message) =>
         message.Replace(NothingDone, "", StringComparison.Ordinal).Replace(NotRun, "", StringComparison.Ordinal);
@@ -92,4 +96,7 @@ public static class ClusterErrorCodes
 
     /// <summary>A message has the same ID as an earlier one, but different content. Nothing was done.</summary>
     public const string IdReused = "catga.id_reused";
+
+    /// <summary>The command has succeeded, but this release of the application cannot read its response.</summary>
+    public const string UnreadableReply = "catga.unreadable_reply";
 }

@@ -4,10 +4,10 @@ using Catga.Background;
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Messaging;
+using Catga.Messaging.Values;
 using Catga.Outbox;
 using Catga.Redelivery;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Delivery;
@@ -32,6 +32,23 @@ internal sealed class EventDeliveryDispatcher(
         Runs is not null
         && await Runs.FindAbsentAsync(envelope, origin, content: null, cancellationToken).ConfigureAwait(false)
             is not [];
+
+    /// <summary>Reads a message. If only another release can, it becomes a run for each recorded handler.</summary>
+    /// <returns>The message, or an <see cref="UnreadMessage"/>.</returns>
+    internal async ValueTask<object> ReadOrLeaveAsync(
+        MessageEnvelope envelope, string origin, Func<object> read, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return read();
+        }
+        catch (UndeliverableMessageException failure) when (failure.InnerException is UnreadableValueException)
+        {
+            if (!await IsForOthersAsync(envelope, origin, cancellationToken).ConfigureAwait(false))
+                throw;
+            return new UnreadMessage();
+        }
+    }
 
     /// <summary>Waits for a connection slot, if any of the handlers needs a database connection.</summary>
     internal ValueTask<IDisposable?> EnterAsync(
@@ -61,9 +78,27 @@ internal sealed class EventDeliveryDispatcher(
         bool isComplete = false;
         try
         {
+            // An absent handler of this application may be a local one under its former name. So its run is added last,
+            // and lists the handlers that have had the event. A retry does not let it wait for them again.
+            ILookup<bool, RecordedHandler> isLast = absent.ToLookup(
+                each => targets.Length > 0 && delivery.FailedAttempts == 0 && Runs!.IsOfThisApplication(each));
             if (arrived.OutlivesProcess && Runs is not null)
-                await EnqueueRunsAsync(arrived, targets, absent, succeeded, limit.Token).ConfigureAwait(false);
-            await RunAllAsync(arrived, targets, succeeded, limit.Token).ConfigureAwait(false);
+            {
+                await EnqueueAbsentAsync(arrived, isLast[false], targets, succeeded, limit.Token).ConfigureAwait(false);
+                await EnqueueLocalAsync(arrived, targets, succeeded, limit.Token).ConfigureAwait(false);
+            }
+
+            try
+            {
+                await RunAllAsync(arrived, targets, succeeded, limit.Token).ConfigureAwait(false);
+            }
+            catch (AggregateException) when (!limit.Token.IsCancellationRequested)
+            {
+                await EnqueueAbsentAsync(arrived, isLast[true], targets, succeeded, limit.Token).ConfigureAwait(false);
+                throw;
+            }
+
+            await EnqueueAbsentAsync(arrived, isLast[true], targets, succeeded, limit.Token).ConfigureAwait(false);
             isComplete = true;
             return Unit.Value;
         }
@@ -86,19 +121,24 @@ internal sealed class EventDeliveryDispatcher(
         return first == 0 ? targets : [.. targets[first..], .. targets[..first]];
     }
 
-    private async Task EnqueueRunsAsync(
+    private async Task EnqueueAbsentAsync(
         ArrivedEvent arrived,
+        IEnumerable<RecordedHandler> absent,
         EventTarget[] targets,
-        RecordedHandler[] absent,
         HashSet<string> succeeded,
         CancellationToken cancellationToken)
     {
         foreach (RecordedHandler handler in absent.Where(each => !succeeded.Contains(each.Name)))
         {
-            await Runs!.EnqueueAsync(arrived, handler, cancellationToken).ConfigureAwait(false);
+            EventTarget[] served = Array.FindAll(targets, each => succeeded.Contains(each.Name));
+            await Runs!.EnqueueAsync(arrived, handler, served, cancellationToken).ConfigureAwait(false);
             succeeded.Add(handler.Name);
         }
+    }
 
+    private async Task EnqueueLocalAsync(
+        ArrivedEvent arrived, EventTarget[] targets, HashSet<string> succeeded, CancellationToken cancellationToken)
+    {
         foreach (EventTarget target in targets.Where(each => !succeeded.Contains(each.Name)))
         {
             if (await Runs!.TryEnqueueAsync(arrived, target, cancellationToken).ConfigureAwait(false))
@@ -173,7 +213,7 @@ internal sealed class EventDeliveryDispatcher(
 
         // The timeout of the delivery covers all handlers.
         CommandOutcome<object?> outcome = await executor.ExecuteAsync(
-            new(target, context, arrived.Envelope.Payload.Span)
+            new(target, context, arrived.Envelope.Payload)
             { History = ReplyLookupRange.Whole, HasOwnLimit = false },
             (scope, token) => target.SendAsync(scope, arrived.Event, token),
             cancellationToken).ConfigureAwait(false);

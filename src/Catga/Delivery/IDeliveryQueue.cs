@@ -13,8 +13,12 @@ internal interface IDeliveryQueue
     ValueTask<RecordedHandler[]> FindAbsentAsync(
         MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken);
 
-    /// <summary>Adds a run for the handler of another process.</summary>
-    Task EnqueueAsync(ArrivedEvent arrived, RecordedHandler handler, CancellationToken cancellationToken);
+    /// <summary>Whether a process with the application name of this one has recorded a handler.</summary>
+    bool IsOfThisApplication(RecordedHandler handler);
+
+    /// <summary>Adds a run for the handler of another process. <paramref name="served"/> have had the event.</summary>
+    Task EnqueueAsync(
+        ArrivedEvent arrived, RecordedHandler handler, EventTarget[] served, CancellationToken cancellationToken);
 
     /// <summary>Adds a run for a handler of this process. Returns false if the caller has to call it.</summary>
     ValueTask<bool> TryEnqueueAsync(ArrivedEvent arrived, EventTarget target, CancellationToken cancellationToken);

@@ -35,15 +35,13 @@ internal sealed class InProcessMessageBus(
             WorkLogScope.OfDelivery(envelope.Id, envelope.Name, CommandContext.OutboxOrigin, attempt).Begin(logger);
         try
         {
-            bool isUnread = envelope is OutboxMessage && !IsForEachNode && !registry.TryGetType(envelope.Name, out _)
-                && await deliveries.IsForOthersAsync(envelope, CommandContext.OutboxOrigin, cancellationToken)
-                    .ConfigureAwait(false);
-            INotification notification = isUnread ? new UnreadMessage() : reader.Read(envelope) as INotification
+            INotification notification =
+                await ReadAsync(envelope, cancellationToken).ConfigureAwait(false) as INotification
                 ?? throw new UndeliverableMessageException(
                     envelope,
                     "It is a request, but this bus delivers only notifications. "
                     + "Send the request with IMediator.");
-            EventTarget[] own = isUnread ? [] : targets.Of(notification.GetType(), IsForEachNode);
+            EventTarget[] own = notification is UnreadMessage ? [] : targets.Of(notification.GetType(), IsForEachNode);
             _ = await deliveries.DeliverAsync(Describe(envelope, notification), own, cancellationToken)
                 .ConfigureAwait(false);
         }
@@ -54,6 +52,18 @@ internal sealed class InProcessMessageBus(
         }
 
         MessagingLog.Delivered(logger, envelope.Name, envelope.Id);
+    }
+
+    private async ValueTask<object> ReadAsync(MessageEnvelope envelope, CancellationToken cancellationToken)
+    {
+        const string Origin = CommandContext.OutboxOrigin;
+        if (envelope is not OutboxMessage || IsForEachNode)
+            return reader.Read(envelope, isOwn: IsForEachNode);
+        return !registry.TryGetType(envelope.Name, out _)
+            && await deliveries.IsForOthersAsync(envelope, Origin, cancellationToken).ConfigureAwait(false)
+                ? new UnreadMessage()
+                : await deliveries.ReadOrLeaveAsync(envelope, Origin, () => reader.Read(envelope), cancellationToken)
+                    .ConfigureAwait(false);
     }
 
     private ArrivedEvent Describe(MessageEnvelope envelope, INotification notification)

@@ -84,7 +84,12 @@ internal sealed class MessageReceiver(
             };
         }
 
-        object message = isUnread ? new UnreadMessage() : reader.Read(envelope);
+        object message = isUnread
+            ? new UnreadMessage()
+            : await deliveries.ReadOrLeaveAsync(
+                envelope, delivery.Origin, () => reader.Read(envelope, delivery.HasOwnSender), cancellationToken)
+                .ConfigureAwait(false);
+        isUnread = message is UnreadMessage;
         if (!isUnread && commands.Find(envelope.Name) is { } command)
         {
             using IDisposable? ofCommand =

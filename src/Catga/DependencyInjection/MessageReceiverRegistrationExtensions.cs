@@ -3,7 +3,6 @@ using Catga.Cluster.Receiving;
 using Catga.Delivery;
 using Catga.Dispatch;
 using Catga.Execution;
-using Catga.Inbox;
 using Catga.KeyedLocks;
 using Catga.Messaging;
 using Catga.Messaging.Foreign;

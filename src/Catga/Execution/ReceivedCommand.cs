@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Catga.Cluster;
 using Catga.Inbox;
 using Catga.Redelivery;
@@ -9,14 +8,15 @@ namespace Catga.Execution;
 /// <param name="target">The type of the command.</param>
 /// <param name="context">The id, the time limit, the caller and the origin.</param>
 /// <param name="content">The command as received. A duplicate with different content is rejected.</param>
-internal sealed class ReceivedCommand(CommandTarget target, CommandContext context, ReadOnlySpan<byte> content)
+internal sealed class ReceivedCommand(CommandTarget target, CommandContext context, ReadOnlyMemory<byte> content)
 {
     internal CommandTarget Target => target;
 
     internal CommandContext Context => context;
 
     internal InboxKey Key { get; } =
-        new(target.RecordedName, context.CommandId) { Caller = context.Caller, Digest = SHA256.HashData(content) };
+        new InboxKey(target.RecordedName, context.CommandId) { Caller = context.Caller }
+            .WithContent(target.Type, content);
 
     /// <summary>The leadership under which the command has to run; null if it needs none.</summary>
     internal LeadershipTerm? Leadership { get; init; }

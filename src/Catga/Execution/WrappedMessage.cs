@@ -44,4 +44,7 @@ internal interface IMessageWrapper : Messaging.IContainsValidatedJson
 {
     /// <summary>The message on the sending node; null if the request was deserialized.</summary>
     WrappedMessage? Wrapped { get; }
+
+    /// <summary>Replaces the received JSON of the message with the form that this release reads.</summary>
+    void Replace(byte[] json);
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
 using Microsoft.Extensions.Options;
@@ -27,7 +26,7 @@ internal sealed class InMemoryInboxStore(
     private readonly Dictionary<InboxKey, object> _replies = [];
     private readonly Queue<(InboxKey Key, long RecordedAt)> _recordedKeys = [];
     private readonly InMemoryInboxOptions _options = options.Value;
-    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
+    private readonly MessageSerializerOptions _messages = messageOptions.Value;
 
     public async ValueTask<InboxTurn<TResponse>> BeginAsync<TResponse>(
         InboxKey key, CancellationToken cancellationToken = default)
@@ -74,15 +73,12 @@ internal sealed class InMemoryInboxStore(
 
     private object Write<TResponse>(CatgaResult<TResponse> reply)
     {
-        if (!reply.TryGetValue(out TResponse? value, out _)
-            || !_json.TryGetTypeInfo(typeof(TResponse), out JsonTypeInfo? contract))
-        {
+        if (!reply.TryGetValue(out TResponse? value, out _) || !_messages.Json.TryGetTypeInfo(typeof(TResponse), out _))
             return reply;
-        }
 
         try
         {
-            return JsonSerializer.SerializeToUtf8Bytes(value, (JsonTypeInfo<TResponse>)contract);
+            return _messages.Values.WriteResponse(value, typeof(TResponse));
         }
         catch (NotSupportedException refusal)
         {
@@ -93,8 +89,7 @@ internal sealed class InMemoryInboxStore(
     }
 
     private CatgaResult<TResponse> Read<TResponse>(object reply) => reply is byte[] json
-        ? CatgaResult<TResponse>.Success(
-            JsonSerializer.Deserialize(json, (JsonTypeInfo<TResponse>)_json.GetTypeInfo(typeof(TResponse)))!)
+        ? _messages.Values.ReadReply<TResponse>(json)
         : (CatgaResult<TResponse>)reply;
 
     private void RemoveExpiredReplies()

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 
 namespace Catga.Inbox;
 
@@ -20,6 +21,11 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     /// <value>Empty when the store does not compare contents. Default: empty.</value>
     public ReadOnlyMemory<byte> Digest { get; init; }
 
+    /// <summary>
+    /// The type and the JSON that <see cref="Digest"/> is calculated from; null if they are not known.
+    /// </summary>
+    internal (Type Type, ReadOnlyMemory<byte> Json)? Content { get; init; }
+
     /// <inheritdoc/>
     public bool Equals(InboxKey other) =>
         MessageName == other.MessageName && MessageId == other.MessageId && Caller == other.Caller;
@@ -29,4 +35,13 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
 
     /// <inheritdoc/>
     public override string ToString() => $"{MessageName} {MessageId}";
+
+    /// <summary>Whether a recorded digest belongs to the message, as this or an earlier release writes it.</summary>
+    internal bool HasDigest(ReadOnlySpan<byte> digest, Messaging.Values.ValueSerializer values) =>
+        InboxKeyLocks.HaveSameContent(digest, Digest.Span)
+        || (Content is var (type, json) && values.IsEarlierDigest(digest, type, json.Span));
+
+    /// <summary>Adds the JSON of the message, and its digest.</summary>
+    internal InboxKey WithContent(Type type, ReadOnlyMemory<byte> json) =>
+        this with { Digest = SHA256.HashData(json.Span), Content = (type, json) };
 }

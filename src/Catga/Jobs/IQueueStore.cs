@@ -18,6 +18,9 @@ internal interface IQueueStore
     /// <summary>Finds the first runs that match a query, in the order of <see cref="JobRun.StartAt"/>.</summary>
     ValueTask<IReadOnlyList<JobRun>> FindAsync(RunQuery query, CancellationToken cancellationToken);
 
+    /// <summary>Finds the IDs of the runs that <see cref="FindAsync"/> would return.</summary>
+    ValueTask<IReadOnlyList<Guid>> FindIdsAsync(RunQuery query, CancellationToken cancellationToken);
+
     /// <summary>Finds the time of the first run in each of the stages that need a worker.</summary>
     ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
         string queue, IReadOnlyList<string> except, CancellationToken cancellationToken);

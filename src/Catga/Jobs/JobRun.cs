@@ -15,8 +15,14 @@ public sealed record JobRun
     /// <summary>The header that has the id of the message which a run delivers.</summary>
     internal const string MessageIdHeader = "catga-run-message-id";
 
-    /// <summary>The header that stores the result of a run. Applications never see it.</summary>
+    /// <summary>The header that stores the result of a run, or else its notes. Applications never see it.</summary>
+    /// <remarks>A replica of Preview 9 would pass any other header to the application's context hooks.</remarks>
     internal const string ResultHeader = "catga-run-result";
+
+    /// <summary>The header that stores the notes of a run that has a result.</summary>
+    private const string NotesHeader = "catga-run-notes";
+
+    private const string NotesPrefix = "notes ";
 
     /// <summary>The header of a failed run whose failure event is stored.</summary>
     internal const string FailureEventHeader = "catga-run-failure-event";
@@ -166,14 +172,26 @@ public sealed record JobRun
     };
 
     /// <summary>The stored response, or the last attempt's error; null if the run has none.</summary>
-    internal string? Result => Headers?.GetValueOrDefault(ResultHeader);
+    internal string? Result => HasNotesAsResult ? null : Headers?.GetValueOrDefault(ResultHeader);
+
+    /// <summary>What another release needs to read the command; null if it needs nothing.</summary>
+    internal string? Notes =>
+        HasNotesAsResult ? Headers![ResultHeader][NotesPrefix.Length..] : Headers?.GetValueOrDefault(NotesHeader);
+
+    private bool HasNotesAsResult =>
+        Headers?.GetValueOrDefault(ResultHeader)?.StartsWith(NotesPrefix, StringComparison.Ordinal) == true;
 
     /// <summary>Gives a run of a queue to a worker.</summary>
     internal JobRun Claim(string worker, string node, DateTimeOffset now) =>
         this with { State = JobRunState.Running, Starts = Starts + 1, Worker = worker, Node = node, BeganAt = now };
 
     /// <summary>Replaces the result, or removes it if the argument is null.</summary>
-    internal JobRun WithResult(string? result) => WithHeader(ResultHeader, result);
+    internal JobRun WithResult(string? result) => WithHidden(result, Notes);
+
+    /// <summary>Replaces the values that applications never see.</summary>
+    internal JobRun WithHidden(string? result, string? notes) =>
+        WithHeader(ResultHeader, result ?? (notes is null ? null : NotesPrefix + notes))
+            .WithHeader(NotesHeader, result is null ? null : notes);
 
     /// <summary>Replaces a header, or removes it if the value is null.</summary>
     internal JobRun WithHeader(string name, string? value)

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 
@@ -10,7 +9,6 @@ namespace Catga.Messaging;
 /// Detects whether application code runs while an object is deserialized: a constructor, a setter or a callback. Such
 /// code can change a value.
 /// </summary>
-[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Code that cannot be seen counts as plain.")]
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Code that cannot be seen counts as plain.")]
 internal static class DeserializationHookDetector
 {
@@ -25,7 +23,7 @@ internal static class DeserializationHookDetector
         return RuntimeFeature.IsDynamicCodeSupported
             && (contract.Properties.Any(HasOwnAccessor)
                 || (usesParameters && contract.ConstructorAttributeProvider is ConstructorInfo constructor
-                    && !OnlyStores(constructor, contract)));
+                    && !IsPositional(contract.Type, constructor.GetParameters().Length)));
     }
 
     private static bool HasOwnAccessor(JsonPropertyInfo member) =>
@@ -33,41 +31,10 @@ internal static class DeserializationHookDetector
         && member.AttributeProvider is PropertyInfo property
         && !Array.TrueForAll(property.GetAccessors(nonPublic: true), IsCompilerGenerated);
 
-    /// <summary>
-    /// Whether a constructor is that of a positional record, and stores each argument as it is. Most messages are such
-    /// records, and they need no copy. Only the instructions show an initializer such as <c>= Price * 100</c>.
-    /// </summary>
-    private static bool OnlyStores(ConstructorInfo constructor, JsonTypeInfo contract)
-    {
-        int parameters = constructor.GetParameters().Length;
-        return parameters == 0
-            || (IsPositional(contract.Type, parameters)
-                && constructor.GetMethodBody()?.GetILAsByteArray() is { } code
-                && contract.Properties.All(member =>
-                    member is not { Get: not null, AssociatedParameter: { IsMemberInitializer: false } parameter }
-                    || AssignsField(
-                        code, parameter.Position + 1, new BackingFieldAccessor(member.AttributeProvider).Field)));
-    }
-
-    private static bool IsPositional(Type type, int parameters) => Array.Exists(type.GetMethods(), method =>
-        method.Name is "Deconstruct" && method.DeclaringType == type && IsCompilerGenerated(method)
-        && method.GetParameters().Length == parameters);
-
-    /// <summary>Searches for the instructions of <c>this.field = argument</c>.</summary>
-    private static bool AssignsField(ReadOnlySpan<byte> code, int argument, FieldInfo? field)
-    {
-        const int ShortArguments = 4;
-        if (field is null)
-            return false;
-
-        byte[] load = argument < ShortArguments
-            ? [(byte)(OpCodes.Ldarg_0.Value + argument)]
-            : [(byte)OpCodes.Ldarg_S.Value, (byte)argument];
-
-        // The IL of a generic type does not refer to a field by the field's own metadata token.
-        byte[] token = field.DeclaringType!.IsGenericType ? [] : BitConverter.GetBytes(field.MetadataToken);
-        return code.IndexOf([(byte)OpCodes.Ldarg_0.Value, .. load, (byte)OpCodes.Stfld.Value, .. token]) >= 0;
-    }
+    /// <summary>Whether a constructor is that of a positional record, which has no body.</summary>
+    private static bool IsPositional(Type type, int parameters) => parameters == 0
+        || Array.Exists(type.GetMethods(), method => method.Name is "Deconstruct" && method.DeclaringType == type
+            && IsCompilerGenerated(method) && method.GetParameters().Length == parameters);
 
     private static bool IsCompilerGenerated(MethodInfo method) =>
         method.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);

@@ -24,7 +24,7 @@ internal sealed class LostMemberCheck(
     internal void CheckCommand(object command) => Run(command, reportsIgnored: true);
 
     /// <summary>Whether Catga sets an ignored member of a command itself, or reports it as CATGA7107.</summary>
-    internal static bool IsExempt(MemberInfo member, Type command) =>
+    private static bool IsExempt(MemberInfo member, Type command) =>
         member is PropertyInfo property && member.ReflectedType == command
         && (UnserializedMemberDetector.IsSetByServer(property) || IsOfIdentity(command, member.Name));
 
@@ -38,32 +38,27 @@ internal sealed class LostMemberCheck(
         if (value?.GetType() is not { } type || !_finder.CanLoseMembers(type, reportsIgnored))
             return;
 
-        // A mapped endpoint checks its own commands.
-        reportsIgnored &= !options.Value.Observers.IsObserved(value);
-        foreach (OmittedMember lost in _finder.FindIn(value))
+        OmittedMember[] omitted =
+            [.. _finder.FindIn(value)
+                .Where(each => !each.IsIgnored || (reportsIgnored && !IsExempt(each.Member, type)))];
+        foreach (OmittedMember lost in omitted.Where(each => !each.IsIgnored))
+            RefuseHidden(lost, type);
+        if (omitted.Length > 0 && _finder.FindInCopy(value) is { } restored)
         {
-            if (!lost.IsIgnored)
-                WarnOfHidden(lost, type);
-            else if (reportsIgnored)
-                WarnOfIgnored(lost, type);
+            foreach (OmittedMember lost in omitted.Except(restored))
+                RefuseIgnored(lost, type);
         }
     }
 
-    private void WarnOfHidden(OmittedMember lost, Type owner) => _warnings.Warn(
+    private void RefuseHidden(OmittedMember lost, Type owner) => _warnings.Warn(
         WarningCode.HiddenMemberLost,
         $"{lost.Name} is not part of the JSON, so its value is lost when {TypeNames.Of(owner)} is stored or sent. Make "
         + "it public, or add [JsonInclude]. If its type computes it, make its setter private. If it is not needed, add "
         + "[JsonIgnore].");
 
-    private void WarnOfIgnored(OmittedMember lost, Type command)
-    {
-        if (!IsExempt(lost.Member, command) && _finder.ArrivesEmpty(lost.Member, command))
-        {
-            _warnings.Warn(
-                WarningCode.IgnoredMemberLost,
-                $"{lost.Name} has a value and [JsonIgnore], so it arrives empty when {TypeNames.Of(command)} is "
-                + "enqueued or forwarded. Remove [JsonIgnore], and always set the member in your endpoint. If the "
-                + "handler does not need the value, leave the member empty.");
-        }
-    }
+    private void RefuseIgnored(OmittedMember lost, Type command) => _warnings.Warn(
+        WarningCode.IgnoredMemberLost,
+        $"{lost.Name} has a value and [JsonIgnore], so it arrives empty when {TypeNames.Of(command)} is enqueued or "
+        + "forwarded. Remove [JsonIgnore], and always set the member in your endpoint. If the handler does not need "
+        + "the value, leave the member empty.");
 }

@@ -27,7 +27,6 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
 
     private readonly ConcurrentDictionary<Type, Shape> _shapes = new();
     private readonly ConcurrentDictionary<(Type Root, bool WithIgnored), bool> _typesWithOmissions = new();
-    private readonly ConcurrentDictionary<(MemberInfo, Type), bool> _emptyMembers = new();
 
     /// <summary>Lists the members that the JSON omits although they have no <c>[JsonIgnore]</c>.</summary>
     internal static IEnumerable<OmittedMember> FindHidden(JsonTypeInfo contract)
@@ -70,13 +69,14 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
         return found;
     }) ?? [];
 
-    /// <summary>Whether no converter and no code in the types of a command can restore a member.</summary>
-    /// <remarks>It is false with Native AOT, where that code cannot be read.</remarks>
-    internal bool ArrivesEmpty(MemberInfo member, Type command) => _emptyMembers.GetOrAdd((member, command), _ =>
+    /// <summary>
+    /// Finds the omitted members that a copy has too, because a converter or a constructor fills them.
+    /// </summary>
+    /// <returns>Null if the value cannot be copied. Sending it then fails.</returns>
+    internal HashSet<OmittedMember>? FindInCopy(object value) => Try(() =>
     {
-        HashSet<Type> types = [];
-        return Try(() => !UsesCustomConverter(command, types)
-            && !types.Append(member.ReflectedType!).Any(new MemberAssignmentFinder(member).IsAssignedIn));
+        JsonTypeInfo contract = json.GetTypeInfo(value.GetType());
+        return FindIn(JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, contract), contract));
     });
 
     private static T? Try<T>(Func<T> read)
@@ -104,22 +104,11 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
     private static IEnumerable<OmittedMember> FindOmitted(JsonTypeInfo contract) => FindHidden(contract).Concat(
         from member in contract.Type.GetMembers(BindingFlags.Public | BindingFlags.Instance)
         where UnserializedMemberDetector.IsIgnoredInput(member)
+        where member is not PropertyInfo { GetMethod: { } getter } || !RuntimeFeature.IsDynamicCodeSupported
+            || getter.IsDefined(typeof(CompilerGeneratedAttribute)) // A handwritten getter can compute the value again.
         let storage = new BackingFieldAccessor(member).Field
         where storage is not null
         select new OmittedMember(member, storage, IsIgnored: true));
-
-    private bool UsesCustomConverter(Type? type, HashSet<Type> visited) =>
-        type is not null && visited.Add(type) && ContractOf(Nullable.GetUnderlyingType(type) ?? type) is { } contract
-        && (IsCustom(contract.Converter)
-            || UsesCustomConverter(contract.KeyType, visited) || UsesCustomConverter(contract.ElementType, visited)
-            || (contract.PolymorphismOptions?.DerivedTypes ?? [])
-                .Any(derived => UsesCustomConverter(derived.DerivedType, visited))
-            || contract.Properties.Any(member => member.Get is not null
-                && (member.CustomConverter is not null || UsesCustomConverter(member.PropertyType, visited))));
-
-    private static bool IsCustom(JsonConverter converter) =>
-        converter.GetType().Assembly != typeof(JsonConverter).Assembly
-        && converter.GetType().Assembly != typeof(MessageSerializer).Assembly;
 
     private void Visit(object? value, HashSet<object> visited, HashSet<OmittedMember> found, int depth)
     {

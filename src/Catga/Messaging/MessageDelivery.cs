@@ -10,6 +10,9 @@ public sealed record MessageDelivery
     /// <value>Null when the sender is unknown. Default: null.</value>
     public string? Sender { get; init; }
 
+    /// <summary>Whether <see cref="Sender"/> is the name under which this service sends.</summary>
+    internal bool HasOwnSender { get; init; }
+
     /// <summary>The kind of bus, for tracing.</summary>
     /// <value>Default: <c>catga</c>.</value>
     public string System { get; init; } = "catga";

@@ -1,3 +1,5 @@
+using Catga.Messaging.Values;
+
 namespace Catga.Messaging;
 
 /// <summary>A message that is sent between processes: its content and the metadata that the receiver needs.</summary>
@@ -32,10 +34,19 @@ public record MessageEnvelope
     /// <summary>The message headers. <see cref="MessageHeaders"/> contains the names that Catga uses.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = MessageHeaders.None;
 
+    /// <summary>What another release needs to read the payload; null if it needs nothing.</summary>
+    internal string? Notes => Headers.GetValueOrDefault(ValueNotes.Header);
+
+    /// <summary>Whether this application has written the message to its outbox.</summary>
+    internal virtual bool IsOfOutbox => false;
+
     /// <summary>Copies the headers of this envelope and adds one.</summary>
     /// <param name="name">The name of the header. An existing header with this name is replaced.</param>
     /// <param name="value">The value of the header.</param>
     /// <returns>The new headers. The headers of this envelope do not change.</returns>
     public IReadOnlyDictionary<string, string> HeadersWith(string name, string value) =>
         new Dictionary<string, string>(Headers, StringComparer.Ordinal) { [name] = value };
+
+    internal MessageEnvelope WithNotes(string? notes) =>
+        notes is null ? this : this with { Headers = HeadersWith(ValueNotes.Header, notes) };
 }

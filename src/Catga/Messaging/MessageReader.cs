@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Catga.Messaging.Values;
 
 namespace Catga.Messaging;
 
@@ -8,12 +9,18 @@ namespace Catga.Messaging;
 public sealed class MessageReader(IMessageRegistry registry, MessageSerializer serializer)
 {
     /// <summary>Reads the message of an envelope.</summary>
-    /// <param name="envelope">The envelope. It can come from another process.</param>
+    /// <param name="envelope">
+    /// The envelope. A message of the outbox is read whole or not at all. Any other one can come from another service,
+    /// so members that the type lacks are skipped.
+    /// </param>
     /// <returns>The message.</returns>
     /// <exception cref="UndeliverableMessageException">
     /// The name is not registered, or the content cannot be read as this message.
     /// </exception>
-    public object Read(MessageEnvelope envelope)
+    public object Read(MessageEnvelope envelope) => Read(envelope, isOwn: envelope is { IsOfOutbox: true });
+
+    /// <summary>Reads a message. If this application has written it, it is read whole or not at all.</summary>
+    internal object Read(MessageEnvelope envelope, bool isOwn)
     {
         ArgumentNullException.ThrowIfNull(envelope);
         if (!registry.TryGetType(envelope.Name, out Type? messageType))
@@ -29,7 +36,13 @@ public sealed class MessageReader(IMessageRegistry registry, MessageSerializer s
 
         try
         {
-            return serializer.Deserialize(envelope.Payload.Span, messageType);
+            return isOwn
+                ? serializer.DeserializeWhole(envelope.Payload.Span, envelope.Notes, messageType)
+                : serializer.Deserialize(envelope.Payload.Span, messageType);
+        }
+        catch (UnreadableValueException failure)
+        {
+            throw new UndeliverableMessageException(envelope, failure.Message, failure) { IsUnknown = true };
         }
         catch (JsonException failure)
         {

@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Messaging.Values;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Messaging;
@@ -54,6 +56,22 @@ public sealed class MessageSerializer
         return JsonSerializer.Deserialize(payload, TypeInfoOf(messageType))
             ?? throw new JsonException($"The payload is null, but a {messageType} was expected.");
     }
+
+    /// <summary>Deserializes a message that a release of this application has written, with its notes.</summary>
+    /// <exception cref="JsonException">The message cannot be read whole.</exception>
+    internal object DeserializeWhole(ReadOnlySpan<byte> payload, string? notes, Type messageType) =>
+        payload.Length > _options.MaxPayloadBytes
+            ? Deserialize(payload, messageType)
+            : _options.Values.Read(payload, notes, TypeInfoOf(messageType), ValueRole.Message)
+                ?? throw new JsonException($"The payload is null, but a {messageType} was expected.");
+
+    /// <summary>Returns the notes for the JSON of a message; null if it needs none.</summary>
+    internal string? Annotate(ReadOnlySpan<byte> payload, Type messageType) =>
+        _options.Values.Annotate(payload, TypeInfoOf(messageType));
+
+    /// <summary>Serializes the command of a job, which has no headers for its notes.</summary>
+    internal string SerializeForJob(object command) => Encoding.UTF8.GetString(
+        _options.Values.Embed(Serialize(command), TypeInfoOf(command.GetType()), ValueRole.Message));
 
     /// <summary>Serializes a message like <see cref="Serialize"/>, but gives up early if it is too large.</summary>
     /// <param name="message">The message.</param>

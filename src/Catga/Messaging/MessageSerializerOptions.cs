@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Messaging.Values;
 
 namespace Catga.Messaging;
 
@@ -45,6 +47,15 @@ public sealed class MessageSerializerOptions
         RespectRequiredConstructorParameters = false,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
     };
+
+    /// <summary>A copy of <see cref="Json"/> that also carries the internal members of responses.</summary>
+    internal JsonSerializerOptions ResponseJson => field ??= RoundTripResolver.WithInternalMembers(Json);
+
+    /// <summary>Reads and annotates the values that any release of the application has written.</summary>
+    internal ValueSerializer Values => field ??= new(this);
+
+    /// <summary>The conversions of <c>AddConversion</c>, by the type that reads the JSON.</summary>
+    internal Dictionary<Type, Action<JsonObject>> Conversions { get; } = [];
 
     /// <summary>The size of the largest message that the bus carries; zero if it does not say.</summary>
     internal int BusLimit { get; set; }

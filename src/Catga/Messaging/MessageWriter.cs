@@ -37,6 +37,6 @@ public sealed class MessageWriter(IMessageRegistry registry, MessageSerializer s
             Headers = FindHeaders?.Invoke() ?? MessageHeaders.None,
         };
         LostMembers?.CheckValue(message);
-        return envelope;
+        return envelope.WithNotes(serializer.Annotate(envelope.Payload.Span, message.GetType()));
     }
 }

@@ -22,8 +22,11 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
     // The options for the validator's test copies. Null in the resolver of those options, as copies are not validated.
     private readonly Lazy<JsonSerializerOptions>? _copyOptions;
 
-    private RoundTripResolver(IJsonTypeInfoResolver inner, Lazy<JsonSerializerOptions>? copying) =>
-        (_inner, _copyOptions) = (inner, copying);
+    private readonly bool _carriesInternalMembers;
+
+    private RoundTripResolver(
+        IJsonTypeInfoResolver inner, Lazy<JsonSerializerOptions>? copying, bool carriesInternal) =>
+        (_inner, _copyOptions, _carriesInternalMembers) = (inner, copying, carriesInternal);
 
     /// <summary>Adds this resolver to JSON options, unless they have it or are already in use.</summary>
     internal static void AddTo(JsonSerializerOptions json)
@@ -35,11 +38,15 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         IJsonTypeInfoResolver inner = JsonTypeInfoResolver.Combine([.. json.TypeInfoResolverChain]);
         CommonValueConverters.AddTo(json.Converters);
         json.Converters.Add(new OneOfConverter());
-        json.TypeInfoResolver = new RoundTripResolver(inner, new(() => new(json)
-        {
-            TypeInfoResolver = new RoundTripResolver(inner, copying: null),
-        }));
+        json.DictionaryKeyPolicy = null; // Reading could not restore the keys.
+        json.TypeInfoResolver = Create(inner, json, carriesInternal: false);
     }
+
+    /// <summary>Copies options, and adds the internal members that hold plain values, or collections of them.</summary>
+    internal static JsonSerializerOptions WithInternalMembers(JsonSerializerOptions json) =>
+        json.TypeInfoResolver is RoundTripResolver own
+            ? new(json) { TypeInfoResolver = Create(own._inner, json, carriesInternal: true) }
+            : json;
 
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
     {
@@ -58,6 +65,8 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         if (contract.Kind == JsonTypeInfoKind.Object)
         {
             AddFields(contract);
+            if (_carriesInternalMembers)
+                AddInternalMembers(contract);
             ResultTypeJsonContracts.Complete(contract);
         }
 
@@ -70,6 +79,40 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
             RoundTripValidator.AddTo(contract, state, _copyOptions);
         return contract;
     }
+
+    private static RoundTripResolver Create(
+        IJsonTypeInfoResolver inner, JsonSerializerOptions json, bool carriesInternal)
+    {
+        RoundTripResolver forCopies = new(inner, copying: null, carriesInternal);
+        return new(inner, new(() => new(json) { TypeInfoResolver = forCopies }), carriesInternal);
+    }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only for types that have JSON metadata.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Only for types that have JSON metadata.")]
+    private void AddInternalMembers(JsonTypeInfo contract)
+    {
+        foreach ((MemberInfo member, FieldInfo field, _) in LostMemberFinder.FindHidden(contract).ToArray())
+        {
+            string name = contract.Options.PropertyNamingPolicy?.ConvertName(member.Name) ?? member.Name;
+            if (!IsPlain(field.FieldType, contract.Options)
+                || contract.Properties.Any(each => each.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+            {
+                continue;
+            }
+
+            object? empty = ResultTypeJsonContracts.DefaultOf(field.FieldType);
+            JsonPropertyInfo added = contract.CreateJsonPropertyInfo(field.FieldType, name);
+            (added.AttributeProvider, added.Get, added.Set) = (member, field.GetValue, field.SetValue);
+            added.ShouldSerialize = (_, value) => !Equals(value, empty);
+            contract.Properties.Add(added);
+        }
+    }
+
+    // Any other member can refer to a service, or back to its owner.
+    private bool IsPlain(Type type, JsonSerializerOptions options) =>
+        (type.IsValueType || type == typeof(string) || BackingFieldAccessor.IsInMemory(type))
+        && _inner.GetTypeInfo(type, options) is { } contract
+        && (contract.ElementType is { } item ? IsPlain(item, options) : contract.Kind == JsonTypeInfoKind.None);
 
     private static bool IsRoundTrip(IJsonTypeInfoResolver resolver) => resolver is RoundTripResolver;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Catga.ResultTypes;
 
 namespace Catga.Messaging;
 
@@ -7,6 +8,9 @@ namespace Catga.Messaging;
 /// <remarks>The serializer adds the member's path to the message of a <see cref="NotSupportedException"/>.</remarks>
 internal sealed class RoundTripValidator
 {
+    // A larger value may be about to be refused for its size, which must cost little memory.
+    private const int MaxTriedBytes = 16 * 1024;
+
     private readonly JsonTypeInfo _contract;
     private readonly RoundTripAnalysis _state;
     private readonly Lazy<JsonSerializerOptions> _copyOptions;
@@ -15,8 +19,21 @@ internal sealed class RoundTripValidator
     private Type? _lastAcceptedType;
     private bool _isReadable;
 
-    private RoundTripValidator(JsonTypeInfo contract, RoundTripAnalysis state, Lazy<JsonSerializerOptions> copying) =>
+    // An initializer such as "= Price * 100" changes a constructor's argument, and no metadata shows it. So values are
+    // compared with a copy until each of these members has kept a value other than its zero.
+    private (JsonPropertyInfo Member, object? Zero)[] _untriedArguments;
+
+    private RoundTripValidator(JsonTypeInfo contract, RoundTripAnalysis state, Lazy<JsonSerializerOptions> copying)
+    {
         (_contract, _state, _copyOptions) = (contract, state, copying);
+        _untriedArguments =
+        [
+            .. from member in contract.Properties
+               where member is { Get: not null, AssociatedParameter.IsMemberInitializer: false }
+               where !BackingFieldAccessor.IsOfTheFramework(contract.Type)
+               select (member, ResultTypeJsonContracts.DefaultOf(member.PropertyType)),
+        ];
+    }
 
     private bool IsCollection => _contract.Kind != JsonTypeInfoKind.Object;
 
@@ -26,10 +43,10 @@ internal sealed class RoundTripValidator
         bool isFixed = contract.Kind == JsonTypeInfoKind.Object
             ? contract.Type.IsSealed || contract.PolymorphismOptions is not null
             : contract.Type.IsArray;
-        if (isFixed && state is { Refusal: null, IsCertain: true, RunsOwnCode: false })
+        RoundTripValidator check = new(contract, state, copying);
+        if (isFixed && state is { Refusal: null, IsCertain: true, RunsOwnCode: false } && check._untriedArguments is [])
             return;
 
-        RoundTripValidator check = new(contract, state, copying);
         Action<object>? first = contract.OnSerializing;
         contract.OnSerializing = first + check.Check;
     }
@@ -50,6 +67,21 @@ internal sealed class RoundTripValidator
 
         if (!_state.IsCertain || _state.RunsOwnCode)
             CompareWithCopy(value);
+        else if (_untriedArguments.Length > 0)
+            TryArguments(value);
+    }
+
+    private void TryArguments(object value)
+    {
+        (JsonPropertyInfo, object?)[] untried =
+            Array.FindAll(_untriedArguments, each => Equals(each.Member.Get!(value), each.Zero));
+        if (untried.Length < _untriedArguments.Length
+            && SizeLimitedJsonWriter.Write(value, _copyOptions.Value.GetTypeInfo(_contract.Type), MaxTriedBytes)
+                is not null)
+        {
+            CompareWithCopy(value);
+            _untriedArguments = untried;
+        }
     }
 
     private string? Explain(Type type)

@@ -38,7 +38,7 @@ internal sealed class StrictStringConverter : JsonConverter<string>
     public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
     {
         ThrowIfIncomplete(value);
-        writer.WritePropertyName(options.DictionaryKeyPolicy?.ConvertName(value) ?? value);
+        writer.WritePropertyName(value);
     }
 
     internal static void ThrowIfIncomplete(ReadOnlySpan<char> text)

@@ -22,6 +22,8 @@ public sealed class UndeliverableMessageException : InvalidOperationException
     /// <summary>The ID of the message.</summary>
     public Guid MessageId { get; }
 
-    /// <summary>Whether this process does not know the name. During an update, another replica may know it.</summary>
+    /// <summary>
+    /// Whether this process lacks the name or a member. During an update, another replica may have it.
+    /// </summary>
     internal bool IsUnknown { get; init; }
 }

@@ -52,7 +52,8 @@ public sealed class OutboxBuffer : IOutbox
         }
         else if (_scope is not null)
         {
-            envelope = envelope with { Headers = ContextHeaders.Collect(envelope.Headers, _scope) };
+            envelope = (envelope with { Headers = ContextHeaders.Collect(_commands.Headers, _scope) })
+                .WithNotes(envelope.Notes);
         }
 
         if (key is not null && delay == TimeSpan.Zero && session is { IsClosed: false, Outer: { } sender })

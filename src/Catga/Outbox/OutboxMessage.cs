@@ -16,6 +16,8 @@ public sealed record OutboxMessage : MessageEnvelope
     {
     }
 
+    internal override bool IsOfOutbox => true;
+
     /// <summary>When the message was stored.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 

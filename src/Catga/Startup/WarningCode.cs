@@ -105,7 +105,6 @@ internal enum WarningCode
     [LogOnly] ResultStatusIgnored = 7507,
     [LogOnly] ResultWithoutRequest = 7508,
     UnstorableMember = 7510,
-    [Error] IgnoredValue = 7514,
     [Error] RouteParameterNotBound = 7516,
     [LogOnly] StatusCodeReplaced = 7517,
 
@@ -124,7 +123,6 @@ internal enum WarningCode
     SkippedRunHasNoResult = 7610,
     [Error] PostponedWithOwnId = 7611,
     [LogOnly] DetachedTimerRuns = 7612,
-    UnrelatedResultType = 7614,
     BulkStopWithoutHold = 7616,
     SchedulerNotEnlisted = 7617,
 
@@ -140,7 +138,6 @@ internal enum WarningCode
     LivenessRunsAllChecks = 3951,
     [LogOnly] SharedNodeAddress = 7421,
     StateOfOtherApplication = 7422,
-    [ErrorAtSafetyLevel] StoredMemberDropped = 7430,
     [LogOnly] TooManyConflicts = 7431,
     [LogOnly] RepliesFillStore = 7432,
     HeapTooSmall = 7700,

@@ -1,10 +1,9 @@
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
-using Catga.TestKit.Logs;
 using Catga.TestKit.Processes;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Cluster.Tests.Configuration;

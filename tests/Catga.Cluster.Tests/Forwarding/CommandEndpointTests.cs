@@ -11,7 +11,7 @@ public sealed class CommandEndpointTests
 {
     [Theory]
     [InlineData("System.Diagnostics.Process", """{"item":"tea"}""", "catga.unknown_message", "no handler for a request")]
-    [InlineData(null, """{"item":7}""", "catga.invalid", "at $.item")]
+    [InlineData(null, """{"item":7}""", "catga.unknown_message", "'item' has another type")]
     [InlineData(null, "null", "catga.invalid", "The body is not a valid PlaceOrder")]
     public async Task A_command_that_matches_no_message_type_is_not_executed(
         string? message, string body, string code, string sentence)

@@ -64,16 +64,14 @@ public sealed class LocalCommandValueLossWarningTests
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task With_the_attribute_the_leader_rejects_a_value_that_forwarding_would_lose(MediatorLibrary library)
+    public async Task The_leader_rejects_a_value_that_would_arrive_as_a_JsonElement(MediatorLibrary library)
     {
-        await using HttpNodeWithFakeRaft node = await StartAsync<Exactly<Part>>(library, asCommands: true);
+        await using HttpNodeWithFakeRaft node = await StartAsync<Holding<object>>(library);
 
-        CatgaResult<Unit> whole = await node.Services.SendAsync(library, new Exactly<Part>(new()));
-        CatgaResult<Unit> lossy = await node.Services.SendAsync(library, new Exactly<Part>(new() { Secret = 1 }));
+        CatgaResult<Unit> result = await node.Services.SendAsync(library, new Holding<object>(7));
 
-        Assert.True(whole.IsSuccess);
-        Assert.Equal(CatgaErrorCodes.Invalid, lossy.Error?.Code);
-        Assert.Contains("Part.Secret", lossy.Error!.Message);
+        Assert.Equal(CatgaErrorCodes.Invalid, result.Error?.Code);
+        Assert.Contains("declared as object", result.Error!.Message);
     }
 
     [Fact]
@@ -94,27 +92,18 @@ public sealed class LocalCommandValueLossWarningTests
         return [.. node.Log.Lines.Where(line => line.Contains("behaves differently"))];
     }
 
-    private static async Task<HttpNodeWithFakeRaft> StartAsync<T>(MediatorLibrary library, bool asCommands = false)
+    private static async Task<HttpNodeWithFakeRaft> StartAsync<T>(MediatorLibrary library)
         where T : IMessageOfBoth<Unit>
     {
         HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
             FreePortFinder.Endpoints(1)[0],
-            builder =>
-            {
-                builder.Services.AddForwarded<T, Unit, Accepting<T>>(library);
-                if (asCommands)
-                    builder.Services.AsCommands(library);
-            });
+            builder => builder.Services.AddForwarded<T, Unit, Accepting<T>>(library));
         node.Host.Leads(term: 1);
         return node;
     }
 
     [ForwardToLeader]
     internal sealed record Holding<T>(T Value) : IMessageOfBoth<Unit>;
-
-    [RefuseLostValues]
-    [ForwardToLeader]
-    internal sealed record Exactly<T>(T Value) : IMessageOfBoth<Unit>;
 
     internal sealed record Lazily(IEnumerable<int> Numbers)
     {

@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Catga.Cluster.Tests.Values;
 
@@ -29,28 +28,14 @@ public sealed class MediatorLibraryForwardingParityTests
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task With_the_attribute_a_follower_does_not_send_an_internal_member(MediatorLibrary library)
-    {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Exact>(services, library).AsCommands(library));
-
-        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Exact { Tenant = "north" });
-
-        Assert.Equal(CatgaErrorCodes.Invalid, result.Error?.Code);
-        Assert.Equal(0, RunsOn(nodes.Leader));
-    }
-
-    [Theory]
-    [InlineData(MediatorLibrary.Catga, true)]
-    [InlineData(MediatorLibrary.Catga, false)]
-    [InlineData(MediatorLibrary.Mediator, true)]
-    [InlineData(MediatorLibrary.Mediator, false)]
-    public async Task The_leader_warns_about_an_internal_member_of_a_response(MediatorLibrary library, bool isForwarded)
+    public async Task An_internal_member_of_a_response_arrives(MediatorLibrary library)
     {
         await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Answered>(services, library));
 
-        await (isForwarded ? nodes.Follower : nodes.Leader).Services.SendAsync(library, new Answered(Hidden: 1));
+        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Answered(Hidden: 1));
 
-        Assert.Single(nodes.Leader.Log.Lines, line => line.Contains("Answered behaves differently") && line.Contains("Reply.Hidden"));
+        Assert.Equal(1, result.GetValueOrThrow().Hidden);
+        Assert.DoesNotContain(nodes.Leader.Log.Lines, line => line.Contains("behaves differently"));
     }
 
     [Theory]
@@ -89,23 +74,8 @@ public sealed class MediatorLibraryForwardingParityTests
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Named(1));
 
-        Assert.Equal(CatgaErrorCodes.Invalid, result.Error?.Code);
-    }
-
-    [Theory]
-    [InlineData(MediatorLibrary.Catga)]
-    [InlineData(MediatorLibrary.Mediator)]
-    public async Task The_check_of_an_endpoint_learns_that_its_message_is_serialized(MediatorLibrary library)
-    {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services, library));
-        Named message = new(1);
-        int calls = 0;
-        nodes.Follower.Services.GetRequiredService<IOptions<MessageSerializerOptions>>()
-            .Value.Observers.Add(message, () => calls++);
-
-        await nodes.Follower.Services.SendAsync(library, message);
-
-        Assert.Equal(1, calls);
+        Assert.Equal(ClusterErrorCodes.UnknownMessage, result.Error?.Code);
+        Assert.Contains("'number' has another type", result.Error!.Message);
     }
 
     [Fact]
@@ -194,21 +164,6 @@ public sealed class MediatorLibraryForwardingParityTests
     }
 
     [Fact]
-    public async Task Without_the_opt_in_both_nodes_warn_about_a_member_that_the_leader_lacks()
-    {
-        const MediatorLibrary Library = MediatorLibrary.Mediator;
-        int number = 0;
-        await using LeaderFollowerFixture nodes = await StartAsync(
-            services => _ = number++ == 0 ? Add<Named>(services, Library) : Add<Extended>(services, Library));
-
-        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(Library, new Extended(1, Discount: 2));
-
-        Assert.Null(result.Error);
-        Assert.All([nodes.Leader, nodes.Follower], node =>
-            Assert.Single(node.Log.Lines, line => line.Contains("shop.named is handled even though") && line.Contains("discount")));
-    }
-
-    [Fact]
     public async Task A_name_that_two_of_Mediators_messages_share_is_reported_and_stops_no_other_message()
     {
         await using LeaderFollowerFixture nodes = await StartAsync(
@@ -258,13 +213,6 @@ public sealed class MediatorLibraryForwardingParityTests
     }
 
     [ForwardToLeader]
-    [RefuseLostValues]
-    internal sealed record Exact(int Number = 0) : IMessageOfBoth<Reply>
-    {
-        internal string? Tenant { get; init; }
-    }
-
-    [ForwardToLeader]
     internal sealed record Answered(int Hidden = 0, bool HasCycle = false) : IMessageOfBoth<Reply>;
 
     [ForwardToLeader]
@@ -274,10 +222,6 @@ public sealed class MediatorLibraryForwardingParityTests
     [ForwardToLeader]
     [MessageName("shop.named")]
     internal sealed record Retyped(bool Number) : IMessageOfBoth<Reply>;
-
-    [ForwardToLeader]
-    [MessageName("shop.named")]
-    internal sealed record Extended(int Number, int Discount) : IMessageOfBoth<Reply>;
 
     [ForwardToLeader]
     [MessageName("shop.named")]

@@ -19,7 +19,7 @@ public sealed class InvalidSettingTests(EngineServersFixture servers)
         string[] flags =
         [
             "Catga:CreatesLogScopes", "Catga:Database:SavesNestedCommands", "Catga:Events:IsolatesKeyedEvents",
-            "Catga:Jobs:RefusesRenamedMembers", "Cluster:AcceptsShortSecondarySecret",
+            "Cluster:AcceptsShortSecondarySecret",
         ];
         foreach (string flag in flags)
         {

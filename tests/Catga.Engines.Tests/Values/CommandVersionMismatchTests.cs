@@ -15,70 +15,33 @@ public sealed class CommandVersionMismatchTests(EngineServersFixture servers)
     [InlineData(ElectionEngineKind.Database, Traits = ["Suite", "Combinations"])]
     [InlineData(ElectionEngineKind.Etcd, Traits = ["Suite", "Combinations"])]
     [InlineData(ElectionEngineKind.Kubernetes, Explicit = true)]
-    public async Task Both_nodes_warn_once_of_a_member_that_the_leader_does_not_know(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
+    public async Task An_old_leader_refuses_only_the_commands_that_use_a_new_member(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
     {
         await using ShopTestCluster shop = await StartAsync<WholeRefund, PartialRefund>(servers, engine, library);
+        IServiceProvider follower = shop.Nodes[1].Application.Services;
 
-        await shop.Nodes[1].Application.Services.SendAsync(library, new PartialRefund(7, Amount: 5));
-        CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new PartialRefund(7, Amount: 5));
+        CatgaResult<int> partial = await follower.SendAsync(library, new PartialRefund(7, Amount: 5));
+        CatgaResult<int> nothing = await follower.SendAsync(library, new PartialRefund(7, Amount: 0));
+        CatgaResult<int> whole = await follower.SendAsync(library, new PartialRefund(7));
 
-        Assert.Equal(100, refunded.Value);
-        Assert.All(shop.Nodes, node => Assert.Contains("$.amount", Assert.Single(WarningsOf(node))));
+        Assert.All([partial, nothing], refused => Assert.Equal(ClusterErrorCodes.UnknownMessage, refused.Error?.Code));
+        Assert.Contains("'amount'", partial.Error!.Message);
+        Assert.Equal(100, whole.Value);
     }
 
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    [Trait("Suite", "Full")]
-    public async Task Both_nodes_warn_of_a_member_that_the_follower_does_not_send(MediatorLibrary library)
+    public async Task A_new_leader_invents_no_value_and_reads_an_enum_by_its_name(MediatorLibrary library)
     {
-        await using ShopTestCluster shop = await StartAsync<PartialRefund, WholeRefund>(servers, ElectionEngineKind.Raft, library);
+        await using ShopTestCluster shop = await StartAsync<ExactRefund, PartialRefund>(servers, ElectionEngineKind.Raft, library);
+        IServiceProvider follower = shop.Nodes[1].Application.Services;
 
-        CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new WholeRefund(7));
+        CatgaResult<int> unknown = await follower.SendAsync(library, new PartialRefund(7));
+        CatgaResult<int> twice = await follower.SendAsync(library, new PartialRefund(7, Amount: 5, PartialRefund.Mode.Twice));
 
-        Assert.Equal(0, refunded.Value);
-        Assert.All(shop.Nodes, node => Assert.Contains("$.amount", Assert.Single(WarningsOf(node))));
-    }
-
-    [Theory]
-    [InlineData(MediatorLibrary.Catga)]
-    [InlineData(MediatorLibrary.Mediator)]
-    public async Task An_attribute_in_the_release_of_the_follower_makes_the_old_leader_reject_the_command(MediatorLibrary library)
-    {
-        await using ShopTestCluster shop = await StartAsync<WholeRefund, ExactRefund>(servers, ElectionEngineKind.Raft, library);
-
-        CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new ExactRefund(7, Amount: 5));
-
-        Assert.Equal(ClusterErrorCodes.UnknownMessage, refunded.Error?.Code);
-        Assert.Contains("$.amount", refunded.Error!.Message);
-    }
-
-    [Theory]
-    [InlineData(MediatorLibrary.Catga)]
-    [InlineData(MediatorLibrary.Mediator)]
-    [Trait("Suite", "Full")]
-    public async Task An_attribute_in_the_release_of_the_leader_refuses_the_old_follower(MediatorLibrary library)
-    {
-        await using ShopTestCluster shop = await StartAsync<ExactRefund, WholeRefund>(servers, ElectionEngineKind.Raft, library);
-
-        CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new WholeRefund(7));
-
-        Assert.Equal(ClusterErrorCodes.UnknownMessage, refunded.Error?.Code);
-        Assert.Contains("$.amount", refunded.Error!.Message);
-    }
-
-    [Theory]
-    [InlineData(MediatorLibrary.Catga)]
-    [InlineData(MediatorLibrary.Mediator)]
-    [Trait("Suite", "Full")]
-    public async Task A_command_with_the_attribute_runs_if_the_members_are_the_same(MediatorLibrary library)
-    {
-        await using ShopTestCluster shop = await StartAsync<PartialRefund, ExactRefund>(servers, ElectionEngineKind.Raft, library);
-
-        CatgaResult<int> refunded = await shop.Nodes[1].Application.Services.SendAsync(library, new ExactRefund(7, Amount: 5));
-
-        Assert.Equal(5, refunded.Value);
-        Assert.All(shop.Nodes, node => Assert.Empty(WarningsOf(node)));
+        Assert.Equal(ClusterErrorCodes.UnknownMessage, unknown.Error?.Code);
+        Assert.Equal(10, twice.Value);
     }
 
     /// <summary>Starts the leader as node 0, and the follower as node 1.</summary>
@@ -90,8 +53,6 @@ public sealed class CommandVersionMismatchTests(EngineServersFixture servers)
         {
             builder.Configuration["Cluster:Standby"] = $"{number > 0}";
             _ = number == 0 ? Add<TOfLeader>(builder.Services, library) : Add<TOfFollower>(builder.Services, library);
-            if (typeof(TOfLeader) == typeof(ExactRefund) || typeof(TOfFollower) == typeof(ExactRefund))
-                builder.Services.AsCommands(library);
         });
         await shop.ElectAsync();
         return shop;
@@ -100,8 +61,6 @@ public sealed class CommandVersionMismatchTests(EngineServersFixture servers)
     private static IServiceCollection Add<T>(IServiceCollection services, MediatorLibrary library)
         where T : IRefund =>
         services.AddForwarded<T, int, RefundHandler<T>>(library);
-
-    private static IEnumerable<string> WarningsOf(ShopNode node) => node.Warnings.Where(line => line.Contains("shop.refund"));
 }
 
 internal interface IRefund : IMessageOfBoth<int>
@@ -118,17 +77,20 @@ internal sealed record WholeRefund(int OrderId) : IRefund
 
 [ForwardToLeader]
 [MessageName("shop.refund")]
-internal sealed record PartialRefund(int OrderId, int Amount) : IRefund
+internal sealed record PartialRefund(int OrderId, int? Amount = null, PartialRefund.Mode Times = PartialRefund.Mode.Once) : IRefund
 {
-    public int Pay() => Amount;
+    internal enum Mode { Once, Twice }
+
+    public int Pay() => Amount ?? 100;
 }
 
 [ForwardToLeader]
 [MessageName("shop.refund")]
-[RefuseLostValues]
-internal sealed record ExactRefund(int OrderId, int Amount) : IRefund
+internal sealed record ExactRefund(int OrderId, int Amount, ExactRefund.Mode Times) : IRefund
 {
-    public int Pay() => Amount;
+    internal enum Mode { Never, Once, Twice }
+
+    public int Pay() => Amount * (int)Times;
 }
 
 [NotRegistered]

@@ -25,17 +25,16 @@ public sealed class ForwardingValueLossWarningTests(EngineServersFixture servers
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task A_single_node_warns_once_of_a_value_that_is_declared_as_object(MediatorLibrary library)
+    public async Task A_single_node_refuses_a_value_that_is_declared_as_object(MediatorLibrary library)
     {
         await using ShopTestCluster shop = await StartAsync(library);
         (ShopNode node, _) = await shop.ElectAsync();
         WrapParcel parcel = new(new() { ["gift"] = true });
 
-        await node.Application.Services.SendAsync(library, parcel);
         CatgaResult<string> wrapped = await node.Application.Services.SendAsync(library, parcel);
 
-        Assert.Equal("0 True", wrapped.Value);
-        Assert.Single(node.Warnings, line => line.Contains("WrapParcel.Values") && line.Contains("JsonElement"));
+        Assert.Equal(CatgaErrorCodes.Invalid, wrapped.Error?.Code);
+        Assert.Matches("WrapParcel.Values.*JsonElement", wrapped.Error!.Message);
     }
 
     [Theory]

@@ -74,23 +74,17 @@ public sealed class SerializerOptionsTests
         await UseMessagesOfCatgaAsync(follower, ManuallyStartedTestCluster.CoordinatorOf(leader).NodeId);
     }
 
-    [Theory]
-    [InlineData("DictionaryKeyPolicy")]
-    [InlineData("ReferenceHandler.Preserve")]
-    public async Task An_option_that_changes_or_rejects_values_stops_startup(string option)
+    [Fact]
+    public async Task Preserved_references_stop_startup()
     {
         await using ManuallyStartedTestCluster nodes = new();
 
         InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAllAsync(
             1,
-            builder => builder.Services.AddCatgaCluster().Configure<MessageSerializerOptions>(options =>
-            {
-                options.Json.DictionaryKeyPolicy = option == "DictionaryKeyPolicy" ? JsonNamingPolicy.CamelCase : null;
-                options.Json.ReferenceHandler = option == "DictionaryKeyPolicy" ? null : ReferenceHandler.Preserve;
-            })));
+            builder => builder.Services.AddCatgaCluster().Configure<MessageSerializerOptions>(options => options.Json.ReferenceHandler = ReferenceHandler.Preserve)));
 
         Assert.StartsWith("CATGA7928", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(option, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("ReferenceHandler.Preserve", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task UseMessagesOfCatgaAsync(WebApplication follower, string leader)

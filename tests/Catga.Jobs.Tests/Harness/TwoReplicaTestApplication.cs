@@ -68,10 +68,12 @@ internal sealed class TwoReplicaTestApplication(DatabaseServersFixture servers, 
         return this;
     }
 
-    internal async Task<IHost> AddReplicaAsync()
+    internal Task<IHost> AddReplicaAsync() => AddReplicaAsync(_start);
+
+    internal async Task<IHost> AddReplicaAsync(DateTimeOffset now)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder(["--environment=Production"]);
-        builder.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(_start));
+        builder.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(now));
         int number = Replicas.Count;
         Register(builder.Services, number, options => Connect(options, number));
         IHost host = builder.Build();

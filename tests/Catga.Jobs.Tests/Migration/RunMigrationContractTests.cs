@@ -1,7 +1,6 @@
 using Catga.Cluster;
 using Catga.Jobs.Stores;
 using Catga.Jobs.Tests.Harness;
-using Catga.Messaging;
 using Catga.TestKit.Databases;
 using Microsoft.Extensions.Logging;
 using WorkNode;

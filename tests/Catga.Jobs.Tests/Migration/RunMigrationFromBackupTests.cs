@@ -19,6 +19,7 @@ namespace Catga.Jobs.Tests.Migration;
 [Trait("Kind", "RealTime")]
 public sealed class RunMigrationFromBackupTests(DatabaseServersFixture servers)
 {
+    private const string Secret = "the secret of the migration test";
     private const int Runs = 100_000;
     private const int Due = 100;
 
@@ -37,7 +38,7 @@ public sealed class RunMigrationFromBackupTests(DatabaseServersFixture servers)
     public async Task A_database_loses_and_repeats_no_run_if_a_process_is_killed_and_two_others_continue(StoreKind store)
     {
         using IHost original = await WorkerProcess.CreateClientAsync(ConnectionOf(store, "original"));
-        await UnqueuedRuns.StoreAsync(original.Services, CreateRuns(DateTimeOffset.UtcNow));
+        await UnqueuedRuns.StoreAsync(original.Services, CreateRuns(TimeProvider.System.GetUtcNow()));
         await CopyAsync(store, "timed");
         await CopyAsync(store, "killed");
 
@@ -65,8 +66,8 @@ public sealed class RunMigrationFromBackupTests(DatabaseServersFixture servers)
             original.MapStoreBackup();
             await original.StartAsync(TestToken);
             (await original.Services.GetRequiredService<IReplicatedStore>().ReadAsync(cancellationToken: TestToken)).GetValueOrThrow();
-            await UnqueuedRuns.StoreAsync(original.Services, CreateRuns(DateTimeOffset.UtcNow));
-            await StoreRecovery.DownloadBackupAsync(new(original.Urls.Single()), $"{Files}.backup", cancellationToken: TestToken);
+            await UnqueuedRuns.StoreAsync(original.Services, CreateRuns(TimeProvider.System.GetUtcNow()));
+            await StoreRecovery.DownloadBackupAsync(new(original.Urls.Single()), $"{Files}.backup", secret: Secret, cancellationToken: TestToken);
             await original.StopAsync(TestToken);
         }
 
@@ -97,7 +98,7 @@ public sealed class RunMigrationFromBackupTests(DatabaseServersFixture servers)
     private WebApplication CreateNode(string folder, bool isOld)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
-            ["--environment=Production", "--urls=http://127.0.0.1:0", $"--Cluster:PersistentStatePath={Files}_{folder}"]);
+            ["--environment=Production", "--urls=http://127.0.0.1:0", $"--Cluster:Secret={Secret}", $"--Cluster:PersistentStatePath={Files}_{folder}"]);
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(new Script(folder) { Act = static _ => Task.CompletedTask });
         _ = isOld ? builder.Services.AddCatgaCluster().AddReplicatedStore() : builder.Services.AddWorkshop(database: null);

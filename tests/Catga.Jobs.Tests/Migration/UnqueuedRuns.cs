@@ -36,6 +36,6 @@ internal static class UnqueuedRuns
 
     /// <summary>Counts the queued runs that wait.</summary>
     internal static async Task<long> CountMovedAsync(IServiceProvider services) =>
-        (await services.GetRequiredService<IRunStore>().CountAsync(DateTimeOffset.UtcNow, TestToken))
+        (await services.GetRequiredService<IRunStore>().CountAsync(TimeProvider.System.GetUtcNow(), TestToken))
         .Where(count => count.State == JobRunState.Waiting).Sum(count => count.Count);
 }

@@ -99,13 +99,13 @@ public abstract class FailureEventContractTests(DatabaseServersFixture servers, 
     }
 
     [Fact]
-    public async Task An_unreadable_command_causes_no_event_and_can_be_retried()
+    public async Task A_malformed_command_causes_no_event_and_can_be_retried()
     {
         await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
         DateTimeOffset now = site.Clock.GetUtcNow();
         JobRun unreadable = new()
         {
-            Id = Guid.NewGuid(), Job = "", Message = typeof(Mail).FullName!, Content = """{"text":[]}""", DueAt = now, StartAt = now,
+            Id = Guid.NewGuid(), Job = "", Message = typeof(Mail).FullName!, Content = """{"text":""", DueAt = now, StartAt = now,
             Queue = "mails",
         };
 

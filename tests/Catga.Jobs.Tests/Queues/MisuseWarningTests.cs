@@ -76,7 +76,7 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
     [InlineData(StoreKind.Sqlite, 0)]
     [InlineData(StoreKind.Replicated, 0)]
     [InlineData(StoreKind.Replicated, 1)]
-    public async Task A_result_warns_only_if_it_is_read_as_a_class_that_it_cannot_fill(StoreKind store, int replica)
+    public async Task A_result_is_refused_only_if_it_is_read_as_a_class_that_it_cannot_fill(StoreKind store, int replica)
     {
         await using TwoReplicaTestApplication site = await StartAsync(store);
         IJobScheduler jobs = site.Replicas[replica].GetRequiredService<IJobScheduler>();
@@ -85,11 +85,8 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
         (await site.Jobs.GetResultAsync<Offer>(id, TestToken)).GetValueOrThrow();
         (await jobs.GetResultAsync<Dictionary<string, string>>(id, TestToken)).GetValueOrThrow();
         Assert.Equal("tea", (await jobs.GetResultAsync<Book>(id, TestToken)).GetValueOrThrow().Text);
-        Assert.DoesNotContain("CATGA7614", site.Log, StringComparison.Ordinal);
 
-        Assert.True((await jobs.GetResultAsync<Ship>(id, TestToken)).IsSuccess);
-
-        Assert.Contains("CATGA7614: The result of WorkNode.Quote is read as Ship", site.Log, StringComparison.Ordinal);
+        Assert.Equal(Cluster.ClusterErrorCodes.UnreadableReply, (await jobs.GetResultAsync<Ship>(id, TestToken)).Error?.Code);
     }
 
     [Theory]

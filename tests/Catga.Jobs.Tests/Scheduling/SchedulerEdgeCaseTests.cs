@@ -145,25 +145,6 @@ public sealed class SchedulerEdgeCaseTests(DatabaseServersFixture servers)
     }
 
     [Fact]
-    public async Task A_run_fails_if_a_member_was_renamed_but_not_if_one_was_only_removed()
-    {
-        await using SchedulerTestApplication office = await new SchedulerTestApplication(Sqlite).StartAsync();
-        JobRun renamed = office.Stored("office.bill", $$"""{"messageId":"{{Guid.NewGuid()}}","cents":500}""");
-        JobRun removed =
-            office.Stored("office.bill", $$"""{"messageId":"{{Guid.NewGuid()}}","amountInCents":7,"note":"x"}""");
-
-        await office.Store.SaveAsync(new() { Runs = [renamed, removed] }, TestToken);
-        await office.UntilAsync(
-            "both ends",
-            async () =>
-                await office.CountAsync(JobRunState.Failed) + await office.CountAsync(JobRunState.Succeeded) == 2,
-            step: 600);
-
-        Assert.Equal(["bill 7"], office.CallLog);
-        Assert.Matches("'cents'.*'amountInCents'", (await office.FindAsync(renamed.Id))!.Error);
-    }
-
-    [Fact]
     public async Task A_permanent_failure_and_a_hanging_job_are_logged()
     {
         await using SchedulerTestApplication office = new(Sqlite)

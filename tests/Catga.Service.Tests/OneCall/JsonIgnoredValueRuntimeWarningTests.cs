@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.AspNetCore;
@@ -22,6 +21,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
     [InlineData("/nested/north", "Scope.Tenant")]
     [InlineData("/items/north", "Line.Shop")]
     [InlineData("/filtered", "Filtered.Tenant")]
+    [InlineData("/numbered", "Ticket.Floor")]
     [InlineData("/reset/tenant", "Seat.Tenant")]
     [InlineData("/reset/shop", "Seat.Shop")]
     public async Task The_refusal_names_the_lost_member_but_not_its_value(string path, string member)
@@ -31,7 +31,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, path));
 
         string refusal = Assert.Single(web.CallLog);
-        Assert.StartsWith($"CATGA7514: {nameof(JsonIgnoredValueRuntimeWarningTests)}.{member} ", refusal, StringComparison.Ordinal);
+        Assert.StartsWith($"CATGA7119: {nameof(JsonIgnoredValueRuntimeWarningTests)}.{member} ", refusal, StringComparison.Ordinal);
         Assert.DoesNotContain("north", refusal, StringComparison.Ordinal);
     }
 
@@ -49,13 +49,11 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
     }
 
     [Fact]
-    public async Task The_check_calls_no_converter_and_visits_shared_objects_once()
+    public async Task The_check_visits_shared_objects_once()
     {
         await using TestService web = await Create("Catga:Jobs:QueueLimits:default=0").StartAsync();
 
         Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/attached"));
-
-        Assert.False(FileConverter.Reading.Task.IsCompleted);
     }
 
     [Fact]
@@ -65,16 +63,6 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
 
         Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/wrapped"));
     }
-
-    [Fact]
-    public async Task The_check_runs_no_initializer()
-    {
-        await using TestService web = await Create("Catga:Jobs:QueueLimits:default=0").StartAsync();
-
-        Assert.Equal(HttpStatusCode.Accepted, await PostAsync(web, "/numbered"));
-
-        Assert.Equal(2, new Ticket().Number);
-        }
 
     [Fact]
     [Trait("Kind", "Elections")]
@@ -160,7 +148,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
             Graph = Enumerable.Range(0, 50).Aggregate(new Fork(null, null), (shared, _) => new(shared, shared)),
         });
         app.MapBackground<Numbered>("/numbered", static (command, _) =>
-            command with { Ticket = new() { Floor = 7, Owner = 7 } });
+            command with { Ticket = new() { Floor = 7 } });
         app.MapBackground<Numbered>("/reset/tenant", static (command, _) => command with { Seat = new() { Tenant = "north" } });
         app.MapBackground<Numbered>("/reset/shop", static (command, _) => command with { Seat = new() { Shop = "north" } });
         app.MapBackground<Wrapped>("/wrapped", static (command, _) => command with { Lines = Array.AsReadOnly<Line>([new(1, 7)]) });
@@ -195,18 +183,10 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
 
     internal sealed class Ticket
     {
-        private static readonly StrongBox<int> Issued = new();
-
         public Ticket() => Floor = 0;
 
         [JsonIgnore]
         public int Floor { get; init; }
-
-        [JsonIgnore]
-        public long Owner { get; init; } = Issued.Value > 0 ? Issued.Value * 2L : 0;
-
-        [JsonIgnore]
-        public int Number { get; init; } = Interlocked.Increment(ref Issued.Value);
     }
 
     internal sealed class Seat
@@ -222,13 +202,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
 
     internal sealed class FileConverter : JsonConverter<string>
     {
-        internal static TaskCompletionSource Reading { get; } = new();
-
-        public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-        {
-            Reading.TrySetResult();
-            return reader.GetString();
-        }
+        public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString();
 
         public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
     }

@@ -48,7 +48,7 @@ public sealed class MultiInstanceDeploymentTests(TestDatabaseFixture databases)
 
         Guid id = (await worker.SendAsync(new PlaceOrder(Guid.NewGuid(), "tea"))).Value;
 
-        await web.WaitForAsync($"reminded {id}");
+        await Poll.UntilAsync("either process has sent the reminder", () => worker.CallLog.Concat(web.CallLog).Contains($"reminded {id}", StringComparer.Ordinal));
         Assert.True(web.Services.Get<IClusterCoordinator>().IsLeader);
         Assert.Contains("has no HTTP server and never leads", worker.Log, StringComparison.Ordinal);
 

@@ -9,7 +9,7 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
 {
     private static readonly string[] Codes =
     [
-        "CATGA7103", "CATGA7104", "CATGA7105", "CATGA7106", "CATGA7117", "CATGA7430", "CATGA7910", "CATGA7922", "CATGA7955", "CATGA7964",
+        "CATGA7103", "CATGA7104", "CATGA7105", "CATGA7106", "CATGA7117", "CATGA7910", "CATGA7922", "CATGA7955", "CATGA7964",
     ];
 
     [Fact]

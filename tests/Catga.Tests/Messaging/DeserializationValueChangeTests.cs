@@ -69,11 +69,13 @@ public sealed class DeserializationValueChangeTests
     }
 
     [Fact]
-    public void An_ordinary_record_is_written_without_a_copy()
+    public void An_ordinary_record_is_copied_only_the_first_time()
     {
+        MessageSerializer serializer = new(Options.Create(_options));
+        serializer.Serialize(new Watched(5, 4, 3, 2, 1));
         Watched watched = new(1, 2, 3, 4, 5);
 
-        JsonOf(watched);
+        serializer.Serialize(watched);
 
         Assert.Equal(1, watched.Writes);
     }

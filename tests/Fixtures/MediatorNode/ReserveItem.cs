@@ -5,7 +5,6 @@ namespace MediatorNode;
 
 /// <summary>Every node rejects this message if it has a tenant, which forwarding would lose.</summary>
 [ForwardToLeader]
-[RefuseLostValues]
 public sealed record ReserveItem(string Item) : ICommand
 {
     internal string? Tenant { get; init; }

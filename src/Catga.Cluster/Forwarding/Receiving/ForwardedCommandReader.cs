@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Catga.Cluster.Forwarding.Values;
 using Catga.Cluster.Receiving;
 using Catga.Execution;
 using Catga.Messaging;
+using Catga.Messaging.Values;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
@@ -12,11 +12,10 @@ internal sealed class ForwardedCommandReader(
     CommandTargets targets,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messageOptions,
-    VersionMismatchReporter versions,
-    SerializationLossCheck lossCheck,
     IWrappedTargets? wrapped = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
+    private readonly MessageSerializerOptions _messages = messageOptions.Value;
 
     /// <summary>Finds the handler of a command. A wrapper can be replaced by its message.</summary>
     public CatgaResult<CommandTarget> FindTarget(ref ForwardedCommand command)
@@ -32,17 +31,23 @@ internal sealed class ForwardedCommandReader(
             : ClusterErrors.TooLarge(command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes");
     }
 
-    /// <summary>Reads the message, and finds the members in which the sender's version of its type differs.</summary>
-    public CatgaResult<object> Read(
-        ForwardedCommand command, CommandTarget target, out IReadOnlyList<string>? differences)
+    /// <summary>Reads the message, either whole or not at all.</summary>
+    public CatgaResult<object> Read(ForwardedCommand command, CommandTarget target)
     {
-        differences = null;
-        object message;
         try
         {
-            JsonSerializerOptions json =
-                target.IsInternal ? messageOptions.Value.InternalJson : messageOptions.Value.Json;
-            message = Deserialize(command, json.GetTypeInfo(target.Type));
+            object message = Deserialize(command, target);
+            if (message is IMessageWrapper wrapper && FindWrapped(command) is var (inner, body))
+                wrapper.Replace(_messages.Values.Adapt(body, command.Notes, _messages.Json.GetTypeInfo(inner.Type)));
+            return CatgaResult<object>.Success(message);
+        }
+        catch (UnreadableValueException failure)
+        {
+            string name = FindWrapped(command)?.Target.Name ?? command.Message;
+            return new CatgaError(
+                ClusterErrorCodes.UnknownMessage,
+                $"The {command.Receiver} has another release of {name}. "
+                + $"Nothing was done; retry after all nodes are updated. {failure.Message}");
         }
         catch (JsonException failure)
         {
@@ -53,17 +58,7 @@ internal sealed class ForwardedCommandReader(
         {
             return CatgaError.Invalid($"{target.Type.Name} cannot be read from JSON: {failure.Message}");
         }
-
-        differences = FindWrapped(command) is var (inner, body)
-            ? versions.CompareReceived(inner.Name, inner.Type, body)
-            : versions.CompareReceived(command.Message, target.Type, command.Body.Span);
-        if (differences is not null && (command.RefusesLostValues || lossCheck.RefusesLostValues(target.Type)))
-            return VersionMismatchReporter.Refuse(command.Message, differences);
-        return CatgaResult<object>.Success(message);
     }
-
-    /// <summary>Returns the name of a command, or of the message that it wraps.</summary>
-    public string NameOf(ForwardedCommand command) => FindWrapped(command)?.Target.Name ?? command.Message;
 
     private CommandTarget? Unwrap(ref ForwardedCommand command)
     {
@@ -77,17 +72,25 @@ internal sealed class ForwardedCommandReader(
     // Without a contract, the wrapper's handler reports the failure.
     private (CommandTarget Target, byte[] Body)? FindWrapped(ForwardedCommand command) =>
         wrapped?.Unwrap(command.Message, command.Body.Span) is { } inner && wrapped.Find(inner.Name) is { } target
-        && messageOptions.Value.Json.TryGetTypeInfo(target.Type, out _)
+        && _messages.Json.TryGetTypeInfo(target.Type, out _)
             ? (target, inner.Body)
             : null;
 
-    private static object Deserialize(ForwardedCommand command, JsonTypeInfo contract)
+    private object Deserialize(ForwardedCommand command, CommandTarget target)
     {
+        JsonTypeInfo contract = (target.IsInternal ? _messages.InternalJson : _messages.Json).GetTypeInfo(target.Type);
+
         // [JsonIgnore] omits the id from the body, so it is added back before deserialization.
         ReadOnlySpan<byte> body = command.Body.Span;
-        if (!command.HasNoMessageId && IdentifiedMessageReader.FindId(contract) is { Get: null, Set: not null } id)
-            body = IdentifiedMessageReader.AddId(body, id, command.CommandId);
-        return JsonSerializer.Deserialize(body, contract)
+        object? message =
+            !command.HasNoMessageId && IdentifiedMessageReader.FindId(contract) is { Get: null, Set: not null } id
+                ? JsonSerializer.Deserialize(
+                    IdentifiedMessageReader.AddId(
+                        _messages.Values.Adapt(body, command.Notes, contract), id, command.CommandId),
+                    contract)
+            : target.IsInternal ? JsonSerializer.Deserialize(body, contract)
+            : _messages.Values.Read(body, command.Notes, contract, ValueRole.Message);
+        return message
             ?? throw new JsonException($"The body is null, but a {contract.Type.Name} was expected.", "$", 0, 0);
     }
 }

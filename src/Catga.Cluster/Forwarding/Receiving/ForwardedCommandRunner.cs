@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Catga.Cluster.Forwarding.Values;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Redelivery;
@@ -20,7 +19,6 @@ internal sealed class ForwardedCommandRunner(
     CommandExecutor executor,
     IHttpContextAccessor http,
     ForwardedResponseFactory responses,
-    VersionMismatchReporter versions,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
     RuntimeWarnings? warnings = null)
@@ -72,7 +70,7 @@ internal sealed class ForwardedCommandRunner(
         // Without a transaction, no other node has the reply.
         if (kind is { MayHaveRun: true, Reply: not ReplyStorage.Transaction, Role: not ReceiverRole.Node }
             && (kind.Role == ReceiverRole.Owner ? _ownerCache : Volatile.Read(ref _leaderCache))
-                ?.Find(command, new ReceivedCommand(target, command.ToContext(), command.Body.Span).Key) is { } started)
+                ?.Find(command, new ReceivedCommand(target, command.ToContext(), command.Body).Key) is { } started)
         {
             return await started.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -85,16 +83,12 @@ internal sealed class ForwardedCommandRunner(
         if (kind.Role == ReceiverRole.Leader && status.LeadershipTerm is null)
             return ForwardedResponseFactory.Redirect(command, status);
 
-        // 6. Deserialize the message. If the sender has another version of its type, the response says what differs.
-        CatgaResult<object> message = reader.Read(command, target, out IReadOnlyList<string>? differences);
-        if (!message.IsSuccess)
-            return ForwardedCommandResponse.NotExecuted(message.Error);
-        ForwardedCommandResponse response = await StartOrJoinAsync(
-            command, kind, target, message.Value, status, owner, cancellationToken).ConfigureAwait(false);
-        if (differences is null)
-            return response;
-        versions.Report(reader.NameOf(command), differences);
-        return response with { Differences = differences };
+        // 6. Deserialize the message, unless this release would lose or invent one of its values.
+        CatgaResult<object> message = reader.Read(command, target);
+        return message.IsSuccess
+            ? await StartOrJoinAsync(command, kind, target, message.Value, status, owner, cancellationToken)
+                .ConfigureAwait(false)
+            : ForwardedCommandResponse.NotExecuted(message.Error);
     }
 
     private async ValueTask<ForwardedCommandResponse> StartOrJoinAsync(
@@ -106,7 +100,7 @@ internal sealed class ForwardedCommandRunner(
             return new ForwardedCommandResponse { Outcome = ForwardedOutcome.NotRecordable, MayRetry = true };
 
         // 8. Start a new command, or join the cached one with the same ID. Then wait for its response.
-        ReceivedCommand received = new(target, command.ToContext(), command.Body.Span)
+        ReceivedCommand received = new(target, command.ToContext(), command.Body)
         {
             Leadership = target.NeedsLeader ? status.LeadershipTerm : null,
             Owner = owner,
@@ -114,7 +108,7 @@ internal sealed class ForwardedCommandRunner(
             MayHaveRun = kind.MayHaveRun,
         };
         ResponseCache cache = GetCache(kind.Role, status.Term);
-        if (cache.TryBegin(command, received.Key, out CachedResponse? cached))
+        if (cache.TryBegin(command, received.Key with { Content = null }, out CachedResponse? cached))
             _ = ExecuteAsync(command, kind, received, message, cached!, cache);
         else if (cached is null) // No transaction, and an earlier attempt was in another term or may be forgotten.
             return ForwardedCommandResponse.Unknown(

@@ -15,7 +15,7 @@ internal sealed class ForwardedResponseFactory(
     ILogger<ForwardedCommandRunner> logger)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
-    private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
+    private readonly MessageSerializerOptions _messages = messageOptions.Value;
 
     public ForwardedCommandResponse Overloaded() => ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
         $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the "
@@ -56,7 +56,9 @@ internal sealed class ForwardedResponseFactory(
             lossCheck.CheckResponse(target.Type, value, target.ResponseType);
         try
         {
-            return JsonSerializer.SerializeToUtf8Bytes(value, _json.GetTypeInfo(target.ResponseType));
+            return target.IsInternal
+                ? JsonSerializer.SerializeToUtf8Bytes(value, _messages.Json.GetTypeInfo(target.ResponseType))
+                : _messages.Values.WriteResponse(value, target.ResponseType);
         }
         catch (Exception failure) when (failure is NotSupportedException or JsonException)
         {

@@ -3,10 +3,10 @@ using System.Security.Claims;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Catga.Cluster.Forwarding.Values;
 using Catga.Cluster.Leadership;
 using Catga.Execution;
 using Catga.Messaging;
+using Catga.Messaging.Values;
 using Microsoft.AspNetCore.Http.Features.Authentication;
 
 namespace Catga.Cluster.Forwarding.Sending;
@@ -19,8 +19,6 @@ internal sealed class CommandSerializer(
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messageOptions,
     ForwardedExceptionSerializer exceptions,
-    VersionMismatchReporter releases,
-    SerializationLossCheck values,
     ILogger<CommandSerializer> logger)
 {
     private const int MaxCallerBytes = 256;
@@ -28,6 +26,7 @@ internal sealed class CommandSerializer(
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
     private readonly SerializationObservers _observers = messageOptions.Value.Observers;
+    private readonly ValueSerializer _values = messageOptions.Value.Values;
 
     /// <summary>Writes a request.</summary>
     /// <param name="request">The request.</param>
@@ -70,7 +69,7 @@ internal sealed class CommandSerializer(
             HasNoMessageId = WrappedMessage.FindIdentified(request)?.MessageId == Guid.Empty,
             Message = name,
             Body = body,
-            RefusesLostValues = values.RefusesLostValues(type),
+            Notes = Annotate(name, request, body),
             IsRepeatable = request is IIdempotentRequest,
             Timeout = context.Timeout,
             Caller = context.Caller,
@@ -99,8 +98,6 @@ internal sealed class CommandSerializer(
         ForwardedCommand command, ForwardedCommandResponse answer, WrappedMessage? wrapped = null)
     {
         string message = wrapped?.Name ?? command.Message;
-        if (answer.Differences is { } differences)
-            releases.Report(message, differences);
         if (answer is { Exception: { } name, Value: { } data } && exceptions.Read(name, data) is { } thrown)
             throw thrown;
         if (answer is { Outcome: ForwardedOutcome.NotExecuted, Error: { } refusal }
@@ -119,13 +116,15 @@ internal sealed class CommandSerializer(
         try
         {
             ReadOnlySpan<byte> value = answer.Value is { } json ? json.Span : "null"u8;
-            var contract = (JsonTypeInfo<TResponse>)JsonFor(command.Message).GetTypeInfo(typeof(TResponse));
-            TResponse response = JsonSerializer.Deserialize(value, contract)!;
-            JsonTypeInfo checkedContract = wrapped is null ? contract : _json.GetTypeInfo(wrapped.ResponseType);
             if (wrapped is { IsLikeCommand: true })
-                wrapped.Response = JsonSerializer.Deserialize(value, checkedContract);
-            releases.CheckResponse(message, checkedContract, value);
-            return CatgaResult<TResponse>.Success(response);
+                wrapped.Response = _values.ReadResponse(value, wrapped.ResponseType);
+            return CatgaResult<TResponse>.Success((TResponse)(IsInternal(command.Message)
+                ? JsonSerializer.Deserialize(value, JsonFor(command.Message).GetTypeInfo(typeof(TResponse)))
+                : _values.ReadResponse(value, typeof(TResponse)))!);
+        }
+        catch (UnreadableValueException failure)
+        {
+            return ClusterErrors.UnreadableReply(failure.Message);
         }
         catch (JsonException failure)
         {
@@ -135,8 +134,21 @@ internal sealed class CommandSerializer(
         }
     }
 
+    private static bool IsInternal(string message) => message.StartsWith("catga.", StringComparison.Ordinal);
+
     private JsonSerializerOptions JsonFor(string message) =>
-        message.StartsWith("catga.", StringComparison.Ordinal) ? messageOptions.Value.InternalJson : _json;
+        IsInternal(message) ? messageOptions.Value.InternalJson : _json;
+
+    private string? Annotate(string name, object request, byte[] body)
+    {
+        if (WrappedMessage.In(request) is not { } wrapped)
+            return IsInternal(name) ? null : _values.Annotate(body, _json.GetTypeInfo(request.GetType()));
+
+        JsonTypeInfo contract = _json.GetTypeInfo(wrapped.MessageType);
+        return _values.NeedsNotes(contract)
+            ? _values.Annotate(JsonSerializer.SerializeToUtf8Bytes(wrapped.Message, contract), contract)
+            : null;
+    }
 
     private void Notify(object message)
     {

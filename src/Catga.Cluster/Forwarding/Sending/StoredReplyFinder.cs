@@ -44,7 +44,7 @@ internal sealed class StoredReplyFinder(
         ForwardedCommand command, CommandTarget target, CancellationToken cancellationToken)
     {
         CommandContext context = command.ToContext() with { Timeout = cluster.Value.Forwarding.AttemptTimeout };
-        ReceivedCommand received = new(target, context, command.Body.Span);
+        ReceivedCommand received = new(target, context, command.Body);
         CommandOutcome<CatgaResult<TResponse>?> outcome = await executor.ExecuteAsync(
             received,
             async (services, token) =>

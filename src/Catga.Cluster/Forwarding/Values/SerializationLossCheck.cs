@@ -12,33 +12,28 @@ internal sealed class SerializationLossCheck(
     IOptions<MessageSerializerOptions> messageOptions,
     LostMemberCheck lostMembers,
     WarningDeduplicator warnings,
-    ILogger<SerializationLossCheck> logger,
-    IWrappedTargets? wrappedTargets = null)
+    ILogger<SerializationLossCheck> logger)
     : IForwardabilityValidator
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly ValueShapes _shapes = new(messageOptions.Value.Json);
-    private readonly ConcurrentDictionary<Type, Rules> _rules = new();
-
-    /// <summary>Whether a command has <see cref="RefuseLostValuesAttribute"/>, itself or on its assembly.</summary>
-    public bool RefusesLostValues(Type request) => RulesOf(request).Refuses;
+    private readonly ValueShapes _responseShapes = new(messageOptions.Value.ResponseJson);
+    private readonly ConcurrentDictionary<Type, bool> _checkedTypes = new();
 
     public CatgaError? CheckRequest(object request)
     {
         WrappedMessage? wrapped = WrappedMessage.In(request);
         Type type = wrapped?.MessageType ?? request.GetType();
-        if (RulesOf(type) is not { IsChecked: true } rules)
+        if (!IsChecked(type))
             return null;
 
         SerializationInspector inspector = new(_shapes);
         double bytes = inspector.Run(wrapped?.Message ?? request, type);
-        if (inspector.Problems is { } problems && rules.Refuses)
-        {
-            return CatgaError.Invalid(
-                $"{type.Name} was rejected because a follower could not forward it. {string.Join(' ', problems)}");
-        }
-
         lostMembers.CheckCommand(wrapped?.Message ?? request);
+        if (inspector.Problems?.Find(problem => problem.EndsWith(ValueShapes.Untyped, StringComparison.Ordinal))
+            is { } changed)
+            return CatgaError.Invalid($"{type.Name} was rejected because forwarding would change it. {changed}");
+
         Warn(type, inspector.Problems);
         if (bytes > _options.MaxRequestBytes)
             WarnOfLimit(type, $"It is about {bytes:F0} bytes", "MaxRequestBytes", _options.MaxRequestBytes);
@@ -48,7 +43,7 @@ internal sealed class SerializationLossCheck(
     public void CheckLocalRun<TResponse>(
         Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result, TimeSpan duration)
     {
-        if (duration > _options.Timeout && RulesOf(request).IsChecked)
+        if (duration > _options.Timeout && IsChecked(request))
             WarnOfLimit(request, $"It took {duration}", "Timeout", _options.Timeout);
         if (result.IsSuccess && wrapped is not null)
             CheckResponse(request, wrapped.Response, wrapped.ResponseType);
@@ -58,10 +53,10 @@ internal sealed class SerializationLossCheck(
 
     public void CheckResponse(Type request, object? response, Type declared)
     {
-        if (!RulesOf(request).IsChecked)
+        if (!IsChecked(request))
             return;
 
-        SerializationInspector inspector = new(_shapes);
+        SerializationInspector inspector = new(_responseShapes);
         double bytes = inspector.Run(response, declared);
         Warn(request, inspector.Problems);
         if (bytes > _options.MaxReplyBytes)
@@ -85,26 +80,16 @@ internal sealed class SerializationLossCheck(
         }
     }
 
-    private Rules RulesOf(Type request) => _rules.GetOrAdd(request, Read, wrappedTargets);
-
-    private static Rules Read(Type request, IWrappedTargets? wrapped)
+    // Catga's own messages are designed to be forwarded.
+    private bool IsChecked(Type request) => _checkedTypes.GetOrAdd(request, static type =>
     {
         try
         {
-            // Catga's own messages are designed to be forwarded, so they are not checked.
-            // An assembly's attribute covers only Catga's commands, because it would reject other working messages.
-            bool isWrapped = wrapped?.All.Any(target => target.Type == request) == true;
-            return new(
-                IsChecked: !MessageNames.Of(request).StartsWith("catga.", StringComparison.Ordinal),
-                Refuses: request.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false)
-                    ? !isWrapped || wrapped!.ForwardsAsCommands
-                    : !isWrapped && request.Assembly.IsDefined(typeof(RefuseLostValuesAttribute), inherit: false));
+            return !MessageNames.Of(type).StartsWith("catga.", StringComparison.Ordinal);
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
         {
-            return new(IsChecked: true, Refuses: false); // Another attribute's assembly may be missing.
+            return true; // Another attribute's assembly may be missing.
         }
-    }
-
-    private sealed record Rules(bool IsChecked, bool Refuses);
+    });
 }

@@ -12,6 +12,10 @@ namespace Catga.Cluster.Forwarding.Values;
 [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "A default value needs no constructor.")]
 internal sealed class ValueShapes(JsonSerializerOptions json)
 {
+    /// <summary>The only problem that forwarding would not reveal by failing.</summary>
+    public const string Untyped = "has a value that is declared as object, so it arrives as a JsonElement. Declare it "
+        + "as its actual type or as JsonElement.";
+
     private readonly ConcurrentDictionary<(Type, Type), ValueShape> _shapes = new();
 
     public bool RefusesCycles => json.ReferenceHandler is null;
@@ -44,14 +48,7 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
         if (contract.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly)
             return new();
         if (contract.Type == typeof(object) && actual != typeof(JsonElement))
-        {
-            return new()
-            {
-                Problem = "has a value that is declared as object, so it arrives as a JsonElement. Declare it as its "
-                    + "actual type or as JsonElement.",
-            };
-        }
-
+            return new() { Problem = Untyped };
         if (Array.Exists([typeof(Stream), typeof(Delegate), typeof(MemberInfo), typeof(Task)], actual.IsAssignableTo))
             return new() { Problem = $"is a {contract.Type.Name}, which cannot be sent as JSON." };
         if (RoundTripValidator.FindRefusal(contract, actual) is { } refusal)

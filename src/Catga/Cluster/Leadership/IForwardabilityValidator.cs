@@ -9,7 +9,7 @@ namespace Catga.Cluster.Leadership;
 internal interface IForwardabilityValidator
 {
     /// <summary>Checks a request before it runs or is sent.</summary>
-    /// <returns>An error if the request would lose a value and opts in to rejection; otherwise null.</returns>
+    /// <returns>An error if the request would change on its way; otherwise null.</returns>
     CatgaError? CheckRequest(object request);
 
     /// <summary>Checks the result of a request that ran on its sender's node.</summary>

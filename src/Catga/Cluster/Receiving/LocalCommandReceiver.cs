@@ -24,7 +24,7 @@ internal sealed class LocalCommandReceiver(
         CommandTarget target = targets.Find(command.GetType()) ?? throw new MissingHandlerException(command.GetType());
         ReadOnlyMemory<byte> content = context.Envelope?.Payload ?? serializer.Serialize(command);
         CommandOutcome<TResponse> outcome = await executor.ExecuteAsync(
-            new(target, context, content.Span) { History = ReplyLookupRange.Whole },
+            new(target, context, content) { History = ReplyLookupRange.Whole },
             (services, token) => services.GetRequiredService<ISender>().SendAsync(command, token),
             cancellationToken).ConfigureAwait(false);
 

@@ -13,6 +13,9 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
             entries => KeysOf(entries, query).Take(query.Max).Select(key => entries.RunOf(key)),
             cancellationToken);
 
+    public ValueTask<IReadOnlyList<Guid>> FindIdsAsync(RunQuery query, CancellationToken cancellationToken) =>
+        store.ReadAsync(entries => KeysOf(entries, query).Take(query.Max).Select(JobKeys.IdIn), cancellationToken);
+
     public ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
         string queue, IReadOnlyList<string> except, CancellationToken cancellationToken) => store.ReadAsync(
             entries => RunQuery.NeedWorker.SelectMany(stage => KeysOf(entries, RunQuery.ToPeek(queue, stage, except))

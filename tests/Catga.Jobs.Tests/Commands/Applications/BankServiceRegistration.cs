@@ -1,4 +1,3 @@
-using Catga.AspNetCore;
 using Catga.Behaviors;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;

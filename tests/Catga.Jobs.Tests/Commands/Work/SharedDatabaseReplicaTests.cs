@@ -22,7 +22,9 @@ public sealed class SharedDatabaseReplicaTests : IDisposable
 
         for (int amount = 2; amount <= 5; amount++)
             await PayAsync(second, amount);
-        await first.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 5, "the other payments");
+
+        // If only the first replica's clock moved, it would take the second one for frozen.
+        await Poll.UntilAsync("the other payments", () => _database.ReadAmounts().Length == 5);
         await first.DisposeAsync();
         await PayAsync(second, amount: 6);
         await second.AdvanceUntilAsync(() => _database.ReadAmounts().Length == 6, "the last payment");

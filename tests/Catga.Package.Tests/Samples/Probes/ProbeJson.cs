@@ -14,6 +14,8 @@ namespace Probes;
 [JsonSerializable(typeof(Account))]
 [JsonSerializable(typeof(Ticket))]
 [JsonSerializable(typeof(NewerTicket))]
+[JsonSerializable(typeof(Notice))]
+[JsonSerializable(typeof(NewerNotice))]
 [JsonSerializable(typeof(Wallet))]
 [JsonSerializable(typeof(Import))]
 [JsonSerializable(typeof(Basket))]

@@ -21,6 +21,16 @@ internal static class ValueProbes
             await PutAsync(runner, key, new Ticket { Id = 7 });
             return $"{await ProbeRunner.ReadAsync<NewerTicket>(node, key)}";
         });
+        await runner.RunAsync("a shorter enum", async (node, key) =>
+        {
+            await PutAsync(runner, key, new Notice(Level.Final));
+            return $"{await ProbeRunner.ReadAsync<NewerNotice>(node, key)}";
+        });
+        await runner.RunAsync("a new parameter without a default", async (node, key) =>
+        {
+            await PutAsync(runner, key, new Ticket { Id = 7 });
+            return $"{await ProbeRunner.ReadAsync<NewerNotice>(node, key)}";
+        });
         await runner.SendAsync("forwarding public fields", _ => new Transfer { Account = new() { Balance = 70 } });
         await runner.SendAsync("forwarding a private setter", _ => new Transfer { Wallet = new Wallet().Deposit(70) });
         await runner.SendAsync("forwarding an internal member", _ => new Audit { Tenant = "north" });
@@ -68,6 +78,14 @@ internal sealed record NewerTicket(int Id, int Parameter = 100)
 
     public int InitOnly { get; init; } = 100;
 }
+
+internal enum Level { First, Second, Final }
+
+internal enum NewerLevel { First, Final, Collections }
+
+internal sealed record Notice(Level Level);
+
+internal sealed record NewerNotice(NewerLevel Level);
 
 internal sealed class Wallet
 {
@@ -136,7 +154,6 @@ internal sealed class Cart
     internal int Total { get; set; }
 }
 
-[RefuseLostValues]
 internal sealed class Audit : ICommand<string>
 {
     internal string? Tenant { get; set; }

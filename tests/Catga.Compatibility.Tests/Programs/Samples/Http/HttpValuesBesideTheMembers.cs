@@ -17,6 +17,8 @@ Assert.Equal("Rome", await client.GetFromJsonAsync<string>("/?near=Rome"));
 MultipartFormDataContent form = new() { { new StringContent("a"), "preview", "preview.png" } };
 Assert.Equal(400, (int)(await client.PostAsync("/", form)).StatusCode);
 HttpResponseMessage edited = await client.PutAsJsonAsync("/1", new { name = "Tea", city = "Rome", phone = "5" });
+Assert.Equal(400, (int)edited.StatusCode);
+edited = await client.PutAsJsonAsync("/1", new { company = new { name = "Tea", city = "Rome" }, phone = "5" });
 Assert.Equal("Tea 5", await edited.Content.ReadFromJsonAsync<string>());
 
 record Company(string Name, string City);

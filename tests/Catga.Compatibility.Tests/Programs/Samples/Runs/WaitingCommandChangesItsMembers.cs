@@ -1,16 +1,18 @@
 // A new version of the program removes one member of a waiting command, and adds an unrelated optional one.
-// That looks like a renamed member, whose value would be lost, so the run fails unless a setting allows it.
+// The value would be lost, so the run waits until the program declares the removal.
 // Uses: Shop
 // Uses: StoredRuns
-Assert.Contains("fax", (await RunAsync()).Error);
+Assert.Contains("fax", (await RunAsync(isDeclared: false)).Error);
 Assert.Null(RemindHandler.Last);
 
-Assert.Equal(JobRunState.Succeeded, (await RunAsync("Catga:Jobs:RefusesRenamedMembers=false")).State);
+Assert.Equal(JobRunState.Succeeded, (await RunAsync(isDeclared: true)).State);
 Assert.Equal(new Remind(7), RemindHandler.Last);
 
-static async Task<JobRun> RunAsync(params string[] settings)
+static async Task<JobRun> RunAsync(bool isDeclared)
 {
-    WebApplicationBuilder builder = CreateBuilder(settings);
+    WebApplicationBuilder builder = CreateBuilder();
+    if (isDeclared)
+        builder.Services.AddConversion<Remind>(json => json.Remove("fax"));
     builder.Services.AddShop(NewSqlite()).AddJobs();
     WebApplication app = builder.Build();
     await InScopeAsync(app, (Shop shop) => shop.Database.EnsureCreatedAsync());
@@ -29,7 +31,7 @@ static async Task<JobRun> RunAsync(params string[] settings)
     IJobScheduler jobs = (await StartAsync(app)).Services.GetRequiredService<IJobScheduler>();
 
     await UntilAsync("an attempt has ended", async () =>
-        (run = (await jobs.FindRunAsync(run.Id)).Value) is { State: JobRunState.Succeeded } or { Failures: > 0 });
+        (run = (await jobs.FindRunAsync(run.Id)).Value) is { State: JobRunState.Succeeded } or { Error: not null });
     return run;
 }
 
