@@ -4,10 +4,6 @@ namespace Catga;
 /// Specifies whether a request's response can represent a failure, as described in <see cref="IResultType"/>. On an
 /// assembly, the attribute applies to all requests declared in it. Either value suppresses the related warnings.
 /// </summary>
-/// <remarks>
-/// Catga also recognizes failures without this attribute. However, a mapped endpoint then returns the whole ErrorOr,
-/// Ardalis.Result or FluentResults object on success, instead of only its value.
-/// </remarks>
 /// <param name="isRecognized">False to treat every response as a success and save its changes and events.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct | AttributeTargets.Assembly, Inherited = false)]
 public sealed class RecognizeResultTypeAttribute(bool isRecognized = true) : Attribute

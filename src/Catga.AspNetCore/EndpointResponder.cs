@@ -2,6 +2,8 @@ using System.Net.ServerSentEvents;
 using System.Reflection;
 using Catga.AspNetCore.Description;
 using Catga.AspNetCore.Protection;
+using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.Startup;
 using JsonOptions = Microsoft.AspNetCore.Http.Json.JsonOptions;
 
@@ -45,28 +47,37 @@ internal static class EndpointResponder
         HttpResponseMapper<TResponse> mapper =
             new(typeof(TRequest)) { RuntimeWarnings = services.GetService<RuntimeWarnings>() };
         mapper.WarnOfDefaults(services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions);
-        RuntimeWarnings warnings = ActivatorUtilities.GetServiceOrCreateInstance<RuntimeWarnings>(services);
+        RouteCatalog catalog = services.GetRequiredService<RouteCatalog>();
+        var route = (HandlerRoute)catalog.Find(typeof(TRequest))!;
+        bool isDeclaredCommand = typeof(TRequest).IsAssignableTo(typeof(ICommand<TResponse>))
+            || catalog.HandlersOf(route).First().Find<TransactionalAttribute>() is not null;
+        CommandScope? commands = services.GetService<CommandScope>();
         return new(SendAsync, EndpointDescription.DescribeResponse(mapper.BodyType));
 
         async ValueTask<IResult> SendAsync(TRequest request, HttpContext context)
         {
+            bool reads = !route.IsCommand || (!isDeclaredCommand && HttpMethods.IsGet(context.Request.Method));
+            if (reads && route.IsCommand)
+                commands?.Context = commands.Context with { ReadingRequest = typeof(TRequest) };
+
+            // A canceled command is rolled back, even if it has charged a card. So a disconnect does not cancel it.
             int initial = context.Response.StatusCode;
             IResult result = mapper.Convert(await SenderOf(context)
-                .SendAsync<TRequest, TResponse>(request, context.RequestAborted).ConfigureAwait(false));
-            int chosen = context.Response.StatusCode;
-            if (chosen != initial && result is IStatusCodeHttpResult { StatusCode: var sent }
-                && sent < StatusCodes.Status300MultipleChoices && sent != chosen)
-            {
-                warnings.Warn(
-                    WarningCode.StatusCodeReplaced,
-                    $"The handler or a behavior of {TypeNames.Of(typeof(TRequest))} sets a status code on its "
-                    + "HttpContext, but the endpoint replaces it with that of a success. Return an error such as "
-                    + "CatgaError.NotFound. For another status or a redirect, write your own endpoint.");
-            }
-
-            return result;
+                .SendAsync<TRequest, TResponse>(request, reads ? context.RequestAborted : CancellationToken.None)
+                .ConfigureAwait(false));
+            return context.Response.StatusCode == initial ? result : WithStatus(result, context.Response.StatusCode);
         }
     }
+
+    /// <summary>Keeps the status that a successful handler has set on its <see cref="HttpContext"/>.</summary>
+    private static IResult WithStatus(IResult result, int status) => result switch
+    {
+        not IStatusCodeHttpResult { StatusCode: StatusCodes.Status200OK or StatusCodes.Status204NoContent } => result,
+        IValueHttpResult { Value: var value } when status
+            is not (StatusCodes.Status204NoContent or StatusCodes.Status304NotModified) =>
+            TypedResults.Json(value, statusCode: status),
+        _ => TypedResults.StatusCode(status),
+    };
 
     private static EndpointResponder<TRequest> OfItems<TRequest, TItem>(IServiceProvider _)
         where TRequest : IStreamRequest<TItem> => new(

@@ -23,6 +23,7 @@ public static class ExceptionHandlerExtensions
     public static IServiceCollection AddCatgaExceptionHandler(this IServiceCollection services)
     {
         SettingsSection.AddTo<CatgaHttpOptions>(services, "Http");
+        SenderAuthorization.AddTo(services);
         services.AddProblemDetails();
         services.AddExceptionHandler<CatgaExceptionHandler>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, UserIsolationStartupFilter>());

@@ -11,18 +11,13 @@ internal sealed class HttpResponseMapper<TResponse>
     private readonly Type? _request;
     private readonly RecognizeResultTypeAttribute? _choice;
     private readonly ResultType? _kind = ResultType.For<TResponse>.Type;
-    private readonly bool _unwrapsResults;
 
     /// <summary>Creates the rules for a request type, which is null if it is not known.</summary>
     internal HttpResponseMapper(Type? request)
     {
         _request = request;
         _choice = _kind is null ? null : ResultType.FindAttribute(request);
-        _kind = WantsWholeObject(_choice) ? null : _kind;
-
-        // Clients may depend on the JSON shape of a library's own class.
-        _unwrapsResults = _kind is not null
-            && (_choice is not null || _kind is not { HasOwnJson: true, IsDeclared: false });
+        _kind = WantsWholeObject(_choice) || _kind is HttpResult ? null : _kind;
     }
 
     internal static HttpResponseMapper<TResponse> Default { get; } = new(request: null);
@@ -30,7 +25,7 @@ internal sealed class HttpResponseMapper<TResponse>
     /// <summary>Logs the warnings of a mapped endpoint; null for other callers.</summary>
     internal RuntimeWarnings? RuntimeWarnings { get; init; }
 
-    internal Type BodyType => _unwrapsResults ? _kind!.ValueType : typeof(TResponse);
+    internal Type BodyType => _kind?.ValueType ?? typeof(TResponse);
 
     private bool IsDetailed => _choice is { Http: ResultTypeHttpMode.Detailed };
 
@@ -40,32 +35,19 @@ internal sealed class HttpResponseMapper<TResponse>
     /// <summary>Warns if the application has not chosen how a mapped endpoint returns its result type.</summary>
     internal void WarnOfDefaults(JsonSerializerOptions json)
     {
-        if (_kind is null || _choice is not null)
-            return;
-
-        if (HasConverter(json))
+        if (_kind is not null && _choice is null && HasConverter(json))
         {
             RuntimeWarnings?.Warn(
                 WarningCode.ResultConverterIgnored,
-                $"The endpoint of {TypeNames.Of(_request!)} does not use the JSON converter of its result type for "
-                + $"{(_unwrapsResults ? "successes or failures" : "failures")}. To use the converter, add "
-                + "[RecognizeResultType(Http = ResultTypeHttpMode.WholeObject)] to the request or its assembly. To "
-                + "return the value or problem details, use [RecognizeResultType].");
-        }
-        else if (!_unwrapsResults)
-        {
-            RuntimeWarnings?.Warn(
-                WarningCode.ResultNotUnwrapped,
-                $"Mapped endpoints respond to a failure of {typeof(TResponse).Namespace} with problem details, and to "
-                + "a success with 200 and the whole object. To return only the value, add [assembly: "
-                + "RecognizeResultType] to the project of the requests. With Http = ResultTypeHttpMode.Detailed, it "
-                + "also keeps success statuses and error codes. With WholeObject, failures also return 200.");
+                $"The endpoint of {TypeNames.Of(_request!)} does not use the JSON converter of its result type. To "
+                + "use the converter, add [RecognizeResultType(Http = ResultTypeHttpMode.WholeObject)] to the request "
+                + "or its assembly. To return the value or problem details, use [RecognizeResultType].");
         }
     }
 
     /// <summary>Returns the body for a success, which is <see cref="Unit"/> if there is none.</summary>
     internal object? BodyOf(TResponse response) =>
-        _unwrapsResults && response is not null ? _kind!.ValueOf(response) : response;
+        _kind is not null && response is not null ? _kind.ValueOf(response) : response;
 
     internal IResult Convert(CatgaResult<TResponse> result)
     {
@@ -75,14 +57,13 @@ internal sealed class HttpResponseMapper<TResponse>
             return Answer(response);
         if (_kind.FindError(response) is { } failure)
             return RespondToFailure(response, failure);
-        if (!_unwrapsResults)
-            return Answer(response);
 
         object? value = BodyOf(response);
         return (_kind is ArdalisResult ? FindOwnStatus(response, value) : null) ?? Answer(value);
     }
 
-    private static IResult Answer<T>(T value) => value is Unit ? TypedResults.NoContent() : TypedResults.Ok(value);
+    private static IResult Answer<T>(T value) =>
+        value is Unit ? TypedResults.NoContent() : value as IResult ?? TypedResults.Ok(value);
 
     private static bool HasConverter(JsonSerializerOptions json) =>
         AttributeReader.Find<JsonConverterAttribute>(typeof(TResponse)) is not null
@@ -93,21 +74,11 @@ internal sealed class HttpResponseMapper<TResponse>
         : IsDetailed && _kind is ErrorOrResult ? failure.ToProblem(ErrorOrResult.CodesOf(response!))
         : failure.ToHttpResult();
 
-    private IResult? FindOwnStatus(object response, object? value)
+    private static IResult? FindOwnStatus(object response, object? value)
     {
         string status = $"{ResultType.Read(response, "Status")}";
         if (status is not "Created" && (status is not "NoContent" || value is Unit))
             return null;
-
-        if (!IsDetailed)
-        {
-            RuntimeWarnings?.Warn(
-                WarningCode.ResultStatusIgnored,
-                $"{TypeNames.Of(_request!)} returned the Ardalis.Result status {status}, which its endpoint ignores. "
-                + "To use the status, set Http = ResultTypeHttpMode.Detailed in [RecognizeResultType]. Otherwise, "
-                + "return Result.Success.");
-            return null;
-        }
 
         string? location = ResultType.Read(response, "Location") as string;
         return status is "NoContent" ? TypedResults.NoContent()

@@ -17,7 +17,6 @@ internal sealed class RequestEndpoint<TRequest>
     private readonly Func<TRequest, HttpContext, TRequest>? _prepare;
     private readonly IEndpointRouteBuilder _endpoints;
     private readonly bool _throwsOnBadRequest;
-    private readonly RouteParameterCheck? _routeParameters;
 
     // ASP.NET Core and its filters read the parameters of the endpoint from this function. It must belong to a
     // compiler-generated class, because the OpenAPI document groups endpoints by the class of their functions.
@@ -33,9 +32,6 @@ internal sealed class RequestEndpoint<TRequest>
         _method = method;
         _pattern = pattern;
         _prepare = prepare;
-
-        // A prepare function can read the route itself.
-        _routeParameters = prepare is null ? new(endpoints.ServiceProvider) : null;
         RequestEndpoint<TRequest> endpoint = this;
         _send = (request, context) => endpoint.SendAsync(request, context);
     }
@@ -67,7 +63,6 @@ internal sealed class RequestEndpoint<TRequest>
         RequestBinder binder = plan.CreateBinder(pattern: null);
         plan.RefuseIgnoredMembers(binder);
         WarnOfLostMembers(binder);
-        _routeParameters?.Run(_pattern, binder);
         plan.RefuseUnreadClaims(binder);
 
         // No group is around the application itself, and ASP.NET Core may build the endpoint only for a request.
@@ -94,7 +89,6 @@ internal sealed class RequestEndpoint<TRequest>
     {
         RequestBinder binder = plan.CreateBinder(endpoint.RoutePattern);
         plan.RefuseOpenMembers(binder);
-        _routeParameters?.Run(endpoint.RoutePattern, binder);
         WarnOfLostMembers(binder);
         EndpointFilterFactoryContext context = new()
         {

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Dispatch;
-using Catga.Startup;
 using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Catga.AspNetCore;
@@ -106,17 +105,6 @@ public static class RequestEndpointExtensions
                 typeof(TRequest).Name, EndpointAttributes.Of(route, catalog),
                 EndpointAttributes.HasOwnBehavior(route, catalog), endpoints.ServiceProvider),
         };
-        RuntimeWarnings? runtimeWarnings = endpoints.ServiceProvider.GetService<RuntimeWarnings>();
-        if (method == HttpMethods.Get && catalog.HasBehavior(route, typeof(TransactionalBehavior<,>))
-            && catalog.HandlersOf(route).First().Find<TransactionalAttribute>() is null)
-        {
-            runtimeWarnings?.Warn(
-                WarningCode.TransactionalGet,
-                $"GET {pattern} runs in a transaction, so Catga saves every change to a loaded entity, even one made "
-                + $"only for display. Make {TypeNames.Of(typeof(TRequest))} an IQuery<T>. [Transactional] on its "
-                + "handler turns off this warning.");
-        }
-
         return endpoint.Map();
     }
 }

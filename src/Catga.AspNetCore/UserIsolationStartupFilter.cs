@@ -1,8 +1,8 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Catga.AspNetCore.Binding;
 using Catga.Dispatch;
 using Catga.Startup;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc.Controllers;
 
 namespace Catga.AspNetCore;
@@ -16,29 +16,29 @@ internal sealed class UserIsolationStartupFilter(IOptions<CatgaHttpOptions> opti
         application.Use(following => context => context.Request.Headers.ContainsKey(options.Value.IdempotencyHeader)
             ? EnterAsync(context, following)
             : following(context));
+        bool isProtected = catalog is not null && options.Value.Attributes != EndpointAttributeMode.Ignore
+            && SenderAuthorization.FindProtected(catalog).Any();
+        if (isProtected)
+            application.Use(application.ApplicationServices.GetRequiredService<SenderAuthorization>().InvokeAsync);
         next(application);
         if (catalog?.Routes.Any(route => UserClaimSource.ListClaimMembers(route.MessageType).Any()) == true)
             RefuseOpenClaims(application.ApplicationServices.GetService<EndpointDataSource>()?.Endpoints ?? []);
-        if (catalog is not null && options.Value.Attributes != EndpointAttributeMode.Ignore)
-            WarnAboutUnchecked(catalog, application.ApplicationServices);
+        if (isProtected && !RuntimeFeature.IsDynamicCodeSupported)
+            RefuseUnchecked(catalog!, application.ApplicationServices);
     };
 
-    private static void WarnAboutUnchecked(RouteCatalog catalog, IServiceProvider services)
+    private static void RefuseUnchecked(RouteCatalog catalog, IServiceProvider services)
     {
         string names = StartupReport.List(
-            from route in catalog.Routes.OfType<HandlerRoute>()
-            where route.MessageType.IsDefined(typeof(AuthorizeAttribute))
-                || route.Handler.Type.IsDefined(typeof(AuthorizeAttribute))
+            from route in SenderAuthorization.FindProtected(catalog)
             where !catalog.BehaviorsOf(route).Any(part => part.Type.Name.Contains("Auth", StringComparison.Ordinal))
-            where services.GetService<EndpointDataSource>()?.Endpoints
-                .Any(each => each.Metadata.GetMetadata<EndpointRequestPipeline>()?.Request == route.MessageType) != true
             select TypeNames.Of(route.MessageType));
         if (names.Length > 0)
         {
             services.GetService<RuntimeWarnings>()?.Warn(
                 WarningCode.AuthorizeNotEnforced,
-                $"[Authorize] is not enforced for these requests, because it protects only a mapped endpoint: {names}. "
-                + "Map them with MapPost<T>() or a similar method, or protect the endpoints that send them.");
+                $"With Native AOT, Catga cannot enforce [Authorize] for these requests: {names}. Protect the endpoints "
+                + "that send them, and remove the attribute or set Catga:Http:Attributes to Ignore.");
         }
     }
 

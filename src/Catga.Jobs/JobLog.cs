@@ -44,10 +44,6 @@ internal static partial class JobLog
         Message = "Runs of the command {Message} are waiting, but this process has no handler for it")]
     internal static partial void UnknownCommand(ILogger logger, string message);
 
-    [LoggerMessage(EventId = 4510, Level = LogLevel.Warning,
-        Message = "CATGA4510: The schedule \"{Schedule}\" of the job {Job} may not do what you intend: {Doubt}")]
-    internal static partial void HasTwoMeanings(ILogger logger, string job, string schedule, string doubt);
-
     [LoggerMessage(EventId = 4511, Level = LogLevel.Warning,
         Message = "The command of the job {Job} is handled once per MessageId, and Catga cannot set that ID, so runs "
             + "with the same ID do nothing. Make MessageId a serialized member, or add [NotHandledOnce] to the "

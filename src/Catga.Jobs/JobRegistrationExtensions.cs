@@ -149,7 +149,6 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunningProcessRegistry>()
         .AddSingleton<DuplicateRunIdPolicy>()
         .AddSingleton<DeliveryEnqueuer>()
-        .AddSingleton<EventOrderCheck>()
         .AddSingleton<IDeliveryQueue>(static provider => provider.GetRequiredService<DeliveryEnqueuer>())
         .AddSingleton<IRunEventFactory, RunEventFactory>()
         .AddSingleton<RunFactory>()

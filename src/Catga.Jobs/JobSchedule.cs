@@ -10,13 +10,16 @@ public sealed record JobSchedule(string Text)
 {
     internal const int DefaultAttempts = 3;
 
+    /// <summary>10,000 days. The tables store the time in seconds, as a 32-bit number.</summary>
+    internal const int UnlimitedMinutes = 14_400_000;
+
     /// <summary>The IANA time zone of the cron expression.</summary>
     /// <value>Default: <c>UTC</c>. The server's time zone has no effect.</value>
     public string TimeZone { get; init; } = "UTC";
 
     /// <summary>How late a run may start. A later run is recorded as missed.</summary>
-    /// <value>More than zero. Default: 1 hour.</value>
-    public TimeSpan CatchUpWithin { get; init; } = TimeSpan.FromHours(1);
+    /// <value>More than zero. Default: 10,000 days, so a run can start until the next one is due.</value>
+    public TimeSpan CatchUpWithin { get; init; } = TimeSpan.FromMinutes(UnlimitedMinutes);
 
     /// <summary>Whether all missed runs (at most the last 100) are executed, instead of only the latest.</summary>
     /// <value>Default: false.</value>

@@ -28,8 +28,8 @@ public sealed class ScheduleAttribute(string schedule) : Attribute
     public string? Name { get; set; }
 
     /// <summary>How many minutes late a run may start. A later run is recorded as missed.</summary>
-    /// <value>At least 1. Default: 60.</value>
-    public int CatchUpMinutes { get; set; } = 60;
+    /// <value>At least 1. Default: 14,400,000, so a run can start until the next one is due.</value>
+    public int CatchUpMinutes { get; set; } = JobSchedule.UnlimitedMinutes;
 
     /// <summary>Whether all missed runs (at most the last 100) are executed, instead of only the latest.</summary>
     /// <value>Default: false.</value>

@@ -45,7 +45,7 @@ internal static class CommonServiceRegistrar
     /// <summary>Adds jobs, handler behaviors, health checks and error responses.</summary>
     internal static void Complete(IServiceCollection services)
     {
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ConcurrentHostCheck>());
+        services.KeepHostInOrder();
         services.AddJobs();
         DefaultBehaviors.AddTo(services);
 

@@ -1,8 +1,8 @@
 namespace Catga;
 
 /// <summary>
-/// Rolls back a request if its handler returns success after cancellation. Use it on a handler that can stop early
-/// without throwing. The sender receives an <see cref="OperationCanceledException"/>.
+/// Gives the sender an <see cref="OperationCanceledException"/> if a handler without a transaction returns success
+/// after cancellation, and discards its messages. A handler with a transaction needs no attribute.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 [PipelineBehavior(typeof(RollBackOnCancellationBehavior<,>), Order = BehaviorOrder.RollBackOnCancellation)]

@@ -6,7 +6,7 @@ using Catga.TestKit.Processes;
 namespace Catga.Package.Tests;
 
 /// <summary>Runs the probes in <c>Samples/Probes</c> in several builds, and compares each with the same results.</summary>
-/// <remarks>A build may differ only where it also logs a warning. Warnings of the compilers are errors.</remarks>
+/// <remarks>Warnings of the compilers are errors.</remarks>
 public sealed class DebugReleaseTrimmedAotParityTests(NuGetPackagesFixture package)
 {
     private string Samples => Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples");
@@ -23,7 +23,7 @@ public sealed class DebugReleaseTrimmedAotParityTests(NuGetPackagesFixture packa
 
         Assert.Equal(Expected, await RunAsync(release));
         Assert.Equal(Expected, await RunAsync(release, "--no-json-reflection"));
-        Assert.Equal(Expected.Append("warning CATGA7926"), await RunAsync(debug));
+        Assert.Equal(Expected, await RunAsync(debug));
     }
 
     // The test above is the faster one.
@@ -39,7 +39,7 @@ public sealed class DebugReleaseTrimmedAotParityTests(NuGetPackagesFixture packa
     }
 
     [Fact(Explicit = true)]
-    public async Task A_native_program_agrees_with_Release_except_for_the_attempts_that_it_warns_about()
+    public async Task A_native_program_agrees_with_Release()
     {
         Assert.SkipUnless(ExternalCommand.Exists("clang") || ExternalCommand.Exists("gcc"), "Compiling ahead of time needs clang or gcc.");
         using TemporaryProjectFolder folder = new TemporaryProjectFolder().With(Samples);
@@ -47,10 +47,7 @@ public sealed class DebugReleaseTrimmedAotParityTests(NuGetPackagesFixture packa
         string program = await PublishAsync(
             folder, "Release", "--runtime", RuntimeInformation.RuntimeIdentifier, "-p:PublishAot=true");
 
-        const string Retry = "a retry inside the transaction: success, stored";
-        Assert.Equal(
-            Expected.Select(line => line == $"{Retry} 1" ? $"{Retry} 2" : line).Append("warning CATGA7925"),
-            await RunAsync(program));
+        Assert.Equal(Expected, await RunAsync(program));
     }
 
     private static async Task<string[]> RunAsync(string program, params string[] options)

@@ -56,7 +56,7 @@ internal sealed class BindingPlan
         if (takesWholeBody && BindAsyncSource.MethodOf(_request.ParameterType) is { } bind)
             return new BindAsyncBinder(bind, _request);
 
-        SourceFinder finder = new(pattern, _json, _services, takesWholeBody);
+        SourceFinder finder = new(pattern, _json, _services, takesWholeBody) { IsCompletedLater = IsCompletedLater };
         MemberSource?[] sources = [.. _activator.Members.Select(finder.Find)];
         if (takesWholeBody && Array.TrueForAll(sources, source => source is null))
         {

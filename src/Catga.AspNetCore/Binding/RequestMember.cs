@@ -60,7 +60,7 @@ internal sealed class RequestMember
     /// <summary>Whether the member receives the JSON properties that match no other member.</summary>
     internal bool IsExtensionData => Attributes.OfType<JsonExtensionDataAttribute>().Any();
 
-    /// <summary>Whether the member must not come from the query or a form.</summary>
+    /// <summary>Whether the member must not come from the body, the query or a form.</summary>
     internal bool IsNeverBound => Attributes.OfType<BindNeverAttribute>().Any();
 
     internal bool AcceptsNull { get; private init; }

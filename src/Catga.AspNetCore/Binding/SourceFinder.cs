@@ -15,9 +15,13 @@ namespace Catga.AspNetCore.Binding;
 internal sealed class SourceFinder(
     RoutePattern? pattern, JsonContract json, IServiceProvider services, bool bodyNamesMembers)
 {
+    /// <summary>Whether the application sets members after the binding.</summary>
+    internal required bool IsCompletedLater { get; init; }
+
     /// <summary>Finds the source. Returns null if neither an attribute, the type nor the route decides.</summary>
     internal MemberSource? Find(RequestMember member) =>
-        FindByAttribute(member) ?? FindByType(member) ?? (MemberSource?)ByOwnMethod(member) ?? FindByRoute(member);
+        FindByAttribute(member) ?? FindByType(member) ?? ByOwnMethod(member) ?? (MemberSource?)FindByRoute(member)
+        ?? (member is { IsNeverBound: true, IsJsonIgnored: false } ? Unbound(member) : null);
 
     /// <summary>Reads a value from text.</summary>
     /// <exception cref="InvalidOperationException">The type cannot be read from text.</exception>
@@ -99,11 +103,23 @@ internal sealed class SourceFinder(
             ? new BindAsyncSource(member, bind)
             : null;
 
+    private DelegateSource Unbound(RequestMember member) => !member.IsRequired || IsCompletedLater
+        ? DelegateSource.ForUnbound(member)
+        : throw new InvalidOperationException($"{Describe(member)} is required, but has [BindNever].");
+
     private TextSource? FindByRoute(RequestMember member) =>
-        (pattern?.GetParameter(member.Name) ?? pattern?.GetParameter(member.JsonName)) is { } parameter
-        && TextValueParser.Of(member.Type) is { } parser
+        FindParameter(member) is { } parameter && TextValueParser.Of(member.Type) is { } parser
             ? new TextSource(member, ValueLocation.Route, parameter.Name, parser)
             : null;
+
+    // A parameter such as {order-id} also binds OrderId. Otherwise, the body could name another order than the path.
+    private RoutePatternParameterPart? FindParameter(RequestMember member) =>
+        pattern?.GetParameter(member.Name) ?? pattern?.GetParameter(member.JsonName)
+        ?? pattern?.Parameters.FirstOrDefault(
+            each => IsAlike(each.Name, member.Name) || IsAlike(each.Name, member.JsonName));
+
+    private static bool IsAlike(string one, string other) => string.Concat(one.Where(char.IsLetterOrDigit))
+        .Equals(string.Concat(other.Where(char.IsLetterOrDigit)), StringComparison.OrdinalIgnoreCase);
 
     private MemberSource FromForm(RequestMember member, string? name)
     {
@@ -118,10 +134,10 @@ internal sealed class SourceFinder(
     {
         if (pattern is null)
             return name ?? member.Name;
-        string[] candidates = name is null ? [member.Name, member.JsonName] : [name];
-        return candidates.Select(pattern.GetParameter).FirstOrDefault(parameter => parameter is not null)?.Name
+        return (name is null ? FindParameter(member) : pattern.GetParameter(name))?.Name
             ?? throw new InvalidOperationException(
-                $"{Describe(member)} has [FromRoute], but '{pattern.RawText}' has no parameter '{candidates[0]}'.");
+                $"{Describe(member)} has [FromRoute], but '{pattern.RawText}' has no parameter "
+                + $"'{name ?? member.Name}'.");
     }
 
     private static DelegateSource FromServer(RequestMember member, Func<HttpContext, object> read) =>

@@ -106,7 +106,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeartbeatIntervalCheck>());
         services.AddEngineChecks();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, SecretLengthCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ConcurrentHostCheck>());
+        services.KeepHostInOrder();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, ForwardedJsonCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, JsonOptionsCheck>());
         ProcessPart.AddTo(services, ProcessPartKind.Engine, IsolatedReplicaAndIgnoredSettingsCheck.Describe);

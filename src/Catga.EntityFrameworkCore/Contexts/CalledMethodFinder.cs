@@ -1,7 +1,6 @@
 using System.Data;
 using System.Reflection;
 using System.Reflection.Emit;
-using System.Runtime.CompilerServices;
 using System.Transactions;
 
 namespace Catga.EntityFrameworkCore.Contexts;
@@ -10,12 +9,6 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>An analyzer cannot warn about such calls: a handler's project does not know the service's setup.</remarks>
 internal static class CalledMethodFinder
 {
-    /// <summary>The pseudo method name for a <c>catch</c> of <see cref="OperationCanceledException"/>.</summary>
-    internal const string CatchesCancellation = "catch (OperationCanceledException)";
-
-    /// <summary>The pseudo method name for a <c>catch</c> of all exceptions, or one with a filter.</summary>
-    internal const string CatchesAll = "catch (Exception)";
-
     private const byte MethodDefinitions = 0x06;
     private const byte MemberReferences = 0x0A;
     private const byte GenericMethods = 0x2B;
@@ -24,7 +17,7 @@ internal static class CalledMethodFinder
     private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>Lists the called methods' names. <see cref="TransactionScope"/> methods use the class name.</summary>
+    /// <summary>Lists the called methods' names.</summary>
     internal static IEnumerable<string> Of(Type type) => MethodsOf(type).SelectMany(Of);
 
     /// <summary>Lists the methods that a class and its nested classes declare.</summary>
@@ -37,16 +30,7 @@ internal static class CalledMethodFinder
         FindOperands(method, static (code, at) => IsCall(code, at) || LoadsMethod(code, at)).OfType<MethodInfo>();
 
     /// <summary>Returns the names of the methods that one method calls directly.</summary>
-    internal static IEnumerable<string> Of(MethodInfo method)
-    {
-        IEnumerable<string> calls =
-            from called in FindOperands(method, IsCall)
-            select called.DeclaringType == typeof(TransactionScope) ? nameof(TransactionScope)
-                : typeof(IDbConnection).IsAssignableFrom(called.DeclaringType) && IsAboutState(called.Name)
-                    ? $"Connection.{called.Name}"
-                : called.Name;
-        return calls.Concat(Try(() => FindCatches(method).ToArray()) ?? []);
-    }
+    internal static IEnumerable<string> Of(MethodInfo method) => FindOperands(method, IsCall).Select(each => each.Name);
 
     private static IEnumerable<MethodBase> FindOperands(MethodInfo method, Func<byte[], int, bool> isInstruction)
     {
@@ -70,20 +54,6 @@ internal static class CalledMethodFinder
     private static bool LoadsMethod(byte[] code, int at) =>
         at > 0 && (short)((code[at - 1] << 8) | code[at]) is var instruction
         && (instruction == OpCodes.Ldftn.Value || instruction == OpCodes.Ldvirtftn.Value);
-
-    // The compiler adds a final catch-all to an async method, and a catch of object for each finally.
-    private static IEnumerable<string> FindCatches(MethodInfo method) =>
-        from clause in method.GetMethodBody()?.ExceptionHandlingClauses.SkipLast(IsAsync(method) ? 1 : 0) ?? []
-        where clause.Flags is ExceptionHandlingClauseOptions.Clause or ExceptionHandlingClauseOptions.Filter
-        let caught = clause.Flags == ExceptionHandlingClauseOptions.Filter ? typeof(Exception) : clause.CatchType
-        where caught == typeof(Exception) || typeof(OperationCanceledException).IsAssignableFrom(caught)
-        select caught == typeof(Exception) ? CatchesAll : CatchesCancellation;
-
-    private static bool IsAsync(MethodInfo method) => method.DeclaringType!.IsAssignableTo(typeof(IAsyncStateMachine));
-
-    // Many other classes have methods with these names.
-    private static bool IsAboutState(string name) =>
-        name is "Open" or "OpenAsync" or "Close" or "CloseAsync" or "get_State";
 
     /// <summary>Returns null if reflection cannot read the code.</summary>
     internal static T? Try<T>(Func<T?> read)

@@ -28,13 +28,27 @@ internal sealed class ContextCreationObserver(Func<IServiceProvider, object> cre
             ContextCreationObserver observer = new(context.ImplementationFactory ?? AddHidden(services, context));
             services[place] = new(context.ServiceType, observer.Create, context.Lifetime);
         }
+
+        contexts = [.. services.Index().Where(each => IsUnseenKeyed(each.Item))];
+        foreach ((int place, ServiceDescriptor keyed) in contexts)
+            services[place] = new(keyed.ServiceType, keyed.ServiceKey, new KeyedObserver(keyed).Create, keyed.Lifetime);
+
+        bool IsUnseenKeyed(ServiceDescriptor service) =>
+            service is { IsKeyedService: true, Lifetime: not ServiceLifetime.Singleton } && !IsObserved(service)
+            && service.ServiceType != typeof(object) && !service.ServiceType.IsGenericTypeDefinition
+            && ((service.KeyedImplementationType ?? service.ServiceType).IsAssignableTo(typeof(DbContext))
+                || interfaces.Contains(service.ServiceType));
     }
+
+    internal static bool IsObserved(ServiceDescriptor service) => service.IsKeyedService
+        ? service.KeyedImplementationFactory?.Target is KeyedObserver
+        : service.ImplementationFactory?.Target is ContextCreationObserver;
 
     /// <summary>Whether a service is a context that the scopes do not track.</summary>
     internal static bool IsUnseen(ServiceDescriptor service) =>
         IsInScope(service)
         && (service.ImplementationType ?? service.ServiceType).IsAssignableTo(typeof(DbContext))
-        && service.ImplementationFactory?.Target is not ContextCreationObserver;
+        && !IsObserved(service);
 
     private static bool IsInScope(ServiceDescriptor service) =>
         service is { IsKeyedService: false, Lifetime: not ServiceLifetime.Singleton }
@@ -48,14 +62,23 @@ internal sealed class ContextCreationObserver(Func<IServiceProvider, object> cre
         return provider => provider.GetRequiredKeyedService<object>(key);
     }
 
-    private object Create(IServiceProvider provider)
+    private object Create(IServiceProvider provider) => Report(create(provider), provider);
+
+    private static object Report(object service, IServiceProvider provider)
     {
         // A singleton can take a transient context, and has no scope.
-        object service = create(provider);
         if (service is DbContext context && provider.GetRequiredService<Container>().Services != provider)
             provider.GetRequiredService<ScopeContexts>().Add(context);
 
         return service;
+    }
+
+    private sealed class KeyedObserver(ServiceDescriptor context)
+    {
+        internal object Create(IServiceProvider provider, object? key) => Report(
+            context.KeyedImplementationFactory?.Invoke(provider, key)
+                ?? ActivatorUtilities.CreateInstance(provider, context.KeyedImplementationType!),
+            provider);
     }
 
     private sealed record Container(IServiceProvider Services);

@@ -7,12 +7,20 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
-/// <summary>Reads a context of the application for a warning, which must not change any result.</summary>
+/// <summary>Reads a context of the application without affecting it.</summary>
 internal static class ContextInspection
 {
     // The public property would create the connection, possibly before the application has chosen its tenant.
     private static readonly FieldInfo? Connection =
         typeof(RelationalConnection).GetField("_connection", BindingFlags.Instance | BindingFlags.NonPublic);
+
+    private static readonly FieldInfo? Services =
+        typeof(DbContext).GetField("_contextServices", BindingFlags.Instance | BindingFlags.NonPublic);
+
+    /// <summary>Whether a context has changes that no task is saving. An unused context is not initialized.</summary>
+    internal static bool HasIdleChanges(DbContext context) =>
+        Services?.GetValue(context) is not null && ScopeContexts.IsAlive(context) && !MayBeBusy(context)
+        && HasChanges(context);
 
     /// <summary>Whether the connection is open, so that a query may be running on another thread.</summary>
     internal static bool MayBeBusy(DbContext context) =>

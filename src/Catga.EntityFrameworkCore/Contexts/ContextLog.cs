@@ -23,9 +23,8 @@ internal static partial class ContextLog
     internal static partial void SavesOutside(ILogger logger, string request, string context);
 
     [LoggerMessage(EventId = 4806, Level = LogLevel.Warning,
-        Message = "The caller of {Request} tracks a {Entity} whose JSON columns, optional complex values and loaded "
-            + "collections cannot be reloaded, so the handler may read stale values and overwrite newer ones. Use "
-            + "AsNoTracking() in the caller")]
+        Message = "The caller of {Request} tracks a {Entity} with a loaded collection, which cannot be reloaded, so "
+            + "the handler may miss newer items. Use AsNoTracking() in the caller")]
     internal static partial void StaysStale(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4808, Level = LogLevel.Warning,
@@ -53,10 +52,8 @@ internal static partial class ContextLog
     internal static partial void KeepsToken(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4830, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has succeeded after its cancellation and was rolled back, so a retry runs "
-            + "it again. Either the save took too long, or the handler may have stopped early, because it or one of "
-            + "its services reads IsCancellationRequested or catches the cancellation. To commit every success, call "
-            + "ThrowIfCancellationRequested and let the exception propagate, or add [CommitOnCancellation]")]
+        Message = "The handler of {Request} has succeeded, but its save was canceled and took too long to finish. It "
+            + "was rolled back, so a retry runs it again")]
     internal static partial void IsBrokenOff(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4831, Level = LogLevel.Warning,
@@ -64,11 +61,6 @@ internal static partial class ContextLog
             + "empty id. If it should be that key, call SaveChangesAsync in the handler before it reads the key or "
             + "adds a domain event, or assign the key yourself. Either turns this warning off")]
     internal static partial void CopiesEmptyKey(ILogger logger, string request, string entity, string place);
-
-    [LoggerMessage(EventId = 4832, Level = LogLevel.Warning,
-        Message = "A {Response} cannot be written as JSON after the save, so a duplicate request receives the values "
-            + "from before the save, without generated keys. Return a type that contains no entities")]
-    internal static partial void RecordsEarlyReply(ILogger logger, Exception failure, string response);
 
     [LoggerMessage(EventId = 4833, Level = LogLevel.Warning,
         Message = "The handler of {Sender} sends {Request}, whose queries miss the changes of an earlier command, "
@@ -91,19 +83,6 @@ internal static partial class ContextLog
     [LoggerMessage(EventId = 4836, Level = LogLevel.Error,
         Message = "An IAfterCommit action failed. The command remains committed, and the action is not retried")]
     internal static partial void ActionFailed(ILogger logger, Exception failure);
-
-    [LoggerMessage(EventId = 4837, Level = LogLevel.Warning,
-        Message = "The handler of {Request} has succeeded after its cancellation, and what it has saved is committed. "
-            + "Its work may be incomplete, because it or one of its services reads IsCancellationRequested or catches "
-            + "the cancellation. To roll back such work, call ThrowIfCancellationRequested and let the exception "
-            + "propagate, or add [RollBackOnCancellation]")]
-    internal static partial void CommitsBrokenOffWork(ILogger logger, string request);
-
-    [LoggerMessage(EventId = 4841, Level = LogLevel.Warning,
-        Message = "The handler of {Request} returned a success after it was canceled, and Catga assumes that its work "
-            + "is complete. If it can stop early without an exception, add [RollBackOnCancellation]. Otherwise, add "
-            + "[CommitOnCancellation]")]
-    internal static partial void AssumesFinished(ILogger logger, string request);
 
     [LoggerMessage(EventId = 4842, Level = LogLevel.Warning,
         Message = "An IAfterCommit action left unsaved changes in {Context}. Catga does not save them, because the "

@@ -8,11 +8,6 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>A query returns a tracked entity as it is, even if another transaction has changed its row.</remarks>
 internal static class EntityReloader
 {
-    /// <summary>Whether an entity has parts in a JSON column or a collection that a reload does not update.</summary>
-    internal static bool StaysPartlyStale(IEntityType type) =>
-        OwnedParts(type).Any(part => part.TargetEntityType.IsMappedToJson())
-        || type.GetComplexProperties().Any(part => part.IsCollection || part.IsNullable);
-
     /// <summary>Whether an entity has a loaded collection navigation, to which a reload adds no new rows.</summary>
     /// <remarks>The original query may have had a filter, so it cannot be repeated.</remarks>
     internal static bool HasLoadedCollection(EntityEntry entry) => TrackedEntries.WithoutDetection(

@@ -12,13 +12,16 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, MediatorRoot mediator)
 {
     private readonly ConcurrentDictionary<Type, bool> _usesContext = new();
+    private readonly ConcurrentDictionary<Type, Type[]?> _injected = new();
     private readonly ConcurrentDictionary<Type, HashSet<string>> _calls = new();
 
     /// <summary>The outbox and typed HTTP clients have factories, but take no context.</summary>
-    internal ServiceGraph Graph => field ??= new(catalog.Services, static service =>
-        service.ServiceType == typeof(IOutbox) || service.ServiceType == typeof(IAfterCommit)
-        || (!service.IsKeyedService
-            && service.ImplementationFactory?.Method.Module.Assembly.GetName().Name is "Microsoft.Extensions.Http"));
+    internal ServiceGraph Graph => field ??= new(catalog.Services, TakesNoContext);
+
+    /// <summary>Leaves out the contexts, and the mediator, which reports each message that it dispatches.</summary>
+    private ServiceGraph OtherServices => field ??= new(catalog.Services, static service =>
+        TakesNoContext(service) || ContextCreationObserver.IsObserved(service)
+        || service.ServiceType.IsAssignableFrom(typeof(IMediator)) || service.ServiceType.Name == "IJobScheduler");
 
     /// <summary>Whether a service provides connections outside a handler's transaction.</summary>
     internal static bool OpensSeparateConnections(Type service) =>
@@ -44,6 +47,11 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
             || each.IsAssignableTo(typeof(DbContext)) || each.Name is "IHttpContextAccessor"),
         this);
 
+    /// <summary>Whether the handlers of a message inject a context, or a service that can resolve any.</summary>
+    internal bool MayInject(Type message, DbContext context) =>
+        _injected.GetOrAdd(message, static (key, self) => self.FindInjected(key), this) is not { } injected
+        || Array.Exists(injected, service => service.IsInstanceOfType(context));
+
     /// <summary>Lists the scoped services that the handler of a message or its inner behaviors inject.</summary>
     internal Type[] ScopedServicesOf(Type message) =>
     [
@@ -64,9 +72,21 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
         && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
             or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ");
 
-    private IEnumerable<Type> Reach(Type message) => HandlersOf(message)
-        .Concat(catalog.Find(message) is HandlerRoute ? InnerBehaviors(mediator.FindRequest(message).Behaviors) : [])
-        .SelectMany(Graph.Reach);
+    private static bool TakesNoContext(ServiceDescriptor service) =>
+        service.ServiceType == typeof(IOutbox) || service.ServiceType == typeof(IAfterCommit)
+        || (!service.IsKeyedService
+            && service.ImplementationFactory?.Method.Module.Assembly.GetName().Name is "Microsoft.Extensions.Http");
+
+    private Type[]? FindInjected(Type message) =>
+        catalog.Find(message) is null || PartsOf(message).SelectMany(OtherServices.Reach)
+            .Any(each => each == ServiceGraph.Any || each.Name is "IHttpContextAccessor")
+            ? null
+            : [.. Reach(message)];
+
+    private IEnumerable<Type> Reach(Type message) => PartsOf(message).SelectMany(Graph.Reach);
+
+    private IEnumerable<Type> PartsOf(Type message) => HandlersOf(message)
+        .Concat(catalog.Find(message) is HandlerRoute ? InnerBehaviors(mediator.FindRequest(message).Behaviors) : []);
 
     internal IEnumerable<Type> HandlersOf(Type message) => catalog.Find(message) switch
     {

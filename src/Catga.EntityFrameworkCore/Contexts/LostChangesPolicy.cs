@@ -29,9 +29,21 @@ internal sealed class LostChangesPolicy(
     /// <summary>Describes a save that would miss a change to an entity that a rollback has detached.</summary>
     internal static InvalidOperationException DescribeDetached(Type request, Type entity) => new(WarningFilter.Format(
         WarningCode.DetachedEntityChanged,
-        $"A change to a {entity.Name} was not saved, because the rollback of {request.Name} has detached its entry. If "
-        + "a service keeps the entity, load it before you send the command, or query it again. Resolve a conflict in "
-        + "the handler, or send the command again."));
+        $"A change to a {entity.Name} was not saved, because {request.Name} has detached its entry, after a rollback "
+        + "or because its JSON column was outdated. If a service keeps the entity, load it before you send the "
+        + "command, or query it again. Resolve a conflict in the handler, or send the command again."));
+
+    internal static InvalidOperationException DescribeChangeInGet(Type request) => new(WarningFilter.Format(
+        WarningCode.TransactionalGet,
+        $"The handler of {request.Name} has changed an entity during a GET request, so nothing was saved. If the "
+        + "change is only for display, make the request an IQuery<T>. To save it, make the request an ICommand<T>."));
+
+    internal static InvalidOperationException DescribeEmptyKey(Type request, Type entity, string place) =>
+        new(WarningFilter.Format(
+            WarningCode.EmptyGeneratedKey,
+            $"The handler of {request.Name} has added a {entity.Name} whose key is generated on save, but {place} has "
+            + "copied that key while it was empty. Call SaveChangesAsync before you read the key or add a domain "
+            + "event, or assign the key yourself."));
 
     internal static InvalidOperationException DescribeKeptAttempt(Type request) => new(WarningFilter.Format(
         WarningCode.FailedAttemptCommitted,

@@ -11,21 +11,25 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
-/// <summary>Warns if a handler copied the key of a new entity before the save generated it.</summary>
-/// <remarks>A value's origin cannot be traced, so an empty ID next to a generated key counts as its copy.</remarks>
+/// <summary>Detects that a handler copied the key of a new entity before the save generated it.</summary>
+/// <remarks>
+/// A value's origin cannot be traced. An empty ID that is named after the entity, such as <c>OrderId</c>, is refused.
+/// Any other empty ID next to a generated key only causes a warning.
+/// </remarks>
 internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
 {
     private readonly Dictionary<Type, Type> _entityByKey = [];
-    private readonly List<(Type Request, Type Key)> _empty = [];
+    private readonly HashSet<Type> _savedEntities = [];
+    private readonly List<(Type Request, string Name, Type Key)> _empty = [];
 
-    // The newest entity of each key type that has had a temporary key.
+    // The newest entity of each type that has had a temporary key.
     private readonly ConcurrentDictionary<Type, EntityEntry> _newestEntries = [];
 
     internal bool HasKeys => _entityByKey.Count > 0;
 
     [GeneratedRegex(
         """
-        ("id|Id|ID|_id)":(\{"[vV]alue":)?(0|"00000000-0000-0000-0000-000000000000")[,}]
+        "(?<name>id|\w*?(Id|ID|_id))":(\{"[vV]alue":)?(0|"00000000-0000-0000-0000-000000000000")[,}]
         """,
         RegexOptions.ExplicitCapture,
         Timeout.Infinite)]
@@ -38,6 +42,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
             && change.Entry.Metadata.FindPrimaryKey()?.Properties is [{ ValueGenerated: ValueGenerated.OnAdd } key])
         {
             _entityByKey.TryAdd(key.ClrType, change.Entry.Metadata.ClrType);
+            _savedEntities.Add(change.Entry.Metadata.ClrType);
         }
     }
 
@@ -47,27 +52,32 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
             && entry.Metadata.FindPrimaryKey()?.Properties is [var key]
             && entry.AsUpdateEntry().HasTemporaryValue(key))
         {
-            _newestEntries[key.ClrType] = entry;
+            _newestEntries[entry.Metadata.ClrType] = entry;
         }
     }
 
-    /// <summary>Warns if a message has an empty ID while an entity still waits for its key.</summary>
+    /// <summary>Checks whether a message has an empty ID while an entity still waits for its key.</summary>
     /// <param name="request">The request whose handler has created the message.</param>
     /// <param name="place">Describes the message.</param>
     /// <param name="message">The message, or its JSON as a string or as bytes.</param>
     internal void CheckMessage(Type request, string place, object message)
     {
-        foreach ((Type key, EntityEntry entry) in _newestEntries)
+        foreach ((Type entity, EntityEntry entry) in _newestEntries)
         {
-            if (entry.State == EntityState.Added && message switch
+            if (entry.State != EntityState.Added)
+                continue;
+
+            Type key = entry.Metadata.FindPrimaryKey()!.Properties[0].ClrType;
+            string[] names = message switch
             {
-                string json => EmptyId.IsMatch(json),
-                ReadOnlyMemory<byte> json => EmptyId.IsMatch(Encoding.UTF8.GetString(json.Span)),
-                _ => FindEmptyIds(message).Contains(key),
-            })
-            {
-                ContextLog.CopiesEmptyKey(policy.Warnings, request.Name, entry.Metadata.ClrType.Name, place);
-            }
+                string json => FindEmptyIds(json),
+                ReadOnlyMemory<byte> json => FindEmptyIds(Encoding.UTF8.GetString(json.Span)),
+                _ => [.. FindEmptyMembers(message).Where(id => id.Key == key).Select(id => id.Name)],
+            };
+            if (Array.Exists(names, name => IsNamedAfter(entity, name)))
+                throw LostChangesPolicy.DescribeEmptyKey(request, entity, place);
+            if (names.Length > 0)
+                ContextLog.CopiesEmptyKey(policy.Warnings, request.Name, entity.Name, place);
         }
     }
 
@@ -77,13 +87,18 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
         object? value = response is not null && ResultType.For<TResponse>.Type is { } kind
             ? kind.FindError(response) ?? kind.ValueOf(response)
             : response;
-        _empty.AddRange(FindEmptyIds(value).Select(key => (request, key)));
+        _empty.AddRange(FindEmptyMembers(value).Select(id => (request, id.Name, id.Key)));
     }
 
     internal void Check(Type request, OutboxRow[] messages)
     {
-        foreach ((Type answering, Type key) in _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
+        foreach ((Type answering, string name, Type key) in _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
+        {
+            if (_savedEntities.FirstOrDefault(entity => IsNamedAfter(entity, name)) is { } named)
+                throw LostChangesPolicy.DescribeEmptyKey(answering, named, "its response");
             ContextLog.CopiesEmptyKey(policy.Warnings, answering.Name, _entityByKey[key].Name, "its response");
+        }
+
         if (HasKeys && Array.Find(messages, one => EmptyId.IsMatch(Encoding.UTF8.GetString(one.Payload))) is { } empty)
         {
             ContextLog.CopiesEmptyKey(
@@ -91,10 +106,18 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
         }
     }
 
-    private IEnumerable<Type> FindEmptyIds(object? value) => value is null or Unit
+    private static string[] FindEmptyIds(string json) =>
+        [.. EmptyId.Matches(json).Select(id => id.Groups["name"].Value)];
+
+    private static bool IsNamedAfter(Type entity, string member) =>
+        member.Replace("_", "", StringComparison.Ordinal)
+            .Equals($"{entity.Name}Id", StringComparison.OrdinalIgnoreCase);
+
+    private IEnumerable<(string Name, Type Key)> FindEmptyMembers(object? value) => value is null or Unit
         ? []
         : policy.IdMembers.GetOrAdd(value.GetType(), static type => Array.FindAll(type.GetProperties(), IsId))
-            .Select(id => id.GetValue(value)).Append(value).Where(IsEmpty).Select(id => id!.GetType());
+            .Select(id => (id.Name, Value: id.GetValue(value))).Append((Name: "", Value: value))
+            .Where(id => IsEmpty(id.Value)).Select(id => (id.Name, id.Value!.GetType()));
 
     // A getter of the application can throw, or load something.
     private static bool IsId(PropertyInfo member) =>

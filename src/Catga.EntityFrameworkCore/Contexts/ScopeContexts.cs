@@ -17,6 +17,9 @@ internal sealed class ScopeContexts
     /// <summary>Called for each new context.</summary>
     internal Action<DbContext>? OnContextCreated { get; set; }
 
+    /// <summary>Called with the type of each message that is handled inside the scope's transaction.</summary>
+    internal Action<Type>? OnHandling { get; set; }
+
     /// <summary>Called for each event that the scope publishes during the saves of a commit.</summary>
     internal Action<object>? OnPublished { get; set; }
 

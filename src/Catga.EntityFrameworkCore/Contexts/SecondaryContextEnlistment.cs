@@ -6,10 +6,10 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>
-/// The other contexts in a handler's scope during its transaction. Each one either joins the transaction, or is
+/// The other contexts that a command uses during its transaction. Each one either joins the transaction, or is
 /// monitored so that its changes are not lost silently.
 /// </summary>
-/// <remarks>The list stays empty until <see cref="Begin"/>.</remarks>
+/// <remarks>The scope's remaining contexts are left alone, because a parallel task may be using them.</remarks>
 internal sealed class SecondaryContextEnlistment(
     DbContext own, ScopeContexts scope, LostChangesPolicy policy, Type request)
     : IDisposable
@@ -22,9 +22,14 @@ internal sealed class SecondaryContextEnlistment(
 
     private readonly List<BorrowedConnection> _inside = [];
     private readonly List<DbContext> _outside = [];
+    private readonly List<DbContext> _used = [];
+    private bool _hasBegun;
 
-    /// <summary>Whether any context of the scope has unsaved changes.</summary>
-    internal bool HaveChanges => scope.All.Prepend(own).Any(ScopeContexts.HasChanges);
+    /// <summary>Whether any context of the command has unsaved changes.</summary>
+    internal bool HaveChanges => _used.Prepend(own).Any(ScopeContexts.HasChanges);
+
+    /// <summary>Tells whether the calling code runs as a part of a transaction, and not beside it.</summary>
+    internal required Func<bool> IsInTransaction { get; init; }
 
     /// <summary>Called for each context that joins the transaction.</summary>
     internal Action<DbContext>? OnContextJoined { get; set; }
@@ -36,14 +41,44 @@ internal sealed class SecondaryContextEnlistment(
 
     private IEnumerable<DbContext> Inside => _inside.Select(other => other.Context).Where(ScopeContexts.IsAlive);
 
-    /// <summary>Adds the existing contexts, and those that are created before the transaction ends.</summary>
+    /// <summary>Records the contexts that the command's handlers inject or create, until this is disposed.</summary>
+    internal void Track(HandlerDatabaseAccessInspector inspector, IEnumerable<DbContext> changedBySender)
+    {
+        scope.OnContextCreated = context => Use(IsInTransaction() ? context : null);
+        scope.OnHandling = UseInjected;
+        foreach (DbContext context in changedBySender)
+            Use(context);
+        UseInjected(request);
+
+        void UseInjected(Type message)
+        {
+            foreach (DbContext context in scope.All)
+                Use(!ReferenceEquals(context, own) && inspector.MayInject(message, context) ? context : null);
+        }
+    }
+
+    /// <summary>Records that the command uses a context. It joins when the transaction has begun.</summary>
+    internal void Use(DbContext? context)
+    {
+        if (context is null || ReferenceEquals(context, own) || !scope.All.Contains(context))
+            return;
+
+        lock (_used)
+        {
+            if (_used.Contains(context))
+                return;
+            _used.Add(context);
+            if (_hasBegun)
+                Add(context);
+        }
+    }
+
+    /// <summary>Called when the transaction has begun.</summary>
     internal void Begin()
     {
         Saves.Watch(own);
-        foreach (DbContext context in scope.All)
-            Add(context);
-
-        scope.OnContextCreated = Add;
+        _hasBegun = true;
+        _used.ForEach(Add);
     }
 
     internal bool Contains(DbContext? context) => _inside.Exists(each => ReferenceEquals(each.Context, context));
@@ -86,8 +121,9 @@ internal sealed class SecondaryContextEnlistment(
             ];
             foreach (IGrouping<IEntityType, EntityEntry> type in entries.GroupBy(entry => entry.Metadata))
             {
-                if (EntityReloader.StaysPartlyStale(type.Key) || type.Any(EntityReloader.HasLoadedCollection))
+                if (type.Any(EntityReloader.HasLoadedCollection))
                     ContextLog.StaysStale(policy.Warnings, request.Name, type.Key.ClrType.Name);
+                Array.ForEach(await StalePartDetector.FindAsync(type, cancellationToken).ConfigureAwait(false), Detach);
             }
 
             await EntityReloader.ReloadAsync(entries, TakesToken, cancellationToken).ConfigureAwait(false);
@@ -103,10 +139,38 @@ internal sealed class SecondaryContextEnlistment(
 
     public void Dispose()
     {
-        scope.OnContextCreated = null;
+        (scope.OnContextCreated, scope.OnHandling) = (null, null);
         Saves.Dispose();
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
+        _inside.ForEach(other => other.Context.SavingChanges -= RefuseParallelSave);
         _inside.ForEach(other => other.Dispose());
+    }
+
+    // The handler's query then loads the row again. A later change to the detached entity fails the next save.
+    private void Detach(EntityEntry stale)
+    {
+        EntityEntry[] entries = [.. StalePartDetector.WithOwned(stale)];
+
+        // The caller has changed the entity, so the difference can be its own change.
+        if (Array.Exists(entries, entry => entry.State != EntityState.Unchanged) || HasRemovedPart(stale))
+            return;
+
+        Array.ForEach(entries, entry => entry.State = EntityState.Detached);
+        Array.ForEach(entries, entry => (scope.DetachedEntities ??= new()).Watch(entry, request, EntryOrigin.Query));
+
+        static bool HasRemovedPart(EntityEntry owner) => owner.Context.ChangeTracker.Entries()
+            .Any(each => each.State == EntityState.Deleted && each.Metadata.IsMappedToJson());
+    }
+
+    // Its rows would be rolled back with the command, although the save has succeeded.
+    private void RefuseParallelSave(object? sender, SavingChangesEventArgs saving)
+    {
+        if (!IsInTransaction())
+        {
+            throw new InvalidOperationException(
+                $"{sender!.GetType().Name} cannot be saved, because it is in the transaction of {request.Name}, which "
+                + "is running in parallel. Await the command first, or use another service scope.");
+        }
     }
 
     /// <summary>Saves until no context has changes. Saving one can publish events that change another.</summary>
@@ -129,7 +193,7 @@ internal sealed class SecondaryContextEnlistment(
 
     private void Add(DbContext context)
     {
-        if (ReferenceEquals(context, own) || !ScopeContexts.IsAlive(context))
+        if (!ScopeContexts.IsAlive(context))
             return;
 
         if (policy.CanShare(context, own))
@@ -137,6 +201,7 @@ internal sealed class SecondaryContextEnlistment(
             OnContextJoined?.Invoke(context);
             Saves.Watch(context);
             _inside.Add(new(context, own));
+            context.SavingChanges += RefuseParallelSave;
         }
         else if (!context.ChangeTracker.HasChanges()) // Earlier changes belong to the sender of the request.
         {

@@ -37,6 +37,11 @@ internal sealed class TrackedEntityRowReader(IEntityType type, IProperty[] colum
         return rows;
     }
 
+    /// <summary>Reads an untracked copy of an entity; null if its row is gone.</summary>
+    internal Task<object?> ReadCopyAsync(EntityEntry entry, CancellationToken cancellationToken) =>
+        ((IQueryable<object>)FindRows([entry], QueryTrackingBehavior.NoTracking))
+            .SingleOrDefaultAsync(cancellationToken);
+
     /// <summary>Loads the owned entities that were added to the rows. Tracked entities keep their values.</summary>
     internal async Task LoadOwnedAsync(IEnumerable<EntityEntry> entries, CancellationToken cancellationToken)
     {

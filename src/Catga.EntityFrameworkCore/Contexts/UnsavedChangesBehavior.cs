@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Outbox;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -20,7 +19,10 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
     {
         // The sender's transaction saves the changes.
         if (commands.Context.Transaction is not null)
+        {
+            scope.OnHandling?.Invoke(typeof(TRequest));
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
+        }
 
         // Changes that were unsaved before the command belong to its sender.
         bool isOwner = catalog.Find(typeof(TRequest)) is HandlerRoute { IsCommand: true }

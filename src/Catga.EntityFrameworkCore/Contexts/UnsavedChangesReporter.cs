@@ -75,7 +75,9 @@ internal sealed class UnsavedChangesPublishMonitor(
 
     public void Watch(Type eventType)
     {
-        if (scope.All.Count > 0 && commands.Context is { Transaction: null, IsDelivery: false })
+        if (commands.Context.Transaction is not null)
+            scope.OnHandling?.Invoke(eventType);
+        else if (scope.All.Count > 0 && !commands.Context.IsDelivery)
             services.GetRequiredService<UnsavedChangesReporter>().LastEventType = eventType;
     }
 }

@@ -128,7 +128,6 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<AfterCommitActionRunner>();
         services.AddScoped<IAfterCommit, AfterCommit>();
         services.AddSingleton<HandlerDatabaseAccessInspector>();
-        services.AddSingleton<SuccessAfterCancellationPolicy>();
         CallerLocksBehavior.AddTo(RouteCatalog.Of(services));
         ResolvedConflictBehavior.AddTo(RouteCatalog.Of(services));
         ForwardedRoutes.AddTo(services);

@@ -40,6 +40,9 @@ internal class Dialect
     /// <summary>Whether a transaction can end undetected, so that later statements run in autocommit mode.</summary>
     internal virtual bool LosesTransactions => false;
 
+    /// <summary>A query that returns 0 if the session has no transaction; null if there is none.</summary>
+    internal virtual string? CountTransactions => null;
+
     /// <summary>Whether an update or delete locks all rows that it scans, and so waits for uncommitted ones.</summary>
     internal virtual bool LocksScannedRows => false;
 

@@ -15,6 +15,8 @@ internal sealed partial class SqlServerDialect : Dialect
 
     internal override int? UsualPoolSize => 100;
 
+    internal override string CountTransactions => "SELECT @@TRANCOUNT";
+
     // Entity Framework adds several rows with one MERGE statement, which numbers them in any order.
     internal override bool NumbersRowsInOrder => false;
 

@@ -73,9 +73,14 @@ internal sealed class DatabaseInbox(
         }
 
         ReplyRow row = replies.Write(replyKey, reply);
-        using CommitGracePeriod grace =
-            shared.StartGracePeriod(
-                shared.Cancellations.MayBeIncomplete(key.MessageName, cancellationToken), cancellationToken);
+        if (cancellationToken.IsCancellationRequested && reply.FindError() is null
+            && shared.Catalog.Routes.Select(route => route.MessageType)
+                .FirstOrDefault(message => MessageNames.RecordedName(message) == key.MessageName) is { } request)
+        {
+            CancellationRule.Check(shared.Catalog, request, cancellationToken);
+        }
+
+        using CommitGracePeriod grace = shared.StartGracePeriod(cancellationToken);
         if (transaction is not null)
         {
             await transaction.Replies.CompleteAsync([row], grace.Token).ConfigureAwait(false);

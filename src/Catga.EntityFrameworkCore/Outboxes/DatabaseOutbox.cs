@@ -100,6 +100,8 @@ internal sealed class DatabaseOutbox(
         int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        if (customRelay.LeavesAllToBuiltIn)
+            return [];
         customRelay.RecordFetch();
 
         // The application publishes the messages itself.

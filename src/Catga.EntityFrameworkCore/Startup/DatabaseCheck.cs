@@ -213,23 +213,6 @@ internal sealed class DatabaseCheck(
                 $"These contexts cannot take part in handler transactions: {StartupReport.List(unseen)}. Register them "
                 + $"before you call {call}. This also applies to an assembly scan that registers contexts.");
         }
-
-        string[] keyed =
-        [
-            .. from service in catalog.Services
-               where service.IsKeyedService && service.ServiceType != typeof(object)
-               where (service.KeyedImplementationType ?? service.ServiceType).IsAssignableTo(typeof(DbContext))
-                   || database.ContextType.GetInterfaces().Except(typeof(DbContext).GetInterfaces())
-                       .Contains(service.ServiceType)
-               select $"{service.ServiceType.Name} ({service.ServiceKey})",
-        ];
-        if (keyed.Length > 0)
-        {
-            report.Add(
-                WarningCode.KeyedContext,
-                "Catga does not save or roll back a context that is registered with a key: "
-                + $"{StartupReport.List(keyed)}. Register it as a separate class without a key.");
-        }
     }
 
     /// <summary>Opens the connection. Returns the reason if that is not possible in time.</summary>

@@ -40,7 +40,6 @@ internal sealed class TransactionUsageCheck(
         // The attribute shows that the author of a handler has thought of the transaction.
         Part[] unmarked = [.. parts.Where(part => AttributeReader.Find<TransactionalAttribute>(part.Type) is null)];
         CheckHandlers(report, unmarked);
-        CheckConnections(report, unmarked);
         CheckCookies(report);
         CheckBehaviors(report, unmarked);
     }
@@ -74,7 +73,7 @@ internal sealed class TransactionUsageCheck(
             report.Add(
                 WarningCode.HiLoOutbox,
                 "UseHiLo() applies to the outbox, so messages from different processes can be published out of order. "
-                + "Call it on the keys of your own entities instead of on the model.");
+                + "Call it on the keys of your own entities instead of on the model, and add a migration.");
         }
     }
 
@@ -112,38 +111,7 @@ internal sealed class TransactionUsageCheck(
                     && name is not ("SignInAsync" or "RefreshSignInAsync")))),
             WarningCode.LockoutRolledBack,
             "These handlers can count failed logins, but a failure rolls back the count, so nobody is locked out",
-            $"Add [NotTransactional] to those that check passwords. {Silence}");
-        Warn(
-            report,
-            parts.Where(part => Calls(part, "BeginTransaction", "BeginTransactionAsync", "TransactionScope")),
-            WarningCode.OwnTransaction,
-            "These handlers or behaviors can begin a transaction, which fails inside the one that Catga has begun",
-            "Change them so that they neither begin nor commit one, or add [NotTransactional] to the handlers. If "
-            + $"other code calls the same method, keep the transaction for that code. {Silence}");
-    }
-
-    private void CheckConnections(StartupReport report, Part[] parts)
-    {
-        Warn(
-            report,
-            parts.Where(part => Calls(part, "CreateScope", "CreateAsyncScope")),
-            WarningCode.OwnScope,
-            "These handlers can create a scope, whose context is outside their transaction and misses their changes",
-            $"Use the services of the handler's own scope, or add [NotTransactional] to them. {Silence}");
-        Warn(
-            report,
-            parts.Where(part => Calls(part, "GetDbConnection") && !Calls(part, "Connection.get_State")
-                && Calls(part, "Connection.Open", "Connection.OpenAsync", "Connection.Close", "Connection.CloseAsync")),
-            WarningCode.ConnectionOpenedOrClosed,
-            "These handlers can open or close the connection of a context, which their transaction keeps open",
-            $"Call Database.OpenConnectionAsync and CloseConnectionAsync instead. {Silence}");
-        Warn(
-            report,
-            parts.Where(part => part.Reached.Where(service => service.IsSubclassOf(typeof(DbContext))).Skip(1).Any()
-                && Calls(part, "WhenAll", "AsAsyncEnumerable")),
-            WarningCode.ConcurrentContexts,
-            "These handlers can use two contexts at the same time, which fails if the contexts share a transaction",
-            $"Await each query before you start the next, or add [NotTransactional] to the handlers. {Silence}");
+            "Add [NotTransactional] to those that check passwords, and [Transactional] to the others.");
     }
 
     private void CheckCookies(StartupReport report) => Warn(
@@ -160,9 +128,6 @@ internal sealed class TransactionUsageCheck(
         WarningCode.SignInNotRepeated,
         "These handlers can sign a user in, but a duplicate command gets the stored response without the cookie",
         "Add [NotHandledOnce] to them. [HandledOnce] on a handler turns off this warning.");
-
-    private bool Calls(Part part, params string[] names) =>
-        Calls(part, name => names.Contains(name, StringComparer.Ordinal));
 
     // Following the calls takes longer, so it happens only if one of the classes contains such a call.
     private bool Calls(Part part, Func<string, bool> isWanted)

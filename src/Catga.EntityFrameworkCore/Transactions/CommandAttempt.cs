@@ -1,3 +1,4 @@
+using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
@@ -134,7 +135,11 @@ internal sealed class CommandAttempt<TResponse>(
                 await work.Secondaries.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 
             Result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
-            if (Result.FindError(_request) is not null || HasNothingToStore)
+            if (Result.FindError(_request) is not null)
+                return Result;
+
+            CancellationRule.Check(shared.Catalog, _request, cancellationToken);
+            if (HasNothingToStore)
                 return Result;
 
             return await Commit.RunAsync(Result.Value, cancellationToken).ConfigureAwait(false) ?? Result;

@@ -45,13 +45,12 @@ internal sealed class CommitPipeline(
     {
         _response = EndRun is null ? null : response;
         work.RecordCommandReturn();
-        work.RecordSuccess(work.Request, cancellationToken);
-        using CommitGracePeriod grace = shared.StartGracePeriod(work.MayBeIncomplete, cancellationToken);
+        if (shared.Commands.Context.ReadingRequest == work.Request && work.Secondaries.HaveChanges)
+            throw LostChangesPolicy.DescribeChangeInGet(work.Request);
+
+        using CommitGracePeriod grace = shared.StartGracePeriod(cancellationToken);
         try
         {
-            // The last save would notice the cancellation, but Catga has already saved nested commands' changes.
-            if (work is { MayBeIncomplete: true, NestedSaver.HasChanges: true })
-                cancellationToken.ThrowIfCancellationRequested();
             await SaveEntitiesAsync(grace.Token).ConfigureAwait(false);
             if (work.Secondaries.Saves.Keys is { HasKeys: true } keys)
                 keys.RecordResponse(work.Request, response);
@@ -177,14 +176,6 @@ internal sealed class CommitPipeline(
             return OutcomeUnknown(owned.Id, failure);
         }
 
-        if (work.Batch is { HasConditionFailed: true })
-            return command!.Withdraw();
-
-        // A correct program can continue in these cases, so none is rolled back.
-        if (work is { MayBeIncomplete: true, Secondaries.Saves.Count: > 0 })
-            ContextLog.CommitsBrokenOffWork(shared.Warnings, work.Request.Name);
-        if (work is { MayBeIncomplete: false, CanceledRequest: { } canceled })
-            ContextLog.AssumesFinished(shared.Warnings, canceled.Name);
-        return null;
+        return work.Batch is { HasConditionFailed: true } ? command!.Withdraw() : null;
     }
 }

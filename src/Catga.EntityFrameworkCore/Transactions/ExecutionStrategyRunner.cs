@@ -30,6 +30,13 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
 
     private readonly CallerEntitySnapshot _caller = new(requestType, services.GetRequiredService<ScopeContexts>());
 
+    // These are read before the first await, when a task that the sender starts next cannot have changed any.
+    private readonly DbContext[] _changedBySender =
+    [
+        .. services.GetRequiredService<ScopeContexts>().All
+            .Where(other => !ReferenceEquals(other, context) && ContextInspection.HasIdleChanges(other)),
+    ];
+
     private CommandAttempt<TResponse>? _attempt;
     private (AggregateException Failure, Exception Cause)? _wrappedFailure;
 
@@ -152,6 +159,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
             UsesOtherDatabase =
                 await shared.Primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };
+        work.Secondaries.Track(shared.Inspector, _changedBySender);
         _attempt = new(work, shared, command, _caller, canRepeat) { IsRepeat = isRepeat };
         return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }

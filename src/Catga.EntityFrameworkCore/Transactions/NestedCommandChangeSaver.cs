@@ -113,7 +113,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         try
         {
             using AutoSavepointSettingScope savepoints = new(transaction.Context, isEnabled: true);
-            using CommitGracePeriod grace = shared.StartGracePeriod(wasCancelled: false, cancellationToken);
+            using CommitGracePeriod grace = shared.StartGracePeriod(cancellationToken);
             await transaction.SaveChangesAsync(isLast: false, grace.Token).ConfigureAwait(false);
             _leftovers.Clear();
             return true;

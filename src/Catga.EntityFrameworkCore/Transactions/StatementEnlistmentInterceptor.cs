@@ -105,8 +105,11 @@ internal sealed class StatementEnlistmentInterceptor(
     private UnitOfWork? Find(DbContextEventData source) =>
         current.Transaction is { } work && work.Contains(source.Context) ? work : null;
 
-    private Task RequireAsync(DbContextEventData source, CancellationToken cancellationToken) =>
-        Find(source)?.RequireAsync(cancellationToken) ?? Task.CompletedTask;
+    private Task RequireAsync(DbContextEventData source, CancellationToken cancellationToken)
+    {
+        current.Transaction?.Secondaries.Use(source.Context);
+        return Find(source)?.RequireAsync(cancellationToken) ?? Task.CompletedTask;
+    }
 
     private int RecordRows(DbContextEventData source, int rows)
     {

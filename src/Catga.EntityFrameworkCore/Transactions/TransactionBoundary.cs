@@ -72,6 +72,15 @@ internal abstract class TransactionBoundary(DbContext context, UnitOfWork? outer
             return false;
         if (context.Database.CurrentTransaction?.GetDbTransaction() is { Connection: null })
             return true;
+        if (asksServer && context.Database.CurrentTransaction is null
+            && context.Dialect().CountTransactions is { } count)
+        {
+            // In a TransactionScope, no object of the driver shows the end.
+            using DbCommand query = context.Database.GetDbConnection().CreateCommand();
+            query.CommandText = count;
+            return Convert.ToInt32(await query.ExecuteScalarAsync().ConfigureAwait(false), provider: null) == 0;
+        }
+
         if (!asksServer || !context.Dialect().LosesTransactions)
             return false;
 
@@ -108,6 +117,8 @@ internal abstract class TransactionBoundary(DbContext context, UnitOfWork? outer
 internal sealed class OwnedBoundary(DbContext context, TransactionServices shared)
     : TransactionBoundary(context, shared.Current.Transaction)
 {
+    private static readonly TimeSpan RollbackTimeout = TimeSpan.FromSeconds(30);
+
     private SemaphoreSlim? _slot;
     private IDbContextTransaction? _transaction;
     private Savepoint? _probe;
@@ -139,8 +150,13 @@ internal sealed class OwnedBoundary(DbContext context, TransactionServices share
     {
         try
         {
-            if (_transaction is not null)
-                await _transaction.DisposeAsync().ConfigureAwait(false);
+            if (_transaction?.DisposeAsync().AsTask() is { } rollback)
+                await rollback.WaitAsync(RollbackTimeout, TimeProvider.System).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            // A task that the handler has left running still uses the connection. Closing it ends the transaction.
+            _ = Task.Run(Context.Database.GetDbConnection().CloseAsync);
         }
         finally
         {

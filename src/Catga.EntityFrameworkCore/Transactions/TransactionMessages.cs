@@ -16,6 +16,7 @@ internal sealed class TransactionMessages
     private readonly List<Guid> _addedIds = [];
     private readonly Dictionary<Guid, Guid[]> _marked = [];
     private readonly HashSet<Guid> _discardedIds = [];
+    private readonly Dictionary<Guid, int> _places = [];
     private bool _hasRolledBack;
 
     /// <summary>How many messages were added so far.</summary>
@@ -36,7 +37,11 @@ internal sealed class TransactionMessages
     internal void RecordEnqueued(Guid messageId)
     {
         lock (_lock)
+        {
             _idsSinceSavepoint.Add(messageId);
+            _places.TryAdd(messageId, _places.Count);
+        }
+
         MayLoseSome |= Savepoints > 0;
     }
 
@@ -46,6 +51,7 @@ internal sealed class TransactionMessages
         {
             _rows.Add(message);
             _addedIds.Add(message.MessageId);
+            _places.TryAdd(message.MessageId, _places.Count);
         }
     }
 
@@ -72,7 +78,8 @@ internal sealed class TransactionMessages
     /// <summary>Discards the messages of a nested command that is undone.</summary>
     internal void DiscardAfter(int count) => _discardedIds.UnionWith(_addedIds.Skip(count));
 
-    /// <summary>Takes the messages that are not stored yet, and not discarded.</summary>
+    /// <summary>Takes the messages that are neither stored nor discarded, in the order of their calls.</summary>
+    /// <remarks>A nested command adds its rows before its sender does.</remarks>
     internal async ValueTask<OutboxRow[]> TakeAsync(DbContext context, CancellationToken cancellationToken)
     {
         foreach (Guid[] markers in _hasRolledBack ? _marked.Keys.Chunk(OutboxRow.MaxParameters) : [])
@@ -84,7 +91,10 @@ internal sealed class TransactionMessages
 
         lock (_lock)
         {
-            OutboxRow[] taken = [.. _rows.Where(row => !IsDiscarded(row.MessageId))];
+            OutboxRow[] taken =
+                [.. _rows.Where(row => !IsDiscarded(row.MessageId)).OrderBy(row => _places[row.MessageId])];
+            if (PredecessorCheck?.Message.Envelope.Key is { } key && taken.Count(row => row.Key == key) > 1)
+                PredecessorCheck = null;
             _rows.Clear();
             return taken;
         }

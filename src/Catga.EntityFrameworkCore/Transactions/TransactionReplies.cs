@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 
@@ -31,9 +30,11 @@ internal sealed class TransactionReplies(DbContext context, TransactionServices 
             }
             catch (Exception failure) when (failure is JsonException or NotSupportedException)
             {
-                // The save has set navigations, which can form a cycle, so record the earlier reply.
-                ContextLog.RecordsEarlyReply(shared.Warnings, failure, typeof(TResponse).Name);
-                return before;
+                // The save has set navigations, which can form a cycle.
+                throw new InvalidOperationException(
+                    $"A {typeof(TResponse).Name} cannot be written as JSON after the save, so a duplicate request "
+                    + "could not get it. Nothing was saved. Return a type that contains no entities.",
+                    failure);
             }
         }
     }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
@@ -148,6 +149,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         _joinedAround.Value++;
         try
         {
+            _contexts.OnHandling?.Invoke(requestType);
             await outer.RequireAsync(cancellationToken).ConfigureAwait(false);
 
             // A failure in a result type prevents the sender's commit only if the command changed data.
@@ -169,8 +171,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             }
 
             // The save is deferred, because parallel commands that have not started yet would collide with it.
+            CancellationRule.Check(shared.Catalog, requestType, cancellationToken);
             hasFailed = false;
-            outer.RecordSuccess(requestType, cancellationToken);
             if (before is not null && SavesNested)
             {
                 await outer.NestedSaver.EndAsync(requestType, result.Value, before, savesNow: false, cancellationToken)
@@ -194,6 +196,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         TState state,
         CancellationToken cancellationToken)
     {
+        _contexts.OnHandling?.Invoke(requestType);
         EntryValueSnapshot[]? before = SavesNested && shared.Inspector.UsesContext(requestType)
             ? await outer.NestedSaver.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
             : null;
@@ -204,8 +207,11 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             {
                 await KeyLock.TakeAsync(outer, shared.Commands, requestType, token).ConfigureAwait(false);
                 CatgaResult<TResponse> handled = await handler(state, token).ConfigureAwait(false);
-                if (handled.FindError(requestType) is null)
-                    _contexts.Conflicts?.RequireNoneResolved(conflicts);
+                if (handled.FindError(requestType) is not null)
+                    return handled;
+
+                CancellationRule.Check(shared.Catalog, requestType, token);
+                _contexts.Conflicts?.RequireNoneResolved(conflicts);
                 return handled;
             },
             cancellationToken).ConfigureAwait(false);
@@ -215,7 +221,6 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             return result;
         }
 
-        outer.RecordSuccess(requestType, cancellationToken);
         if (!SavesNested)
             outer.Secondaries.Saves.Keys.RecordResponse(requestType, result.Value);
         if (before is not null)

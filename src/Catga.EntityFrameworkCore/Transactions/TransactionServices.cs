@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
@@ -18,7 +19,7 @@ internal sealed record TransactionServices(
     CallerTransactionTracker Callers,
     AfterCommitActionRunner Actions,
     HandlerDatabaseAccessInspector Inspector,
-    SuccessAfterCancellationPolicy Cancellations,
+    RouteCatalog Catalog,
     KeyedTaskCommitFence KeyFence,
     CommitFenceInterceptor Commits,
     ITransactionFence? Fence = null,
@@ -31,6 +32,6 @@ internal sealed record TransactionServices(
     internal LogOnceLogger Warnings => LostChanges.Warnings;
 
     /// <summary>Protects the work that follows a handler's success from the handler's cancellation.</summary>
-    internal CommitGracePeriod StartGracePeriod(bool wasCancelled, CancellationToken cancellationToken) =>
-        new(wasCancelled, Commands.Leadership?.Lost, cancellationToken);
+    internal CommitGracePeriod StartGracePeriod(CancellationToken cancellationToken) =>
+        new(wasCancelled: false, Commands.Leadership?.Lost, cancellationToken);
 }

@@ -37,7 +37,10 @@ internal sealed class UnitOfWork(
 
     internal ScopeContexts Scope { get; } = services.GetRequiredService<ScopeContexts>();
 
-    internal SecondaryContextEnlistment Secondaries => field ??= new(Context, Scope, shared.LostChanges, Request);
+    internal SecondaryContextEnlistment Secondaries => field ??= new(Context, Scope, shared.LostChanges, Request)
+    {
+        IsInTransaction = () => shared.Current.Transaction is not null,
+    };
 
     internal SavepointNumbers SavepointNumbers => field ?? LazyInitializer.EnsureInitialized(ref field);
 
@@ -61,12 +64,6 @@ internal sealed class UnitOfWork(
 
     /// <summary>Whether the handler and its behaviors have returned, whichever state the transaction is in.</summary>
     internal bool HasCommandReturned { get; private set; }
-
-    /// <summary>A request whose handler uses its token, and has succeeded after a cancellation.</summary>
-    internal Type? CanceledRequest { get; private set; }
-
-    /// <summary>Whether a handler may have returned its success because of a cancellation.</summary>
-    internal bool MayBeIncomplete { get; private set; }
 
     /// <summary>A context outside the transaction through which the handler has changed rows.</summary>
     internal Type? WrittenOutside { get; private set; }
@@ -165,15 +162,6 @@ internal sealed class UnitOfWork(
             _onEnded?.Invoke(isCommitted);
     }
 
-    internal void RecordSuccess(Type handled, CancellationToken cancellationToken)
-    {
-        RecordCancellation(handled, cancellationToken);
-        MayBeIncomplete |= shared.Cancellations.MayBeIncomplete(handled, cancellationToken);
-    }
-
-    internal void RecordCancellation(Type handled, CancellationToken cancellationToken) =>
-        CanceledRequest ??= shared.Cancellations.MayHaveNoticed(handled, cancellationToken) ? handled : null;
-
     /// <summary>Called after the command succeeds. An attempt that a behavior left running is not undone.</summary>
     internal void RecordCommandReturn() => (HasCommandReturned, KeptAttempt) = (true, KeptAttempt ?? _runningAttempt);
 
@@ -214,6 +202,7 @@ internal sealed class UnitOfWork(
     /// <summary>Calls the handlers of domain events in the scope of the handler.</summary>
     internal async Task PublishAsync(List<INotification> events, int depth, CancellationToken cancellationToken)
     {
+        events.ForEach(each => Scope.OnHandling?.Invoke(each.GetType()));
         events.ForEach(each => CheckForEmptyKeys($"the domain event {each.GetType().Name}", each));
         (int before, EventDepth, _hasEvents) = (EventDepth, depth, true);
         try

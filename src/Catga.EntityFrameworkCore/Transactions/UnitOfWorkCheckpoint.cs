@@ -46,12 +46,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
             if (result.FindError(request) is not null)
                 return result;
 
-            if (IsAttempt)
-            {
-                // A behavior can give the handler another token, as a timeout does.
-                work.RecordCancellation(request, cancellationToken);
-            }
-            else
+            if (!IsAttempt)
             {
                 await work.RequireAsync(cancellationToken).ConfigureAwait(false);
                 await _savepoint!.ReleaseAsync().ConfigureAwait(false);

@@ -5,7 +5,6 @@ using System.Text.Json.Serialization.Metadata;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
-using Catga.Startup;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -20,7 +19,6 @@ internal sealed class DeclaredJobs
     private readonly ConcurrentDictionary<string, JobRecord> _lastSeenWithOwnSchedule = new(StringComparer.Ordinal);
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
-    private readonly WarningFilter _warnings;
     private Task _lastSave = Task.CompletedTask;
 
     public DeclaredJobs(
@@ -30,11 +28,10 @@ internal sealed class DeclaredJobs
         IEnumerable<AddedSchedule> added,
         MessageSerializer serializer,
         IOptions<MessageSerializerOptions> options,
-        IServiceProvider services,
         TimeProvider clock,
         ILogger<DeclaredJobs> logger)
     {
-        (_clock, _logger, _warnings) = (clock, logger, new(services));
+        (_clock, _logger) = (clock, logger);
         foreach (CommandTarget command in commands.All)
         {
             if (command.HandlerType.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
@@ -161,8 +158,6 @@ internal sealed class DeclaredJobs
     {
         if (JobRecordFactory.FindMistake(job, _clock.GetUtcNow()) is { } mistake)
             throw new InvalidOperationException($"The job \"{job.Name}\" is invalid. {mistake}");
-        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
-            JobLog.HasTwoMeanings(_warnings.For(WarningCode.AmbiguousSchedule, _logger), job.Name, job.Schedule, doubt);
         if (!_jobs.TryAdd(job.Name, job))
         {
             throw new InvalidOperationException(

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Catga.Background;
 using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging.Values;
@@ -83,8 +84,9 @@ internal sealed class RunCommandSender(
 
     // A handler can leave its loop when it is cancelled, and return a success for half of its work.
     // A stop reaches the handler's token through a callback, which a busy thread pool can delay.
-    private static void RequireFinished(ActiveRun active, CommandTarget target) => CommandExecutor.RefuseLateSuccess(
-        target, active.CancelToken.IsCancellationRequested ? active.CancelToken : active.HandlerToken!.Value);
+    private static void RequireFinished(ActiveRun active, CommandTarget target) => CancellationRule.Check(
+        target.HandlerType,
+        active.CancelToken.IsCancellationRequested ? active.CancelToken : active.HandlerToken!.Value);
 
     private AttemptOutcome Describe(JobRun run, CommandTarget target, CommandOutcome<object?> outcome, CatgaError error)
     {

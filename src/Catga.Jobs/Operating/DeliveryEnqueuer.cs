@@ -8,7 +8,6 @@ using Catga.Jobs.Queues;
 using Catga.Messaging;
 using Catga.Outbox;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
@@ -24,8 +23,6 @@ internal sealed class DeliveryEnqueuer(
     BackgroundHandlerRegistry handlers,
     RunFactory newRuns,
     EventTargetResolver events,
-    EventOrderCheck order,
-    IOptions<EventOptions> options,
     TimeProvider clock,
     IHostEnvironment? environment = null,
     IBusQueueIdentity? bus = null) : IDeliveryQueue
@@ -72,14 +69,13 @@ internal sealed class DeliveryEnqueuer(
     public async Task EnqueueAsync(
         ArrivedEvent arrived, RecordedHandler handler, EventTarget[] served, CancellationToken cancellationToken)
     {
-        string? line =
-            await FindLineAsync(arrived, handler.Name, handler.Queue, cancellationToken).ConfigureAwait(false);
+        Line? line = await FindLineAsync(arrived, handler.Name, handler.Queue, cancellationToken).ConfigureAwait(false);
         JobRun run = MessageRunConverter.WithServed(Create(arrived, handler.Name, handler.IsTransactional), served) with
         {
-            Queue = line ?? handler.Queue,
+            Queue = line?.Queue ?? handler.Queue,
             Starts = MayBePoison(arrived) && handler.IsTransactional ? 1 : 0,
         };
-        await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
+        await AddAsync(arrived, run, line, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<bool> TryEnqueueAsync(
@@ -89,15 +85,13 @@ internal sealed class DeliveryEnqueuer(
             return false;
 
         string? usual = handler.IsMarked || MayBePoison(arrived) ? handler.Settings.Queue : null;
-        string? line = await FindLineAsync(arrived, target.Name, usual, cancellationToken).ConfigureAwait(false);
-        if ((line ?? usual) is not { } queue)
+        Line? line = await FindLineAsync(arrived, target.Name, usual, cancellationToken).ConfigureAwait(false);
+        if ((line?.Queue ?? usual) is not { } queue)
             return false;
 
         JobRun run = handler.Enqueue(Create(arrived, target.Name, target.IsTransactional), arrived.Event);
         run = run with { Queue = queue, Starts = MayBePoison(arrived) && !handler.BeginsOnce ? 1 : 0 };
-        await AddAsync(arrived, run, cancellationToken).ConfigureAwait(false);
-        if (arrived.Envelope.Key is not null)
-            order.Check(target, handler.IsMarked);
+        await AddAsync(arrived, run, line, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
@@ -118,9 +112,9 @@ internal sealed class DeliveryEnqueuer(
         handler.Handlers.Concat(handler.Replaces ?? []);
 
     // The outbox does not count crashes, but runs do. In a queue, only the handler that kills its process fails.
-    private bool MayBePoison(ArrivedEvent arrived) =>
-        arrived.Envelope is OutboxMessage { IsInherited: true }
-        && (arrived.Envelope.Key is null || options.Value.IsolatesKeyedEvents);
+    private static bool MayBePoison(ArrivedEvent arrived) => arrived.Envelope is OutboxMessage { IsInherited: true };
+
+    private static string ClassOf(string handler) => handler[(handler.LastIndexOf(EventTarget.Separator) + 1)..];
 
     // Without a transaction, only the run ID shows that the message is a duplicate.
     private JobRun Create(ArrivedEvent arrived, string handler, bool isTransactional)
@@ -131,31 +125,34 @@ internal sealed class DeliveryEnqueuer(
         { StartAt = newRuns.NextStart(now), HasOwnId = !isTransactional };
     }
 
-    /// <summary>Finds another queue than the usual one, in which an earlier message with the same key waits.</summary>
-    private async ValueTask<string?> FindLineAsync(
+    /// <summary>Finds another line than the usual one, in which an earlier message with the same key waits.</summary>
+    /// <remarks>A handler class has one line per key. Runs that Preview 9 has stored have one per event type.</remarks>
+    private async ValueTask<Line?> FindLineAsync(
         ArrivedEvent arrived, string handler, string? usual, CancellationToken cancellationToken)
     {
         if (arrived.Envelope.Key is not { } key || !access.IsHere)
             return null;
 
         HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
-        foreach (string queue in list.OrderedQueuesOf(handler).Where(queue => queue != usual))
+        foreach (Line line in LinesOf(handler).Concat(LinesOf(ClassOf(handler)).Where(each => each.Queue != usual)))
         {
-            RunQuery query =
-                new(queue, RunStage.Ready, Max: 1) { IsOfOpen = true, Keys = [RunKeys.OfOrder(queue, handler, key)] };
+            RunQuery query = new(line.Queue, RunStage.Ready, Max: 1) { IsOfOpen = true, Keys = [line.KeyOf(key)] };
             if (await store.Queues.FindAsync(query, cancellationToken).ConfigureAwait(false) is not [])
-                return queue;
+                return line;
         }
 
         return null;
+
+        IEnumerable<Line> LinesOf(string owner) => list.OrderedQueuesOf(owner).Select(queue => new Line(queue, owner));
     }
 
-    private async Task AddAsync(ArrivedEvent arrived, JobRun run, CancellationToken cancellationToken)
+    private async Task AddAsync(ArrivedEvent arrived, JobRun run, Line? line, CancellationToken cancellationToken)
     {
         if (arrived.Envelope.Key is { } key)
         {
-            run = run with { Key = RunKeys.OfOrder(run.Queue!, run.Message, key) };
-            string flag = HandlerList.OrderFlag(run.Message, run.Queue!);
+            line ??= new(run.Queue!, ClassOf(run.Message));
+            run = run with { Key = line.KeyOf(key) };
+            string flag = HandlerList.OrderFlag(line.Owner, line.Queue);
             HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
             if (directory.IsUsed && !list.Has(flag))
                 await directory.ChangeAsync([flag], [], cancellationToken).ConfigureAwait(false);
@@ -169,4 +166,10 @@ internal sealed class DeliveryEnqueuer(
 
     private async ValueTask<HandlerList> ReadAsync(CancellationToken cancellationToken) =>
         directory.IsUsed ? await directory.ReadAsync(cancellationToken).ConfigureAwait(false) : directory.LastList;
+
+    /// <summary>The runs of one queue that keep the order of their messages.</summary>
+    private sealed record Line(string Queue, string Owner)
+    {
+        internal string KeyOf(string orderingKey) => RunKeys.OfOrder(Queue, Owner, orderingKey);
+    }
 }

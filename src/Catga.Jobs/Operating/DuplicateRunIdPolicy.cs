@@ -1,14 +1,12 @@
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Catga.Startup;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Decides how to handle a new run whose ID is already stored.</summary>
 internal sealed class DuplicateRunIdPolicy(
-    IRunStore store, BackgroundHandlerRegistry handlers, StoredCommandReader commands, CurrentRun current,
-    RuntimeWarnings runtimeWarnings)
+    IRunStore store, BackgroundHandlerRegistry handlers, StoredCommandReader commands, CurrentRun current)
 {
     /// <summary>Whether a new run takes the place of a stored one. A repeated delivery stays canceled.</summary>
     internal static bool Replaces(JobRun stored, JobRun run) =>
@@ -37,7 +35,9 @@ internal sealed class DuplicateRunIdPolicy(
         };
     }
 
-    /// <summary>Returns the result for a run that is not added, and warns if new work was probably intended.</summary>
+    /// <summary>
+    /// Returns the result for a run that is not added: a success only if the stored one does its work.
+    /// </summary>
     internal CatgaResult<Unit> ResolveDuplicate(JobRun stored, JobRun run)
     {
         if (run.IsDelivery)
@@ -48,13 +48,9 @@ internal sealed class DuplicateRunIdPolicy(
                 $"The ID {run.Id} belongs to another command of type {stored.Message}. Nothing was enqueued.");
         }
 
-        string problem = $"{run.Message} was not added, because its ID belongs to ";
-        if (stored.IsStopping)
-            return CatgaError.Conflict(problem + "a run that is being stopped. Wait until it ends, or use another ID.");
-
-        if (FindWarning(stored, run) is { } doubt)
-            runtimeWarnings.Warn(doubt.Code, problem + doubt.Owner);
-        return Unit.Value;
+        return FindOtherWork(stored, run) is { } owner
+            ? CatgaError.Conflict($"{run.Message} was not added, because its ID belongs to {owner}")
+            : Unit.Value;
     }
 
     /// <summary>Rejects a repeat of a failed command. Returns null in all other cases.</summary>
@@ -67,16 +63,15 @@ internal sealed class DuplicateRunIdPolicy(
                 + "RetryRunAsync, or use a new ID.")
             : null;
 
-    private (WarningCode Code, string Owner)? FindWarning(JobRun stored, JobRun run) => stored switch
+    // A caller that repeats its call calculates a later time, so only an earlier one is refused.
+    private string? FindOtherWork(JobRun stored, JobRun run) => stored switch
     {
-        _ when stored.Id == current.Run?.Id =>
-            (WarningCode.IdOfCurrentRun, "the run of the caller itself. Give each follow-up run a new ID."),
+        { IsStopping: true } => "a run that is being stopped. Wait until it ends, or use another ID.",
+        _ when stored.Id == current.Run?.Id => "the run of the caller itself. Give each follow-up run a new ID.",
         { Queue: not null } when RunKeys.ContextOf(stored) != RunKeys.ContextOf(run) =>
-            (WarningCode.IdWithOtherHeaders,
-                "a run with different headers. If it belongs to another tenant, include the tenant in the ID."),
-        _ when stored.DueAt - run.DueAt > RunIds.TimeOfRetry
-            || (run.StartAt == run.DueAt && run.DueAt - stored.DueAt > RunIds.TimeOfRetry) =>
-            (WarningCode.IdWithOtherTime, "a run that is due at another time. To reschedule, call CancelAsync first."),
+            "a run with different headers. If it belongs to another tenant, include the tenant in the ID.",
+        { State: JobRunState.Waiting, Starts: 0 } when stored.DueAt - run.DueAt > RunIds.TimeOfRetry =>
+            "a run that is due later. To reschedule, call CancelAsync first.",
         _ => null,
     };
 

@@ -6,7 +6,6 @@ using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
-using Catga.Startup;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
@@ -172,12 +171,6 @@ internal sealed class JobScheduler(
             return new(CatgaError.Invalid($"The job \"{name}\" is invalid. {mistake}"));
         if (jobs.RefuseDeclared(name) is { } refusal)
             return new(refusal);
-
-        if (ScheduleDoubts.Find(job.Schedule) is { } doubt)
-        {
-            JobLog.HasTwoMeanings(
-                new WarningFilter(services).For(WarningCode.AmbiguousSchedule, logger), name, job.Schedule, doubt);
-        }
 
         ChangeJob change = new(name, JobAction.Save, job);
         return startupBuffer.TryKeep(change) ? new(Unit.Value) : SendAsync(jobs, change, cancellationToken);

@@ -1,19 +1,33 @@
 using Catga.Jobs.Execution;
+using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Reads jobs, runs and queues, in a process that can use the store.</summary>
-internal sealed class RunReader(IRunStore store, QueueStatusReader statusReader, ActiveRuns activeRuns)
+internal sealed class RunReader(
+    IRunStore store, QueueStatusReader statusReader, ActiveRuns activeRuns, DeclaredJobs declared,
+    RunningProcessRegistry processes)
     : IRequestHandler<ReadJobs, IReadOnlyList<JobRecord>>, IRequestHandler<ReadRuns, IReadOnlyList<JobRun>>,
         IRequestHandler<SearchRuns, IReadOnlyList<JobRun>>, IRequestHandler<ReadQueues, IReadOnlyList<QueueStatus>>,
         IRequestHandler<ReadOutcomes, IReadOnlyList<RunOutcome>>
 {
     public async ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> HandleAsync(
-        ReadJobs request, CancellationToken cancellationToken) =>
-        CatgaResult.Success(
-            await store.ReadJobsAsync(request.After, request.Max, cancellationToken).ConfigureAwait(false));
+        ReadJobs request, CancellationToken cancellationToken)
+    {
+        // A job that no running process declares cannot run. It keeps its stored time, because a rollback may follow.
+        List<JobRecord> jobs = [];
+        foreach (JobRecord job in
+            await store.ReadJobsAsync(request.After, request.Max, cancellationToken).ConfigureAwait(false))
+        {
+            bool canRun = job.IsCreatedAtRunTime || declared.Names.Contains(job.Name)
+                || await processes.HaveJobAsync(job.Name, cancellationToken).ConfigureAwait(false);
+            jobs.Add(canRun ? job : job with { NextRun = null });
+        }
+
+        return jobs;
+    }
 
     public async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> HandleAsync(
         ReadRuns request, CancellationToken cancellationToken) =>

@@ -27,7 +27,9 @@ internal static class JobRecordFactory
         if (job.MaxAttempts < 1)
             return $"{nameof(JobSchedule.MaxAttempts)} must be at least 1.";
         JobTiming.TryRead(job.Schedule, job.TimeZone, now, out _, out string? mistake);
-        return mistake;
+        return mistake ?? (ScheduleDoubts.Find(job.Schedule) is { } doubt
+            ? $"The schedule \"{job.Schedule}\" is ambiguous: {doubt}."
+            : null);
     }
 
     /// <summary>Combines a stored job with its new description.</summary>

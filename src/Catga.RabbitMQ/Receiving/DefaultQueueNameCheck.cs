@@ -6,13 +6,14 @@ using Microsoft.Extensions.Options;
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Reports a queue that is named after the application, because another service can have that name.</summary>
-/// <remarks>The broker cannot tell a second service from a replica, so Catga cannot detect the collision.</remarks>
+/// <remarks>The broker cannot tell a second service from a replica. Only the records in a database can.</remarks>
 internal sealed class DefaultQueueNameCheck(
-    IMessageReceiver receiver, IOptions<RabbitMqOptions> options, IHostEnvironment environment) : IStartupCheck
+    IMessageReceiver receiver, IOptions<RabbitMqOptions> options, IHostEnvironment environment,
+    ISharedServiceMetadataStore? records = null) : IStartupCheck
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        if (options.Value.Queue is null && receiver.Messages.Count > 0)
+        if (records is null && options.Value.Queue is null && receiver.Messages.Count > 0)
         {
             report.Add(
                 WarningCode.DefaultQueueName,

@@ -55,6 +55,8 @@ internal sealed class SharedServiceNameResolver(
             [.. from message in receiver.Messages from target in FindHandlers(message) select (target, message)];
         SharedServiceMetadataEntry[] classes = await CompareClassesAsync().ConfigureAwait(false);
         string? proposal = options.Value.Queue is null && receiver.Messages.Count > 0 ? _application : null;
+        if (proposal is not null && MayShareQueue)
+            await RequireOwnQueueAsync(shared, session, cancellationToken).ConfigureAwait(false);
         if (await shared.AgreeAsync("queue", proposal, cancellationToken).ConfigureAwait(false) is { } queue
             && queue != _application && MayShareQueue
             && !await session.HasQueueAsync(_application, cancellationToken).ConfigureAwait(false))
@@ -92,6 +94,21 @@ internal sealed class SharedServiceNameResolver(
             _application,
             handlers.Select(each => (each.Target.RecordedName, ClassOf(each.Target))),
             cancellationToken);
+    }
+
+    // A replica records the queue before it declares it, so the record is read last.
+    private async Task RequireOwnQueueAsync(
+        ISharedServiceMetadataStore shared, BrokerSession session, CancellationToken cancellationToken)
+    {
+        if (await session.HasQueueAsync(_application, cancellationToken).ConfigureAwait(false)
+            && await shared.AgreeAsync("queue", proposal: null, cancellationToken).ConfigureAwait(false) is null)
+        {
+            throw new InvalidOperationException(WarningFilter.Format(
+                WarningCode.DefaultQueueName,
+                $"The queue {_application} exists, but this service has never used it. If it belongs to another "
+                + "service with this name, each would get only some of the messages. Set Catga:RabbitMq:Queue to a new "
+                + $"name, or to {_application} if the queue is this service's."));
+        }
     }
 
     // A renamed handler is identified by its former class name.

@@ -16,6 +16,8 @@ internal static class DefaultBehaviors
     {
         Add(services, typeof(ValidationBehavior<,>), BehaviorOrder.Validation, ServiceLifetime.Singleton,
             static (_, handler) => !Has<NotValidatedAttribute>(handler));
+        Add(services, typeof(ValidatedStreamBehavior<,>), BehaviorOrder.Validation, ServiceLifetime.Singleton,
+            static (_, handler) => !Has<NotValidatedAttribute>(handler));
         Add(services, typeof(OneAtATimeBehavior<,>), BehaviorOrder.OneAtATime, ServiceLifetime.Singleton,
             static (_, handler) => Has<OneAtATimeAttribute>(handler));
         Add(services, typeof(TransactionalBehavior<,>), BehaviorOrder.Transaction, ServiceLifetime.Scoped,

@@ -13,7 +13,7 @@ internal sealed class DoubtfulScheduleAnalyzer() : CatgaAnalyzer(Rule)
         "[Schedule] may not mean what you want",
         "The schedule \"{0}\" may not mean what you want: {1}",
         Category,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Other schedulers interpret this expression differently.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.DoubtfulSchedule + ".md");

@@ -153,6 +153,8 @@ internal sealed class StoreOutbox(
         int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        if (customRelay.LeavesAllToBuiltIn)
+            return [];
         customRelay.RecordFetch();
         detector.MarkAsRead();
         StoreState state = await ReadAsync(cancellationToken).ConfigureAwait(false);

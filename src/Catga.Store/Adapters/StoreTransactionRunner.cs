@@ -55,10 +55,10 @@ internal sealed class StoreTransactionRunner(
                 bool hasSucceeded = request is null ? result.IsSuccess : result.FindError(request) is null;
                 if (!hasSucceeded)
                     transaction.Undo();
-                using CommitGracePeriod grace = new(
-                    !hasSucceeded || !HasFinished(request, cancellationToken),
-                    commands.Leadership?.Lost,
-                    cancellationToken);
+                else if (request is not null)
+                    CancellationRule.Check(catalog, request, cancellationToken);
+                using CommitGracePeriod grace =
+                    new(!hasSucceeded || request is null, commands.Leadership?.Lost, cancellationToken);
                 bool isLast = attempt >= options.Value.MaxAttempts;
 
                 // After a cancellation, the wait for a turn could use up the grace period.
@@ -107,27 +107,6 @@ internal sealed class StoreTransactionRunner(
             $"The handler of {request.Name} conflicted with other transactions in all its attempts. Set "
             + "Catga:Store:MaxTurnDuration to more than the handler takes, such as 00:00:01, or add [OneAtATime]. "
             + "Otherwise, use more keys, and do not let a nested command change what the handler has read.");
-    }
-
-    // A handler that may have returned early because of its token is rolled back. A cancellation after this check comes
-    // too late, because the entry is already proposed.
-    private bool HasFinished(Type? request, CancellationToken cancellationToken)
-    {
-        if (!cancellationToken.IsCancellationRequested || request is null
-            || catalog.Find(request) is not HandlerRoute route)
-        {
-            return false;
-        }
-
-        if (!catalog.HandlersOf(route).Any(handler => CancellationTokenUsage.MayRead(handler.Type, request)))
-            return true;
-
-        runtimeWarnings?.Warn(
-            WarningCode.RolledBackAfterCancellation,
-            $"The handler of {request.Name} returned a success after it was canceled, and is rolled back because it "
-            + "may have stopped early. Catga assumes that if the handler uses a cancellation token, is not async, or "
-            + "runs with Native AOT. Choose the outcome with [CommitOnCancellation] or [RollBackOnCancellation].");
-        return false;
     }
 
     // This is a separate method because the value of AmbientStoreTransaction ends with the method that sets it.

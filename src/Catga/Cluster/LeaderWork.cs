@@ -19,6 +19,9 @@ internal sealed class LeaderWork(LeadershipTerm term, string name)
     /// </summary>
     public bool HasEnded => _hasEnded;
 
+    /// <summary>Whether the code is a task that can publish messages. One that only monitors them has no bus.</summary>
+    public bool InjectsBus { get; set; }
+
     /// <summary>Recognizes the error of <see cref="Refuse"/>.</summary>
     public static bool IsRefusal(CatgaError error) => error.Details?.ContainsKey(FormerLeader) == true;
 

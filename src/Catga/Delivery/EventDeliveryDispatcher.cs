@@ -62,7 +62,31 @@ internal sealed class EventDeliveryDispatcher(
     /// <summary>Calls the handlers one after the other. One that fails does not keep the others from running.</summary>
     /// <returns>A success, or a timeout error.</returns>
     /// <exception cref="AggregateException">Some handlers have failed.</exception>
-    internal async ValueTask<CatgaResult<Unit>> DeliverAsync(
+    internal ValueTask<CatgaResult<Unit>> DeliverAsync(
+        ArrivedEvent arrived, EventTarget[] targets, CancellationToken cancellationToken) =>
+        arrived.Envelope is OutboxMessage { IsInherited: true, Key: not null } inherited && Runs is not null
+            ? TakeOverAsync(arrived, inherited, targets, cancellationToken)
+            : DispatchAsync(arrived, targets, cancellationToken);
+
+    // Runs keep the order of a key only for each handler class, so they are the last resort for a poison event.
+    private async ValueTask<CatgaResult<Unit>> TakeOverAsync(
+        ArrivedEvent arrived, OutboxMessage inherited, EventTarget[] targets, CancellationToken cancellationToken)
+    {
+        if (await records.BeginTakeoverAsync(arrived, cancellationToken).ConfigureAwait(false) is not { } end)
+            return await DispatchAsync(arrived, targets, cancellationToken).ConfigureAwait(false);
+
+        try
+        {
+            ArrivedEvent ordinary = arrived with { Envelope = inherited with { IsInherited = false } };
+            return await DispatchAsync(ordinary, targets, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await records.RememberAsync(arrived, [end]).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<CatgaResult<Unit>> DispatchAsync(
         ArrivedEvent arrived, EventTarget[] targets, CancellationToken cancellationToken)
     {
         MessageDelivery delivery = arrived.Delivery;

@@ -44,9 +44,15 @@ internal sealed class EventHandlerPipeline(IServiceProvider scope) : IKeyLockedH
             ? scope.GetRequiredService<ITransactionRunner>().RunAsync(
                 message.GetType(),
                 (call, inner) => CollectAsync(message, call, inner),
-                new Call(handle, UnsavedIn: null),
+                new Call(HandleAndCheckAsync, UnsavedIn: null),
                 cancellationToken)
             : CollectAsync(message, new(handle, scope), cancellationToken);
+
+        async ValueTask HandleAndCheckAsync(CancellationToken cancellationToken)
+        {
+            await handle(cancellationToken).ConfigureAwait(false);
+            CancellationRule.Check(subscription.Handler?.Type ?? subscription.HandlerService, cancellationToken);
+        }
     }
 
     private ValueTask<CatgaResult<Unit>> CollectAsync(

@@ -34,16 +34,37 @@ internal sealed class HandlerSuccessRecorder(
             IInboxStore inbox = ChooseInbox(arrived, scope);
             foreach (string handler in handlers)
             {
-                InboxKey key = KeyOf(arrived, handler);
-                InboxTurn<Unit> turn = await inbox.BeginAsync<Unit>(key, cancellationToken).ConfigureAwait(false);
-                if (turn.IsFirst)
-                    await inbox.AbandonAsync(key, CancellationToken.None).ConfigureAwait(false);
-                else if (turn.Reply.IsSuccess)
+                if (await IsRecordedAsync(inbox, KeyOf(arrived, handler), cancellationToken).ConfigureAwait(false))
                     succeeded.Add(handler);
             }
         }
 
         return succeeded;
+    }
+
+    /// <summary>Records that a relay which has taken over begins a delivery.</summary>
+    /// <returns>
+    /// The name to remember when it ends. Null if an earlier such delivery has outlived its process, or if the inbox
+    /// would forget a crash.
+    /// </returns>
+    internal async ValueTask<string?> BeginTakeoverAsync(ArrivedEvent arrived, CancellationToken cancellationToken)
+    {
+        AsyncServiceScope scope = scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            IInboxStore inbox = ChooseInbox(arrived, scope);
+            if (inbox is InMemoryInboxStore)
+                return null;
+
+            for (int count = 1; ; count++)
+            {
+                string end = FormattableString.Invariant($"takeover {count}");
+                if (await RecordAsync(inbox, new(end, arrived.Envelope.Id), cancellationToken).ConfigureAwait(false))
+                    return end;
+                if (!await IsRecordedAsync(inbox, KeyOf(arrived, end), cancellationToken).ConfigureAwait(false))
+                    return null;
+            }
+        }
     }
 
     /// <summary>Records the handlers that succeeded, even after cancellation. Logs instead of throwing.</summary>
@@ -70,14 +91,24 @@ internal sealed class HandlerSuccessRecorder(
     private static InboxKey KeyOf(ArrivedEvent arrived, string handler) =>
         new($"succeeded {handler}", arrived.Envelope.Id) { Caller = arrived.Delivery.Sender };
 
-    private static async Task RecordAsync(IInboxStore inbox, InboxKey key, CancellationToken cancellationToken)
+    private static async Task<bool> IsRecordedAsync(
+        IInboxStore inbox, InboxKey key, CancellationToken cancellationToken)
+    {
+        InboxTurn<Unit> turn = await inbox.BeginAsync<Unit>(key, cancellationToken).ConfigureAwait(false);
+        if (turn.IsFirst)
+            await inbox.AbandonAsync(key, CancellationToken.None).ConfigureAwait(false);
+        return !turn.IsFirst && turn.Reply.IsSuccess;
+    }
+
+    private static async Task<bool> RecordAsync(IInboxStore inbox, InboxKey key, CancellationToken cancellationToken)
     {
         if (!(await inbox.BeginAsync<Unit>(key, cancellationToken).ConfigureAwait(false)).IsFirst)
-            return;
+            return false;
 
         try
         {
             await inbox.RecordAsync(key, CatgaResult.Success(), cancellationToken).ConfigureAwait(false);
+            return true;
         }
         catch
         {

@@ -6,7 +6,6 @@ using Catga.Execution;
 using Catga.KeyedLocks;
 using Catga.Messaging;
 using Catga.Messaging.Foreign;
-using Catga.Settings;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -53,7 +52,5 @@ public static class MessageReceiverRegistrationExtensions
         services.TryAddScoped<IKeyLockedHandlerRunner, EventHandlerPipeline>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DeliveryAttributeCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, FailureResponseStartupCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, DebugCancellationCheck>());
-        SettingsSection.AddTo<EventOptions>(services, "Events");
     }
 }

@@ -20,6 +20,9 @@ public sealed class BehaviorPart(
     /// <summary>Where the behavior was declared.</summary>
     public BehaviorSource Source { get; } = source;
 
+    /// <summary>Creates the behavior; null if the container does.</summary>
+    internal Func<IServiceProvider, object>? Create { get; init; }
+
     /// <summary>Whether the class is constructed from a generic type, such as <c>OutboxBehavior&lt;,&gt;</c>.</summary>
     internal bool Is(Type definition) => Type.IsGenericType && Type.GetGenericTypeDefinition() == definition;
 }

@@ -148,13 +148,16 @@ internal sealed class HandlerRequirementCheck(
         string[] commands = [.. FindWithoutInbox()
             .Where(route => route.IsCommand && route.MessageType.IsAssignableTo(typeof(IIdentified)))
             .Select(route => TypeNames.Of(route.MessageType))];
-        if (commands.Length > 0)
-        {
-            report.Add(
-                WarningCode.MissingHandledOnce,
-                $"These commands have an ID, but a duplicate runs their handler again: {StartupReport.List(commands)}. "
-                + "Add [HandledOnce] to their handlers, or [NotHandledOnce] if this is intended.");
-        }
+        if (commands.Length == 0)
+            return;
+
+        string text =
+            $"These commands have an ID, but a duplicate runs their handler again: {StartupReport.List(commands)}. "
+            + "Add [HandledOnce] to their handlers, or [NotHandledOnce] if this is intended.";
+        if (IsRegistered("Catga.Inbox.IInboxStore"))
+            report.Refuse(WarningFilter.Format(WarningCode.MissingHandledOnce, text));
+        else
+            report.Add(WarningCode.MissingHandledOnce, text);
     }
 
     private void CheckUnusedIds(StartupReport report)

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Catga.Background;
 using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Redelivery;
 using Microsoft.Extensions.DependencyInjection;
@@ -41,7 +42,7 @@ internal sealed class CommandExecutor(
             ? hung?.Watch(received.Target.HandlerType, context.CommandId, whenHung: null, limit.Token)
             : null;
         if (received.Policy.RefusesLateSuccess && received.Run is null)
-            command.CheckSuccess = () => RefuseLateSuccess(received.Target, command.SenderLeft);
+            command.CheckSuccess = () => CancellationRule.Check(received.Target.HandlerType, command.SenderLeft);
         try
         {
             AsyncServiceScope scope = scopes.CreateAsyncScope();
@@ -68,13 +69,6 @@ internal sealed class CommandExecutor(
         {
             return new(CommandOutcomeKind.Threw, Describe(failure, context), command.HasCertainResult, failure);
         }
-    }
-
-    /// <summary>Throws if a handler has succeeded after a cancellation, because its work may be incomplete.</summary>
-    internal static void RefuseLateSuccess(CommandTarget target, CancellationToken cancellationToken)
-    {
-        if (cancellationToken.IsCancellationRequested && CancellationTokenUsage.MayRead(target))
-            throw new OperationCanceledException(cancellationToken);
     }
 
     private static RunningCommand CreateCommand(ReceivedCommand received)

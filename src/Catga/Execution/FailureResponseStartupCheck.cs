@@ -10,7 +10,7 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
 {
     public ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
     {
-        List<string> saved = [];
+        (List<string> saved, List<string> refused) = ([], []);
         foreach (HandlerRoute route in catalog.Routes.OfType<HandlerRoute>())
         {
             if (route is not { IsCommand: true, IsInternal: false })
@@ -24,23 +24,24 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
             if (ResultType.FindChoice(route.MessageType) != false
                 && (kind?.UnknownCases ?? [response]) is [_, ..] unknown)
             {
-                saved.Add($"{TypeNames.Of(route.MessageType)} ({string.Join(", ", unknown.Select(TypeNames.Of))})");
+                (kind is null && ResultType.DescribesErrors(response) ? refused : saved)
+                    .Add($"{TypeNames.Of(route.MessageType)} ({string.Join(", ", unknown.Select(TypeNames.Of))})");
             }
         }
 
-        // The lists are complete, because each command needs its own decision.
         if (saved.Count > 0)
-        {
-            report.Add(
-                WarningCode.UnknownResultType,
-                "Catga does not know how the types in parentheses report a failure, so these commands save their "
-                + $"changes and events whenever they return one of them: {string.Join(", ", saved)}. Implement "
-                + "IResultType on each type that can be a failure, or return a CatgaError. To save the changes of a "
-                + "command regardless of its response, add [RecognizeResultType(false)] to it.");
-        }
-
+            report.Add(WarningCode.UnknownResultType, Describe(saved));
+        if (refused.Count > 0)
+            report.Refuse(WarningFilter.Format(WarningCode.UnknownResultType, Describe(refused)));
         return default;
     }
+
+    // The list is complete, because each command needs its own decision.
+    private static string Describe(List<string> commands) =>
+        "Catga does not know how the types in parentheses report a failure, so these commands would save their changes "
+        + $"and events whenever they return one of them: {string.Join(", ", commands)}. Implement IResultType on each "
+        + "type that can be a failure, or return a CatgaError. To save the changes of a command regardless of its "
+        + "response, add [RecognizeResultType(false)] to it.";
 
     private static bool LooksLikeOne(Type response)
     {

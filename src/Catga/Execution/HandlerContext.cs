@@ -43,6 +43,12 @@ internal sealed record HandlerContext
     /// <summary>The user who sent the idempotency key of the HTTP request.</summary>
     internal Inbox.IdempotencyKeyOwner? IdempotencyKeyOwner { get; init; }
 
+    /// <summary>The HTTP request whose user must be allowed to send a message; null inside a handler.</summary>
+    internal object? HttpRequest { get; init; }
+
+    /// <summary>The request that answers a GET, and whose changes must not be saved automatically.</summary>
+    internal Type? ReadingRequest { get; init; }
+
     /// <summary>The key lock that the handler acquired, even if it has been released.</summary>
     internal HeldKeyLock? HeldLock { get; init; }
 

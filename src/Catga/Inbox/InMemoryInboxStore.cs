@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
 using Microsoft.Extensions.Options;
 

@@ -13,10 +13,9 @@ namespace Catga.KeyedLocks;
 /// <see cref="HeldKeyLock"/> in its context, and locks a row for the other replicas. Waiting here first saves
 /// connections.
 /// </remarks>
-internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runtimeWarnings, IServiceProvider root)
+internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runtimeWarnings)
 {
     private readonly KeyedAsyncLock<string> _locks = new();
-    private readonly bool _checksCulture = new WarningFilter(root).Allows(WarningCode.KeyDependsOnCulture);
 
     internal static KeyedLockTable Of(IServiceProvider services) =>
         services.GetService<KeyedLockTable>() ?? throw new InvalidOperationException(
@@ -43,15 +42,6 @@ internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runt
                 $"A {messageType.Name} has no key for [OneAtATime]. All such messages wait for each other.");
         }
 
-        if (_checksCulture && DependsOnCulture(reader, message))
-        {
-            runtimeWarnings.Warn(
-                WarningCode.KeyDependsOnCulture,
-                $"The text of the [OneAtATime] key of {messageType.Name} depends on the current culture, so handlers "
-                + "with different cultures do not wait for each other. Override ToString() in the key type, and use "
-                + "CultureInfo.InvariantCulture there.");
-        }
-
         HandlerContext around = commands.Context;
         HeldKeyLock? outer = around.HeldLock is { HasEnded: false } running ? running : null;
 
@@ -75,19 +65,6 @@ internal sealed class KeyedLockTable(CommandScope commands, RuntimeWarnings runt
         finally
         {
             held.HasEnded = true;
-        }
-    }
-
-    private static bool DependsOnCulture(LockKeyReader reader, object message)
-    {
-        try
-        {
-            return reader.DependsOnCulture(message);
-        }
-        catch (Exception failure) when (failure is not OutOfMemoryException)
-        {
-            // The key may need a specific culture. A warning must not fail the message.
-            return false;
         }
     }
 }

@@ -47,21 +47,21 @@ internal sealed class LockKeyReader(PropertyInfo member)
     {
         decimal number => number.ToString("0.############################", CultureInfo.InvariantCulture),
         DateTimeOffset time => time.UtcDateTime.ToString(CultureInfo.InvariantCulture),
-        var value => Convert.ToString(value, CultureInfo.InvariantCulture)?.ToUpperInvariant() ?? "",
+        IConvertible value => value.ToString(CultureInfo.InvariantCulture).ToUpperInvariant(),
+        var value => FormatInvariantly(value)?.ToUpperInvariant() ?? "",
     };
 
-    /// <summary>Whether the current culture changes the text of a key, such as that of a record with a date.</summary>
-    /// <remarks>Such a text must stay as it is, because replicas of earlier releases lock the same text.</remarks>
-    internal bool DependsOnCulture(object message)
+    // A record formats its dates and numbers with the current culture.
+    private static string? FormatInvariantly(object? value)
     {
-        if (ValueOf(message) is null or IConvertible or IFormattable)
-            return false;
+        if (value is null or IFormattable)
+            return Convert.ToString(value, CultureInfo.InvariantCulture);
 
-        (string key, CultureInfo current) = (Read(message), CultureInfo.CurrentCulture);
+        CultureInfo current = CultureInfo.CurrentCulture;
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         try
         {
-            return Read(message) != key;
+            return value.ToString();
         }
         finally
         {

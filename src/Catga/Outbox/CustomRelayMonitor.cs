@@ -1,10 +1,12 @@
+using Catga.Cluster;
 using Catga.Startup;
 using Catga.Telemetry;
 
 namespace Catga.Outbox;
 
 /// <summary>Counts the messages of a custom relay, or warns if a built-in relay competes with it.</summary>
-internal sealed class CustomRelayMonitor(RelayRegistration relays, RuntimeWarnings? warnings = null)
+internal sealed class CustomRelayMonitor(
+    RelayRegistration relays, RuntimeWarnings? warnings = null, CommandScope? commands = null)
 {
     private readonly bool _hasBuiltIn = relays.BuiltInCount > 0;
     private readonly AsyncLocal<bool> _isInspecting = new();
@@ -12,6 +14,10 @@ internal sealed class CustomRelayMonitor(RelayRegistration relays, RuntimeWarnin
 
     /// <summary>Whether the application has fetched pending messages in this process.</summary>
     internal bool HasFetched => _hasFetched;
+
+    /// <summary>Whether the caller would publish to the bus of the built-in relay, and so must get nothing.</summary>
+    internal bool LeavesAllToBuiltIn =>
+        _hasBuiltIn && !_isInspecting.Value && commands?.Context.LeaderWork is { InjectsBus: true };
 
     /// <summary>Reads pending messages for Catga itself, which does not count as a fetch by the application.</summary>
     internal static async ValueTask<IReadOnlyList<OutboxMessage>> InspectAsync(

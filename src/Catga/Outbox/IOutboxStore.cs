@@ -86,7 +86,8 @@ public interface IOutboxStore
     /// </summary>
     /// <remarks>
     /// Use this method for a custom relay, and make sure that only one instance runs in the cluster. Catga's relay uses
-    /// <see cref="ClaimAsync"/>, and keeps running unless <c>AddOutboxProcessor&lt;TTask&gt;()</c> replaces it.
+    /// <see cref="ClaimAsync"/>, and keeps running unless <c>AddOutboxProcessor&lt;TTask&gt;()</c> replaces it. While
+    /// it runs, a singleton task that injects <see cref="Messaging.IMessageBus"/> gets no messages from this method.
     /// </remarks>
     /// <param name="max">The maximum number of messages; at least 1.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>

@@ -143,6 +143,8 @@ internal sealed class InMemoryOutboxStore(
         int max, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        if (customRelay is { LeavesAllToBuiltIn: true })
+            return new([]);
         customRelay?.RecordFetch();
         cancellationToken.ThrowIfCancellationRequested();
         lock (_lock)

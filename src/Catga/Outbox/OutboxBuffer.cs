@@ -57,7 +57,7 @@ public sealed class OutboxBuffer : IOutbox
         }
 
         if (key is not null && delay == TimeSpan.Zero && session is { IsClosed: false, Outer: { } sender })
-            CheckOrder(sender, envelope.Name, key);
+            RequireOrder(sender, envelope.Name, key);
         session.Add(new EnqueuedMessage(envelope, delay) { HasNewId = true });
         (_commands.Context.Transaction as IEnqueueObserver)?.Enqueued(envelope);
         return envelope.Id;
@@ -72,21 +72,24 @@ public sealed class OutboxBuffer : IOutbox
     /// <summary>Starts a session for the current asynchronous flow and the flows that it starts.</summary>
     internal OutboxSession StartSession(Type? request = null, IIdentified? message = null)
     {
-        OutboxSession session = new(this, (OutboxSession?)_commands.Context.OutboxSession, request, message);
+        OutboxSession session = new(this, (OutboxSession?)_commands.Context.OutboxSession, request, message)
+        {
+            Transaction = _commands.Context.Transaction,
+        };
         _commands.Context = _commands.Context with { OutboxSession = session };
         return session;
     }
 
-    private void CheckOrder(OutboxSession sender, string message, string key)
+    // A database transaction sorts its messages. Anywhere else, a nested command stores them before its sender does.
+    private void RequireOrder(OutboxSession sender, string message, string key)
     {
-        if (_runtimeWarnings?.IsEnabled(WarningCode.NestedMessageOvertakes) == true
-            && sender.FindPending(key) is { } earlier)
+        if (sender.FindPending(key, except: _commands.Context.Transaction as IEnqueueObserver) is { } earlier)
         {
-            _runtimeWarnings.Warn(
+            throw new InvalidOperationException(WarningFilter.Format(
                 WarningCode.NestedMessageOvertakes,
-                $"{message} is published before {earlier}, which was enqueued earlier with the same key, because the "
-                + "messages of a nested command are stored before those of its sender. Enqueue both in one handler, "
-                + "or each in its own nested command.");
+                $"{message} would be published before {earlier}, which was enqueued earlier with the same key, because "
+                + "the nested command stores its messages before its sender does. Enqueue both in one handler, or each "
+                + "in its own nested command."));
         }
     }
 }

@@ -14,6 +14,8 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
 
     internal OutboxSession? Outer => outer;
 
+    internal required object? Transaction { get; init; }
+
     internal IIdentified? Request => identified;
 
     internal bool IsClosed => Volatile.Read(ref _isClosed);
@@ -30,8 +32,13 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
     internal OutboxSession? Find(OutboxBuffer owner) => owner == outbox ? this : outer?.Find(owner);
 
     /// <summary>Returns the name of a message with this key that this or an outer session has yet to store.</summary>
-    internal string? FindPending(string key)
+    /// <param name="key">The ordering key.</param>
+    /// <param name="except">A transaction whose sessions are skipped; null if there is none.</param>
+    internal string? FindPending(string key, object? except)
     {
+        if (except is not null && except == Transaction)
+            return outer?.FindPending(key, except);
+
         lock (_lock)
         {
             if (_isClosed)
@@ -50,7 +57,7 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
                 return name;
         }
 
-        return outer?.FindPending(key);
+        return outer?.FindPending(key, except);
     }
 
     internal void Add(EnqueuedMessage message)

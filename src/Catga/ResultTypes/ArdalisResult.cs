@@ -5,8 +5,6 @@ namespace Catga.ResultTypes;
 /// <summary>The results of the package Ardalis.Result.</summary>
 internal sealed class ArdalisResult(Type type) : ResultType(type)
 {
-    internal override bool HasOwnJson => true;
-
     // A paged result is returned whole, because its paging numbers are outside its value.
     internal override object? ValueOf(object result) =>
         Read(result, "PagedInfo") is null ? base.ValueOf(result) : result;

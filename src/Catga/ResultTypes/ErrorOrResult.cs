@@ -5,8 +5,6 @@ namespace Catga.ResultTypes;
 /// <summary>The results of the package ErrorOr.</summary>
 internal sealed class ErrorOrResult(Type type) : ResultType(type)
 {
-    internal override bool HasOwnJson => true;
-
     /// <summary>Returns the codes that the application has given to the errors of a failure.</summary>
     internal static string[] CodesOf(object result) =>
         Array.ConvertAll(ReadAll(result, "Errors"), error => $"{Read(error, "Code")}");

@@ -11,8 +11,6 @@ internal sealed class FluentResult(Type type) : ResultType(type)
     /// <summary>The metadata key that preserves an error's code, because its class is not serialized.</summary>
     private const string CodeKey = "Catga.Code";
 
-    internal override bool HasOwnJson => true;
-
     // These two lists are subsets of Reasons.
     internal override bool LacksValue(object result, PropertyInfo member) =>
         member.Name is "Errors" or "Successes"

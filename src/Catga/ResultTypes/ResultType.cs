@@ -14,9 +14,6 @@ internal class ResultType(Type type)
     /// <summary>Whether the application has implemented <see cref="IResultType"/>.</summary>
     internal bool IsDeclared => type.IsAssignableTo(typeof(IResultType));
 
-    /// <summary>Whether a success can be written as JSON without Catga, so that clients may know that form.</summary>
-    internal virtual bool HasOwnJson => false;
-
     /// <summary>Whether any value of the type is recognized as a failure.</summary>
     internal virtual bool HasFailures => true;
 
@@ -40,9 +37,11 @@ internal class ResultType(Type type)
                 "FluentResults.IResultBase" => (new FluentResult(type), "Errors"),
                 "OneOf.IOneOf" => (new OneOfResult(type), "Value"),
                 "CSharpFunctionalExtensions.IResult" => (new FunctionalResult(type), "IsFailure"),
+                "Microsoft.AspNetCore.Http.IResult" when !type.IsAssignableTo(typeof(IResultType)) =>
+                    (new HttpResult(type), ""),
                 _ => ((ResultType?)null, ""),
             };
-            if (known is not null && (type.IsInterface || FindProperty(type, member) is not null))
+            if (known is not null && (type.IsInterface || member is "" || FindProperty(type, member) is not null))
                 return known;
         }
 
@@ -63,8 +62,14 @@ internal class ResultType(Type type)
         Array.Exists(type.GetProperties(), static member => member.PropertyType == typeof(bool) && member.Name
             is "IsSuccess" or "IsSuccessful" or "Success" or "Succeeded" or "IsOk" or "IsSucc" or "IsRight"
             or "IsFailure" or "IsFailed" or "Failed" or "IsError" or "HasError" or "HasErrors")
-        || type.GetInterfaces().Append(type).Any(static each => each.FullName is "Microsoft.AspNetCore.Http.IResult")
         || (type.Namespace is "ErrorOr" or "Ardalis.Result" or "FluentResults" or "OneOf" && !type.IsEnum);
+
+    /// <summary>
+    /// Whether a type that <see cref="LooksLikeOne"/> also has a name or a member that leaves no doubt.
+    /// </summary>
+    internal static bool DescribesErrors(Type type) => type.Name.Split('`')[0] is "Result"
+        || Array.Exists(
+            type.GetProperties(), static member => member.Name.StartsWith("Error", StringComparison.Ordinal));
 
     internal CatgaError? FindError(object? result) =>
         result is IResultType declared ? declared.ToError() : result is null ? null : ReadError(result);

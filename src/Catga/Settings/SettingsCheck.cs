@@ -10,7 +10,7 @@ internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConf
     /// <summary>The sections of all packages. One file of settings can serve processes with different parts.</summary>
     internal static IReadOnlyList<string> Paths { get; } =
     [
-        "Catga:DashboardLinks", "Catga:Database", "Catga:Events", "Catga:Http", "Catga:InMemoryInbox",
+        "Catga:DashboardLinks", "Catga:Database", "Catga:Http", "Catga:InMemoryInbox",
         "Catga:InMemoryOutbox", "Catga:Jobs", "Catga:Messages", "Catga:Outbox", "Catga:RabbitMq", "Catga:Retry",
         "Catga:Store", "Catga:Timeout", "Cluster:Broadcast", "Cluster:Etcd", "Cluster:Lease", "Cluster:Locks",
         "Cluster:QuickTakeover", "Cluster:Raft", "Cluster:Tasks",

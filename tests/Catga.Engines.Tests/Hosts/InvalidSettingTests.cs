@@ -18,8 +18,7 @@ public sealed class InvalidSettingTests(EngineServersFixture servers)
     {
         string[] flags =
         [
-            "Catga:CreatesLogScopes", "Catga:Database:SavesNestedCommands", "Catga:Events:IsolatesKeyedEvents",
-            "Cluster:AcceptsShortSecondarySecret",
+            "Catga:CreatesLogScopes", "Catga:Database:SavesNestedCommands", "Cluster:AcceptsShortSecondarySecret",
         ];
         foreach (string flag in flags)
         {

@@ -105,17 +105,6 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
         Assert.False(lost.IsCancellationRequested);
     }
 
-    [Theory]
-    [InlineData(true, "ServicesStartConcurrently")]
-    [InlineData(false, "ServicesStopConcurrently")]
-    public async Task A_host_that_ignores_the_order_of_its_services_gets_a_warning(bool atStart, string setting)
-    {
-        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => builder.Services
-            .Configure<HostOptions>(host => (host.ServicesStartConcurrently, host.ServicesStopConcurrently) = (atStart, !atStart)));
-
-        Assert.Contains(setting, Assert.Single(shop.Nodes[0].Warnings, line => line.Contains("CATGA7946")));
-    }
-
     [Fact]
     public async Task A_leader_accepts_commands_while_a_service_stops_before_its_server_and_gets_a_warning()
     {

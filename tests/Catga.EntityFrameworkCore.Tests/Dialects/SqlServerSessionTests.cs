@@ -103,6 +103,20 @@ public sealed class SqlServerSessionTests(DatabaseServersFixture servers)
             Assert.Equal(Serializable, await own.ExecuteInSessionAsync(FindLevel, TestToken));
     }
 
+    // After an error has ended the transaction of a TransactionScope, the session has none.
+    [Fact]
+    public async Task A_command_fails_if_the_session_has_lost_the_transaction_of_its_caller()
+    {
+        await using var database = DatabaseTestApplication.Create(servers, DatabaseKind.SqlServer, retries: false);
+        await using AsyncServiceScope scope = database.Get<ApplicationDatabase>().Open(out DbContext own);
+        await own.Database.OpenConnectionAsync(TestToken);
+
+        Exception failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => new EnlistedBoundary(own, outer: null).RequireOpenAsync(typeof(SqlServerSessionTests)));
+
+        Assert.Contains("has ended before its handler returned", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_commit_holds_its_fence_with_a_shared_lock()
     {

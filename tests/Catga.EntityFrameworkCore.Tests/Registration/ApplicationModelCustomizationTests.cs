@@ -73,7 +73,8 @@ public sealed class ApplicationModelCustomizationTests(DatabaseServersFixture se
 
     [Fact]
     [Trait("Suite", "Full")]
-    public Task A_transaction_stores_its_messages_when_the_application_uses_HiLo_keys() => AnnounceAsync<NumberingContext>();
+    public async Task HiLo_keys_for_the_whole_model_stop_the_startup() => Assert.StartsWith(
+        "CATGA7314", (await Assert.ThrowsAsync<InvalidOperationException>(AnnounceAsync<NumberingContext>)).Message, StringComparison.Ordinal);
 
     [Fact]
     [Trait("Suite", "Full")]

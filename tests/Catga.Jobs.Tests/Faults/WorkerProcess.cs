@@ -63,6 +63,13 @@ internal sealed class WorkerProcess(string log, params string[] settings) : IAsy
         await ExternalCommand.RunAsync("kill", "-CONT", id);
     }
 
+    /// <summary>Sends SIGTERM, and waits until the process has ended.</summary>
+    internal Task StopAsync()
+    {
+        ProcessSignal.SendTerminate(_process!.Id);
+        return _process.WaitForExitAsync().InTimeAsync();
+    }
+
     /// <summary>Ends the process immediately, as kill -9 does.</summary>
     public async ValueTask DisposeAsync()
     {

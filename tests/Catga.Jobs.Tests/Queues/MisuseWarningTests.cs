@@ -89,12 +89,10 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
         Assert.Equal(Cluster.ClusterErrorCodes.UnreadableReply, (await jobs.GetResultAsync<Ship>(id, TestToken)).Error?.Code);
     }
 
-    [Theory]
-    [InlineData(StoreKind.Sqlite)]
-    [InlineData(StoreKind.Replicated)]
-    public async Task A_nested_message_warns_only_if_it_overtakes_one_with_its_key(StoreKind store)
+    [Fact]
+    public async Task The_store_refuses_a_nested_message_only_if_it_would_overtake_one_with_its_key()
     {
-        await using TwoReplicaTestApplication site = await StartAsync(store, static services => services.AddNotificationHandler<Notice, Listener>());
+        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Replicated, static services => services.AddNotificationHandler<Notice, Listener>());
         site.Act = static async call =>
         {
             foreach (string step in call.Text.Split(' '))
@@ -106,11 +104,11 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
             }
         };
         (await EnqueueManyContractTests.SendAsync(site, new Book(">ann >ann ann ann >bob"))).GetValueOrThrow();
-        Assert.DoesNotContain("CATGA7215", site.Log, StringComparison.Ordinal);
 
-        (await EnqueueManyContractTests.SendAsync(site, new Book(">bob ann >>ann"))).GetValueOrThrow();
+        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(async () =>
+            await site.Replicas[0].CreateScope().ServiceProvider.GetRequiredService<ISender>().SendAsync(new Book(">bob ann >>ann"), TestToken));
 
-        Assert.Contains("CATGA7215", site.Log, StringComparison.Ordinal);
+        Assert.StartsWith("CATGA7215", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

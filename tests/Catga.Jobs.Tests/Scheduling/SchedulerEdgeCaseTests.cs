@@ -120,13 +120,13 @@ public sealed class SchedulerEdgeCaseTests(DatabaseServersFixture servers)
     [Theory]
     [InlineData("0 0 12 ? * 2", "Quartz numbers the days of the week from 1 for Sunday")]
     [InlineData("03:00", "or \"0 3 * * *\" for every day at this time")]
-    public async Task An_ambiguous_schedule_is_reported_in_the_log(string schedule, string expected)
+    public async Task An_ambiguous_schedule_is_refused(string schedule, string expected)
     {
         await using SchedulerTestApplication office = await new SchedulerTestApplication(null).StartAsync();
 
-        Assert.True((await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule), TestToken)).IsSuccess);
+        CatgaResult<Unit> saved = await office.Jobs.SaveJobAsync("report", new Note("report"), new(schedule), TestToken);
 
-        Assert.Contains(expected, office.Log, StringComparison.Ordinal);
+        Assert.Contains(expected, saved.Error?.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -45,6 +45,24 @@ public sealed class CustomOutboxProcessorTests(TestDatabaseFixture databases)
     [InlineData("database")]
     [InlineData("store")]
     [InlineData("memory")]
+    public async Task The_processor_of_the_guide_beside_the_built_in_relay_publishes_nothing_twice(string store)
+    {
+        await using TestService service = await StartAsync(services => AddStore(services, store).AddSingletonTask<PollingRelay>());
+        List<string> expected = [];
+
+        for (int number = 0; number < 150; number++)
+            expected.Add($"placed {await AnnounceAsync(service)}");
+        await Poll.UntilAsync("an empty outbox", async () =>
+            (await service.Services.Get<IOutboxOperations>().GetStatusAsync(TestToken)).Pending == 0);
+
+        Assert.Equal(expected.Order(StringComparer.Ordinal), service.CallLog.Order(StringComparer.Ordinal), StringComparer.Ordinal);
+        Assert.DoesNotContain("CATGA7211", service.Log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("database")]
+    [InlineData("store")]
+    [InlineData("memory")]
     public async Task Fetching_and_marking_beside_the_built_in_relay_warns_once_and_never_throws(string store)
     {
         await using TestService service = await StartAsync(services => AddStore(services, store), "Catga:WarningsAsErrors=CATGA7211");

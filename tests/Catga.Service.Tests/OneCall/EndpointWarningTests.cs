@@ -4,7 +4,6 @@ using Catga.Jobs;
 using Catga.Service.Tests.Shop;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 
 namespace Catga.Service.Tests.OneCall;
@@ -27,53 +26,18 @@ public sealed class EndpointWarningTests(TestDatabaseFixture databases)
     }
 
     [Theory]
-    [InlineData("/journeys", "/{journey-id}/name", "{journey-id}")]
-    [InlineData("/trips/{journey_id}", "/name", "{journey_id}")]
-    public async Task A_route_parameter_that_only_resembles_a_member_is_refused(string group, string route, string parameter)
-    {
-        await using TestService web = Create(app => app.MapGroup(group).MapPut<Rename>(route));
-
-        // Only the complete endpoint knows the parameters of its group.
-        string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(
-            async () => _ = (await web.StartAsync()).Services.Get<EndpointDataSource>().Endpoints)).Message;
-
-        Assert.StartsWith("CATGA7516", refusal, StringComparison.Ordinal);
-        Assert.Contains($"JourneyId of Rename does not come from the route parameter {parameter}", refusal, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Route_parameters_that_are_bound_or_unrelated_are_not_reported()
-    {
-        await using TestService web = await Create(static app =>
-        {
-            app.MapPut<Rename>("/{api-version}/journeys/{journeyId}/name");
-            app.MapPut<Rename>("/prepared/{journey-id}", static (command, _) => command with { JourneyId = 7 });
-            app.MapPut<Close>("/journeys/{journey-id}/closed");
-        }).StartAsync();
-
-        Assert.NotEmpty(web.Services.Get<EndpointDataSource>().Endpoints);
-
-        Assert.Equal(0, web.CountWarnings("CATGA7516"));
-    }
-
-    [Fact]
-    public async Task A_status_that_the_endpoint_replaces_is_reported_once()
+    [InlineData(HttpStatusCode.NotFound)]
+    [InlineData(HttpStatusCode.Accepted)]
+    public async Task The_endpoint_keeps_a_status_that_its_handler_sets(HttpStatusCode status)
     {
         await using TestService web = await Create(static app => app.MapPost<Respond>("/status/{status}")).StartAsync();
-        await web.PostAsync("/status/204", "{}");
-        Assert.Equal(0, web.CountWarnings("CATGA7517"));
 
-        foreach (string status in (string[])["404", "409", "302"])
-            Assert.Equal(HttpStatusCode.NoContent, (await web.PostAsync($"/status/{status}", "{}")).Status);
-
-        Assert.Equal(1, web.CountWarnings("CATGA7517"));
+        Assert.Equal(status, (await web.PostAsync($"/status/{(int)status}", "{}")).Status);
     }
 
     private static TestService Create(Action<WebApplication> map) => new()
     {
-        Register = static services => services.AddRequestHandler<Rename, Unit, Handler<Rename>>()
-            .AddRequestHandler<Close, Unit, Handler<Close>>()
-            .AddRequestHandler<Respond, Unit, Handler<Respond>>(),
+        Register = static services => services.AddRequestHandler<Respond, Unit, Handler<Respond>>(),
         Map = map,
     };
 
@@ -83,10 +47,6 @@ public sealed class EndpointWarningTests(TestDatabaseFixture databases)
     [Metered]
     [Authorize]
     internal sealed record Export(string Format) : ICommand;
-
-    internal sealed record Rename(int JourneyId, string Name) : ICommand;
-
-    internal sealed record Close([FromRoute(Name = "journey-id")] int JourneyId) : ICommand;
 
     internal sealed record Respond(int Status, HttpContext Context) : ICommand;
 

@@ -1,7 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using System.Net;
 using Catga.AspNetCore;
-using Catga.Behaviors;
 using Catga.FluentValidation;
 using Catga.Service.Tests.Shop;
 using FluentValidation;
@@ -17,7 +16,7 @@ public sealed class StreamValidationTests(TestDatabaseFixture databases)
     [InlineData("?take=2&skip=-1", "skip")]
     public async Task An_invalid_stream_gets_400_and_a_valid_one_its_items(string query, string field)
     {
-        await using TestService web = await Create(services => AddFluent(AddAnnotations(services)).WithSafetyLevel(1)).StartAsync();
+        await using TestService web = await Create(services => AddFluent(services).WithSafetyLevel(1)).StartAsync();
 
         using HttpResponseMessage response = await web.Http.GetAsync($"/export{query}", TestToken);
 
@@ -30,29 +29,23 @@ public sealed class StreamValidationTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task Without_the_behaviors_a_stream_runs_and_both_kinds_of_rules_are_reported()
+    public async Task Annotations_apply_by_default_and_unused_validators_are_reported()
     {
         await using TestService web = await Create(static _ => { }).StartAsync();
 
-        using HttpResponseMessage response = await web.Http.GetAsync("/export?take=101&skip=-1", TestToken);
+        using HttpResponseMessage response = await web.Http.GetAsync("/export?take=5000&skip=0", TestToken);
 
-        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        Assert.Equal(2, web.CountWarnings("CATGA7117"));
+        Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
+        Assert.Equal(1, web.CountWarnings("CATGA7117"));
     }
 
-    [Theory]
-    [InlineData(true, "[assembly: FluentValidatedStream]")]
-    [InlineData(false, "[assembly: ValidatedStream]")]
-    public async Task At_level_1_the_startup_names_the_missing_attribute(bool checksAnnotations, string remedy)
+    [Fact]
+    public async Task At_level_1_the_startup_names_the_missing_attribute()
     {
-        await using TestService web =
-            Create(services => (checksAnnotations ? AddAnnotations(services) : AddFluent(services)).WithSafetyLevel(1));
+        await using TestService web = Create(static services => services.WithSafetyLevel(1));
 
-        Assert.Contains(remedy, Assert.Single((await web.FailToStartAsync()).Split('\n')), StringComparison.Ordinal);
+        Assert.Contains("[assembly: FluentValidatedStream]", Assert.Single((await web.FailToStartAsync()).Split('\n')), StringComparison.Ordinal);
     }
-
-    private static IServiceCollection AddAnnotations(IServiceCollection services) =>
-        services.AddStreamPipelineBehavior<Export, int, ValidatedStreamBehavior<Export, int>>(BehaviorOrder.Validation);
 
     private static IServiceCollection AddFluent(IServiceCollection services) =>
         services.AddStreamPipelineBehavior<Export, int, FluentValidatedStreamBehavior<Export, int>>(BehaviorOrder.Validation);

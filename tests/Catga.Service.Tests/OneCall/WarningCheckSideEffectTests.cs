@@ -1,4 +1,3 @@
-using System.Globalization;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Service.Tests.Shop;
@@ -31,15 +30,6 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
         await using TestService web = await StartAsync();
 
         Assert.Equal("express", (await web.SendAsync(new Pack())).GetValueOrThrow().Text);
-    }
-
-    [Fact]
-    public async Task A_key_that_needs_a_specific_culture_does_not_fail_its_command()
-    {
-        await using TestService web = await StartAsync();
-        CultureInfo.CurrentCulture = new("de-DE");
-
-        Assert.Null((await web.SendAsync(new Sort(new()))).Error);
     }
 
     [Fact]
@@ -87,7 +77,6 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
             .AddRequestHandler<Pack, Label, ParcelHandler>()
             .AddRequestHandler<Count, int, ParcelHandler>()
             .AddNotificationHandler<Shipped, ParcelHandler>()
-            .AddRequestHandler<Sort, Unit, SortHandler>()
             .WithDatabase<ParcelContext>(),
         Prepare = static services => services.Get<ParcelContext>().Database.EnsureCreatedAsync(TestToken),
         IsWorker = true,
@@ -103,11 +92,6 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
     internal sealed class Parcel
     {
         public int Id { get; init; }
-    }
-
-    internal sealed class Depot
-    {
-        public override string ToString() => new RegionInfo(CultureInfo.CurrentCulture.Name).Name;
     }
 
     internal readonly record struct Label(string Text)
@@ -126,8 +110,6 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
     internal sealed record Pack : ICommand<Label>;
 
     internal sealed record Count : IQuery<int>;
-
-    internal sealed record Sort(Depot Depot) : ICommand;
 
     internal sealed class ParcelHandler(ParcelContext database, IOutbox outbox)
         : IRequestHandler<Ship>, IRequestHandler<Announce>, IRequestHandler<Pack, Label>, IRequestHandler<Count, int>, INotificationHandler<Shipped>
@@ -150,11 +132,5 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
             await database.Parcels.CountAsync(cancellationToken);
 
         public ValueTask HandleAsync(Shipped notification, CancellationToken cancellationToken) => default;
-    }
-
-    [OneAtATime(nameof(Sort.Depot))]
-    internal sealed class SortHandler : IRequestHandler<Sort>
-    {
-        public ValueTask<CatgaResult<Unit>> HandleAsync(Sort request, CancellationToken cancellationToken) => new(CatgaResult.Success());
     }
 }

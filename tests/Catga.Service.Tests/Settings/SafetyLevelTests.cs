@@ -1,6 +1,5 @@
 using Catga.Service.Tests.OneCall;
 using Catga.Service.Tests.Shop;
-using Catga.TestKit.Network;
 using Microsoft.Extensions.Options;
 
 namespace Catga.Service.Tests.Settings;
@@ -40,26 +39,26 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
     [Fact]
     public async Task Advice_of_the_level_is_a_warning_without_it()
     {
-        await using TestService service = await Create(AddUnnamedQueue).StartAsync();
+        await using TestService service = await Create(AddUnusedId).StartAsync();
 
-        Assert.Contains("CATGA7955: The RabbitMQ queue has no name", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("CATGA7104: These commands have a MessageId", service.Warnings, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Advice_of_the_level_stops_startup()
     {
-        await using TestService service = Create(static services => AddUnnamedQueue(services.WithSafetyLevel(1)));
+        await using TestService service = Create(static services => AddUnusedId(services.WithSafetyLevel(1)));
 
-        Assert.Contains("CATGA7955: The RabbitMQ queue has no name", await service.FailToStartAsync(), StringComparison.Ordinal);
+        Assert.Contains("CATGA7104: These commands have a MessageId", await service.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task NoWarn_overrides_the_level()
     {
         await using TestService service =
-            await Create(static services => AddUnnamedQueue(services.WithSafetyLevel(1)), "Catga:NoWarn=CATGA7955").StartAsync();
+            await Create(static services => AddUnusedId(services.WithSafetyLevel(1)), "Catga:NoWarn=CATGA7104").StartAsync();
 
-        Assert.Equal(0, service.CountWarnings("CATGA7955"));
+        Assert.Equal(0, service.CountWarnings("CATGA7104"));
     }
 
     [Theory]
@@ -77,9 +76,7 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
         Assert.Equal(!hasCaller, service.Warnings.Contains("CATGA7120", StringComparison.Ordinal));
     }
 
-    private static void AddUnnamedQueue(IServiceCollection services) => services
-        .AddNotificationHandler<Paid, PaidHandler>()
-        .UseRabbitMq(static bus => bus.Broker = new($"amqp://localhost:{FreePorts.Choose(1)[0]}"));
+    private static void AddUnusedId(IServiceCollection services) => services.AddRequestHandler<DeleteChatMessage, Unit, PaidHandler>();
 
     private TestService Create(Action<IServiceCollection> register, params string[] settings) => new(settings)
     {
@@ -87,14 +84,13 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
             .AddRequestHandler<Work, Unit, WorkHandler>().AddDbContext<ShopContext>(databases.Create()).WithDatabase<ShopContext>()),
     };
 
-    [FromBus]
-    internal sealed record Paid : INotification;
+    internal sealed record DeleteChatMessage(Guid MessageId) : ICommand;
 
     internal sealed record Charge(Guid MessageId) : ICommand, IIdentified;
 
-    private sealed class PaidHandler : INotificationHandler<Paid>, IRequestHandler<Charge>
+    private sealed class PaidHandler : IRequestHandler<DeleteChatMessage>, IRequestHandler<Charge>
     {
-        public ValueTask HandleAsync(Paid notification, CancellationToken cancellationToken) => default;
+        public ValueTask<CatgaResult<Unit>> HandleAsync(DeleteChatMessage request, CancellationToken cancellationToken) => new(Unit.Value);
 
         public ValueTask<CatgaResult<Unit>> HandleAsync(Charge request, CancellationToken cancellationToken) => new(Unit.Value);
     }

@@ -46,15 +46,15 @@ public sealed class HandlerLifetimeWarningTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task A_service_with_a_database_that_shares_the_root_scope_is_reported()
+    public async Task A_service_with_a_database_that_shares_the_root_scope_is_refused()
     {
-        await using TestService service = await new TestService
+        await using TestService service = new()
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddShop()
                 .ResolveHandlersInCallerScope().WithDatabase<ShopContext>(),
-        }.StartAsync();
+        };
 
-        Assert.Contains("CATGA7803: The application calls WithDatabase", service.Warnings, StringComparison.Ordinal);
+        Assert.Contains("CATGA7803: The application calls WithDatabase", await service.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     private sealed record Pinged(HashSet<object> Seen) : INotification;

@@ -91,6 +91,7 @@ public sealed class UnsavedChangesAndIncompleteSetupTests(TestDatabaseFixture da
         await using TestService service = await new TestService("environment=Development")
         {
             Register = services => services.AddDbContext<ShopContext>(databases.Create()).AddShop()
+                .AddPipelineBehavior<PlaceOrder, Guid, Inbox.InboxBehavior<PlaceOrder, Guid>>(BehaviorOrder.Inbox)
                 .AddCatgaEntityFramework<ShopContext>().AddOutboxRelay().AddJobs(),
             Map = static app => app.MapCatgaDashboard(),
         }.StartAsync();

@@ -24,6 +24,7 @@ public sealed class TSqlToSqliteTranslator(string[] tokens) : TSqlFragmentVisito
         ("SAVE TRANSACTION", "SAVEPOINT"),
         ("ROLLBACK TRANSACTION", "ROLLBACK TO"),
         ("IF @@TRANCOUNT = 0 SET TRANSACTION ISOLATION LEVEL READ COMMITTED", "SELECT 0"),
+        ("@@TRANCOUNT", "0"),
         (@"SET LOCK_TIMEOUT \d+;", ""),
         ("@@OPTIONS", "0"),
         (@"DB_NAME\(\)", "'shop'"),

@@ -13,15 +13,16 @@ public sealed class LockKeyCultureTests
     private static readonly DateOnly Day = new(2027, 3, 1);
 
     [Fact]
-    public async Task A_key_whose_text_depends_on_the_culture_is_reported()
+    public void A_key_has_the_same_text_in_every_culture()
     {
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ReadInHandlerAsync(new Night(7, Day)));
+        LockKeyReader reader = new(typeof(Booking).GetProperty(nameof(Booking.Key))!);
+        using CultureScope german = new("de-DE");
 
-        Assert.StartsWith("CATGA7115", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("NIGHT { ROOM = 7, DAY = 03/01/2027 }", reader.Read(new Booking(new Night(7, Day))));
     }
 
     [Fact]
-    public async Task Other_keys_are_not_reported_and_their_handlers_keep_the_culture()
+    public async Task A_handler_keeps_its_culture()
     {
         foreach (object key in (object[])[Day, -1.5m, "id", new Room(7), ("room", 7)])
             Assert.Equal("de-DE", await ReadInHandlerAsync(key));
@@ -30,9 +31,8 @@ public sealed class LockKeyCultureTests
     private static async Task<string> ReadInHandlerAsync(object key)
     {
         using CultureScope german = new("de-DE");
-        await using ServiceProvider services = new ServiceCollection()
-            .Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7115")).BuildServiceProvider();
-        KeyedLockTable table = new(new CommandScope(), new RuntimeWarnings(services), services);
+        await using ServiceProvider services = new ServiceCollection().BuildServiceProvider();
+        KeyedLockTable table = new(new CommandScope(), new RuntimeWarnings(services));
 
         CatgaResult<string> culture = await table.RunAsync<string>(
             new LockKeyReader(typeof(Booking).GetProperty(nameof(Booking.Key))!),

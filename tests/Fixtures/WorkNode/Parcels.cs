@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Catga;
+using Catga.Jobs;
 
 namespace WorkNode;
 
@@ -45,4 +46,16 @@ internal sealed class NoticeHandler(Work work, WorkContext context) : INotificat
         _ = await work.DoAsync(notification.Text, hasEffect: true, cancellationToken);
         await context.SaveChangesAsync(cancellationToken);
     }
+}
+
+/// <summary>Gets two event types as runs.</summary>
+[NotRegistered]
+[Background]
+internal sealed class ArchiveHandler(Work work) : INotificationHandler<Notice>, INotificationHandler<Parcel>
+{
+    public async ValueTask HandleAsync(Notice notification, CancellationToken cancellationToken) =>
+        _ = await work.DoAsync($"archive {notification.Text}", hasEffect: true, cancellationToken);
+
+    public ValueTask HandleAsync(Parcel notification, CancellationToken cancellationToken) =>
+        HandleAsync(new Notice(notification.Text), cancellationToken);
 }

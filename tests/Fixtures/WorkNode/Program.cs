@@ -17,6 +17,8 @@ if (builder.Configuration.GetValue<bool>("HasParcels"))
     builder.Services.AddNotificationHandler<Hopeless, HopelessHandler>().AddNotificationHandler<Parcel, ParcelHandler>();
 if (builder.Configuration.GetValue<bool>("HasNotices"))
     builder.Services.AddNotificationHandler<Notice, NoticeHandler>();
+if (builder.Configuration.GetValue<bool>("HasArchive"))
+    builder.Services.AddNotificationHandler<Notice, ArchiveHandler>().AddNotificationHandler<Parcel, ArchiveHandler>();
 
 using IHost host = builder.Build();
 if (builder.Configuration.GetValue<int?>("Enqueues") is { } count)

@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Catga.Store;
 using Microsoft.Extensions.DependencyInjection;
 

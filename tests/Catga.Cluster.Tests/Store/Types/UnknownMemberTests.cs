@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Messaging;
 using Catga.Store;
-using Catga.TestKit.Logs;
 using Microsoft.Extensions.DependencyInjection;
 using static Catga.Cluster.Tests.Store.Types.StoredTypeVersionSamples;
 

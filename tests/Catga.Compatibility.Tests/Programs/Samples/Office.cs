@@ -92,7 +92,6 @@ public class OfficeController(Office office, ISender sender, UnitOfWork unit) : 
         CatgaResult<int> result = await sender.SendAsync<int>(name switch
         {
             "login" => new LogIn(password!),
-            "plain-login" => new PlainLogIn(password!),
             "import" => new Import(),
             "refund" => new Refund(1),
             "mine" => new CountMine(),
@@ -111,7 +110,6 @@ record CountMine : IRequest<int>;
 record Import : IRequest<int>;
 record LogIn(string Password) : IRequest<int>;
 record OwnTransaction : IRequest<int>;
-record PlainLogIn(string Password) : IRequest<int>;
 record ReadCharges(int Id) : IRequest<int>;
 record Refund(int Id) : IRequest<int>;
 record Sloppy(bool Saves) : IRequest<int>;
@@ -183,10 +181,4 @@ class LogInHandler(SignInManager<IdentityUser> logins) : IRequestHandler<LogIn, 
         var result = await logins.PasswordSignInAsync("ann", login.Password, isPersistent: false, lockoutOnFailure: true);
         return result.Succeeded ? 1 : new CatgaError(CatgaErrorCodes.Unauthorized, $"{result}");
     }
-}
-
-class PlainLogInHandler(LogInHandler inner) : IRequestHandler<PlainLogIn, int>
-{
-    public async ValueTask<CatgaResult<int>> HandleAsync(PlainLogIn login, CancellationToken cancellationToken) =>
-        await inner.HandleAsync(new LogIn(login.Password), cancellationToken);
 }

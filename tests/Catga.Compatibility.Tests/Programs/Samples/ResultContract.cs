@@ -64,7 +64,7 @@ class ResultContract(Cases cases)
             Assert.Equal((status, "application/problem+json"), ((int)refusal.StatusCode, refusal.Content.Headers.ContentType?.MediaType));
             Assert.Contains(Reason, await refusal.Content.ReadAsStringAsync());
             string success = await (await client.PostAsJsonAsync($"/{name}", Create(30))).EnsureSuccessStatusCode().Content.ReadAsStringAsync();
-            Assert.True(body[0] == '"' ? success.Contains(body) : success == body, success);
+            Assert.Equal(body, success);
             await HasBalanceAsync(70);
         }));
 

@@ -96,7 +96,9 @@ internal sealed class BankTestApplication : IAsyncDisposable
         IServiceProvider node, HttpRequestMessage request, CancellationToken cancellationToken)
     {
         using HttpClient client = ((TestServer)node.GetRequiredService<IServer>()).CreateClient();
-        return await client.SendAsync(request, cancellationToken);
+
+        // Unlike a real client, this one would wait for an endpoint that ignores the disconnect.
+        return await client.SendAsync(request, cancellationToken).WaitAsync(cancellationToken);
     }
 
     /// <summary>Runs application code in an HTTP request, and passes its result or exception to the test.</summary>

@@ -8,6 +8,7 @@ internal sealed record Pay(Guid MessageId, int Amount) : ICommand, IIdentified
 }
 
 /// <summary>Saves the payment in the application's store, and then runs the test's script.</summary>
+[NotHandledOnce]
 internal sealed class PayHandler(Script script, BankContext database) : IRequestHandler<Pay, Unit>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Pay request, CancellationToken cancellationToken)

@@ -19,7 +19,7 @@ public sealed class CancellationAndFencingTests(BankFixture banks)
         bool continues = cell.Expected switch
         {
             "Cancels the handler" or "StopRunAsync" or "CancelTimerAsync" => false,
-            "Only stops waiting" => true,
+            "Only stops waiting" or "None: the command continues" => true,
             "Cancels it without a cluster" => setUp != SetUp.DatabaseAlone,
             _ => throw cell.Unchecked(),
         };

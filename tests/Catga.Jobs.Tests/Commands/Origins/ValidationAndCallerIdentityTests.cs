@@ -27,15 +27,15 @@ public sealed class ValidationAndCallerIdentityTests(BankFixture banks)
 
     [Theory]
     [OriginTestCases(Rule.Authorize)]
-    public async Task The_authorize_attribute_protects_only_endpoints(SetUp setUp, MessageOrigin origin)
+    public async Task The_authorize_attribute_applies_during_an_http_request(SetUp setUp, MessageOrigin origin)
     {
         await using OriginTestCase cell = await banks.OpenAsync(setUp, origin, Rule.Authorize);
 
         FirstAttemptOutcome outcome = await cell.SendAsync(new() { Visitor = new() { Role = "guest" } });
 
         Assert.Equal(
-            cell.Expected switch { "403" => (true, 0), "Not checked" => (false, 1), _ => throw cell.Unchecked() },
-            (outcome.Status == 403, (await cell.ReadAmountsAsync()).Length));
+            cell.Expected switch { "403" or "Error" => (true, 0), "Not checked" => (false, 1), _ => throw cell.Unchecked() },
+            (outcome.Status == 403 || outcome.Code == CatgaErrorCodes.Forbidden, (await cell.ReadAmountsAsync()).Length));
     }
 
     [Theory]

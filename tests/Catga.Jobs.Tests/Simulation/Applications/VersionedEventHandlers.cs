@@ -12,11 +12,15 @@ internal static class VersionedEventHandlers
     internal static IServiceCollection AddListeners(this IServiceCollection services, Release release)
     {
         if (release.IsWorker)
-            services.AddNotificationHandler<Noted, Archive>().AddNotificationHandler<Noted, Report>();
+            services.AddListener<Archive>().AddListener<Report>();
         return release.IsUpdated
-            ? services.AddNotificationHandler<Noted, Index>().AddNotificationHandler<Noted, Bill>()
-            : services.AddNotificationHandler<Noted, Legacy>().AddNotificationHandler<Noted, Invoice>();
+            ? services.AddListener<Index>().AddListener<Bill>()
+            : services.AddListener<Legacy>().AddListener<Invoice>();
     }
+
+    private static IServiceCollection AddListener<TListener>(this IServiceCollection services)
+        where TListener : Listener =>
+        services.AddNotificationHandler<Noted, TListener>().AddNotificationHandler<Amended, TListener>();
 
     [HandlerName("Invoice")]
     private sealed class Invoice(HandlerScriptRunner script) : Listener(script, "Invoice");
@@ -38,8 +42,11 @@ internal static class VersionedEventHandlers
     [Background(Queue = "reports", FirstPauseSeconds = 1)]
     private sealed class Report(HandlerScriptRunner script) : Listener(script, "Report");
 
-    private abstract class Listener(HandlerScriptRunner script, string name) : INotificationHandler<Noted>
+    private abstract class Listener(HandlerScriptRunner script, string name) : INotificationHandler<Noted>, INotificationHandler<Amended>
     {
+        public ValueTask HandleAsync(Amended notification, CancellationToken cancellationToken) =>
+            HandleAsync(new Noted(notification.Number), cancellationToken);
+
         public async ValueTask HandleAsync(Noted notification, CancellationToken cancellationToken) =>
             _ = await script.RunAsync(name, notification.Number, cancellationToken);
     }
@@ -47,3 +54,7 @@ internal static class VersionedEventHandlers
 
 [MessageName("noted")]
 internal sealed record Noted(int Number) : INotification;
+
+/// <summary>A second event type, which shares its ordering keys with the first one.</summary>
+[MessageName("amended")]
+internal sealed record Amended(int Number) : INotification;

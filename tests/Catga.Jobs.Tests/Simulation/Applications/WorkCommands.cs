@@ -111,7 +111,7 @@ internal sealed class OrderHandler(SimulatedProcess replica, IJobScheduler jobs,
     {
         TrackedWorkItem work = replica.World.Assignments[request.Number];
         if (work.Kind == Kind.Event)
-            outbox.Enqueue(new Noted(work.Number), key: work.Key);
+            outbox.Enqueue(work.Number % 2 == 0 ? new Amended(work.Number) : new Noted(work.Number), key: work.Key);
         else if (await jobs.AddAsync(work, request.Time) is { } error)
             return error;
 

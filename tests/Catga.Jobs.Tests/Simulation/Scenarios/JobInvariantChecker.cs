@@ -33,7 +33,7 @@ internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultI
             }
 
             if (run.State == JobRunState.Running || run.Message.Split('#') is not [_, var handler] || HasHandler(handler)
-                || (AwaitsHealth && !(await ReadHealthAsync(fleet.Serving[0])).Contains(run.Message, StringComparison.Ordinal)))
+                || (AwaitsHealth && !(await ReadHealthAsync(fleet.Serving[0])).Contains($"#{handler}", StringComparison.Ordinal)))
             {
                 return $"{run.Message} {run.Content}, which is {run.Stage}";
             }
@@ -91,7 +91,7 @@ internal sealed class JobInvariantChecker(SimulationContext world, ProcessFaultI
 
     internal static bool IsOf(JobRun run, int number) => run.Content.EndsWith($":{number}}}", StringComparison.Ordinal);
 
-    private static bool Delivers(JobRun run, TrackedWorkItem work, string handler) => run.Message == $"noted#{handler}" && IsOf(run, work.Number);
+    private static bool Delivers(JobRun run, TrackedWorkItem work, string handler) => run.Message.EndsWith($"#{handler}", StringComparison.Ordinal) && IsOf(run, work.Number);
 
     private static bool IsUntouched(TrackedWorkItem work) =>
         !work.Calls.Any(call => call is { Verb: Verb.Stop or Verb.Retry, IsAccepted: not false });

@@ -4,7 +4,6 @@
 using Cases cases = new();
 string database = await NewPostgresAsync();
 WebApplication app = await Ledger.StartAsync(database, services => services
-    .AddKeyedScoped<IBooks, Ledger>("notes")
     .ConfigureDbContext<Ledger>(options => options.UseNpgsql(server => // A strategy that retries buffers all queries.
         server.ExecutionStrategy(parts => new NonRetryingExecutionStrategy(parts))))
     .AddDbContext<Archive>(options => options.UseNpgsql(database))
@@ -16,7 +15,9 @@ Task CheckAsync(string name, Func<Request, Task> run, params string[] logged) =>
     Assert.True(logged.Length == 0 || Logged(logged) == 1, string.Join('\n', Log.Where(line => !line.StartsWith("Info"))));
 });
 
-await CheckAsync("A keyed context behind an interface", _ => Task.CompletedTask, "Warning", "registered with a key", "IBooks (notes)");
+Task RefuseAsync(string place, Func<Request, Order, Task> copy) => CheckAsync($"An ID in {place}", async request => Assert.Matches(
+    $"^CATGA7428: .*added a Order.* {place} ",
+    (await Assert.ThrowsAsync<InvalidOperationException>(() => WithOrderAsync(request, order => copy(request, order)))).Message));
 
 await CheckAsync("IDs that are copied after the save", request => WithOrderAsync(request, async order =>
 {
@@ -25,22 +26,10 @@ await CheckAsync("IDs that are copied after the save", request => WithOrderAsync
     await request.SendAsync(new Pack(order.Id));
     Assert.Equal(0, Logged("empty id"));
 }));
-await CheckAsync(
-    "An ID in an event",
-    request => WithOrderAsync(request, async order => request.Get<IOutbox>().Enqueue(new OrderTaken(order.Id))),
-    "Warning", "added a Order", "the event OrderTaken has an empty id");
-await CheckAsync(
-    "An ID in a domain event",
-    request => WithOrderAsync(request, async order => order.Events.Add(new OrderTaken(order.Id))),
-    "Warning", "the domain event OrderTaken has an empty id");
-await CheckAsync(
-    "An ID in a nested command",
-    request => WithOrderAsync(request, order => request.SendAsync(new Pack(order.Id))),
-    "Warning", "the command Pack has an empty id");
-await CheckAsync(
-    "An ID in a job",
-    request => WithOrderAsync(request, async order => await request.Jobs.EnqueueAsync(new Ship(order.Id))),
-    "Warning", "the command Ship has an empty id");
+await RefuseAsync("the event OrderTaken", async (request, order) => request.Get<IOutbox>().Enqueue(new OrderTaken(order.Id)));
+await RefuseAsync("the domain event OrderTaken", async (_, order) => order.Events.Add(new OrderTaken(order.Id)));
+await RefuseAsync("the command Pack", (request, order) => request.SendAsync(new Pack(order.Id)));
+await RefuseAsync("the command Ship", async (request, order) => await request.Jobs.EnqueueAsync(new Ship(order.Id)));
 
 await CheckAsync(
     "A task that outlives its handler",
@@ -108,8 +97,6 @@ static Task WithOrderAsync(Request request, Func<Order, Task> use) => request.Se
     await request.Ledger.SaveChangesAsync();
 });
 
-interface IBooks;
-
 class Order
 {
     public int Id { get; set; }
@@ -117,7 +104,7 @@ class Order
     public List<INotification> Events { get; } = [];
 }
 
-partial class Ledger : IBooks
+partial class Ledger
 {
     partial void AddEntities(ModelBuilder model) => model.Entity<Order>().Ignore(order => order.Events);
 }

@@ -40,14 +40,6 @@ await InScopeAsync(first, async (Billing billing) =>
 });
 await first.DisposeAsync();
 
-await cases.RunAsync("A context with a key", async () =>
-{
-    WebApplicationBuilder builder = Begin();
-    builder.Services.AddKeyedScoped<Billing>("archive");
-    await (await LaunchAsync(builder)).StopAsync();
-    await (await LaunchAsync(Begin())).StopAsync();
-    Assert.Equal(1, Logged("Warning", "registered with a key", "Billing (archive)"));
-});
 await cases.RunAsync("Autofac", async () =>
 {
     WebApplicationBuilder builder = Begin();
@@ -158,10 +150,13 @@ await cases.RunAsync("A GET with a transaction", async () =>
     WebApplicationBuilder builder = Begin();
     builder.Services.AddCatga().WithDatabase<Shop>();
     WebApplication app = builder.Build();
+    app.UseDeveloperExceptionPage();
     app.MapGet<Show>("/plain");
     app.MapGet<ShowQuery>("/query");
     using HttpClient client = ClientOf(await StartAsync(app));
-    Assert.Equal((1, 0), (Logged("Warning", "GET /plain", "Make Show an IQuery<T>"), Logged("GET /query")));
+    using HttpResponseMessage refused = await client.GetAsync("/plain");
+    Assert.Equal(HttpStatusCode.InternalServerError, refused.StatusCode);
+    Assert.Matches("CATGA7502.*make the request an IQuery<T>", await refused.Content.ReadAsStringAsync());
 
     Assert.Contains("****", await client.GetStringAsync("/query"));
     Assert.Equal(0, await CountAsync(app, "****"));

@@ -173,6 +173,7 @@ record Run(Guid MessageId) : ICommand<ErrorOr<Note>>, IIdentified
 
 record Subscribe(string Name) : ICommand<ErrorOr<Success>>;
 
+[CommitOnCancellation]
 class RunHandler(Ledger ledger, ISender sender, IOutbox outbox, Client client)
     : IRequestHandler<Run, ErrorOr<Note>>, IRequestHandler<Subscribe, ErrorOr<Success>>
 {

@@ -10,7 +10,7 @@ string[] alike =
     "charge-all", "charge-all", "charge-both/1/2", "charge-both/1/3", "overview", "import", "refund", "mine", "healthz",
     "login/Secret-4-all", "login/wrong", "login/wrong", "login/Secret-4-all",
 ];
-string[] different = ["forget-to-save", "save-and-refuse", "own-transaction", "plain-login/wrong"];
+string[] different = ["forget-to-save", "save-and-refuse", "own-transaction"];
 
 string[] paths = [.. alike, .. different, "collect"];
 List<string> before = await RunAsync(usesDatabase: false);
@@ -18,8 +18,6 @@ Assert.Contains("LockedOut", before[alike.Length - 1]);
 Assert.StartsWith("OK 5", before[Array.IndexOf(paths, "mine")]);
 AssertDifferences(different, await RunAsync(usesDatabase: true));
 
-Assert.Equal(1, Logged("Warning", "nobody is locked out: PlainLogInHandler.", "[NotTransactional]"));
-Assert.Equal(1, Logged("Warning", "has begun: OwnTransactionHandler.", "[NotTransactional]"));
 Assert.Equal(1, Logged("Warning", "what they write: Archive."));
 Assert.Equal(1, Logged("Warning", "TenantView is not part", "CountMineHandler"));
 

@@ -1,9 +1,9 @@
-// A handler succeeds after its cancellation. An attribute chooses the outcome. Without one, Catga warns about its guess.
+// A handler succeeds after its cancellation. It is rolled back, unless it has [CommitOnCancellation].
 // Uses: Cases
 // Uses: Ledger
 using Cases cases = new();
 WebApplication app = await Ledger.StartAsync(NewSqlite());
-Task CheckAsync(Func<CancellationTokenSource, ICommand> create, int rows, string? warning) => cases.RunAsync($"{create(new()).GetType()}", async () =>
+Task CheckAsync(Func<CancellationTokenSource, ICommand> create, int rows) => cases.RunAsync($"{create(new()).GetType()}", async () =>
 {
     using CancellationTokenSource client = new();
     await using Request request = new(app);
@@ -14,12 +14,11 @@ Task CheckAsync(Func<CancellationTokenSource, ICommand> create, int rows, string
 
     Assert.Equal(rows == 0, failure is OperationCanceledException);
     Assert.Equal(rows, await request.Ledger.Notes.CountAsync());
-    Assert.Equal(warning is null ? 0 : 1, Logged("Warning", $"handler of {command.GetType().Name} ", warning ?? ""));
 });
 
-await CheckAsync(client => new Guessed(client), rows: 5, "[RollBackOnCancellation]");
-await CheckAsync(client => new Undone(client), rows: 0, warning: null);
-await CheckAsync(client => new Kept(client), rows: 1, warning: null);
+await CheckAsync(client => new Guessed(client), rows: 0);
+await CheckAsync(client => new Undone(client), rows: 0);
+await CheckAsync(client => new Kept(client), rows: 1);
 
 static class Parser
 {

@@ -7,9 +7,6 @@ string database = await NewPostgresAsync();
 await using Request request = new(await Ledger.StartAsync(database, register: services =>
     services.AddHttpContextAccessor().AddDbContext<Archive>(options => Ledger.Connect(options, database))));
 
-Assert.Equal(1, Logged("Warning", "can create a scope", ": CarelessHandler."));
-Assert.Equal(1, Logged("Warning", "open or close", ": CarelessHandler."));
-Assert.Equal(1, Logged("Warning", "two contexts", ": CarelessHandler."));
 Assert.Equal(1, Logged("Warning", "without the cookie: CarelessHandler."));
 Assert.True(await request.SendAsync(new Careful()));
 
@@ -35,13 +32,10 @@ record Careless(Guid MessageId) : ICommand, IIdentified;
 
 record Careful : ICommand;
 
-class CarelessHandler(Ledger ledger, Archive archive, IServiceScopeFactory scopes, IHttpContextAccessor http) : IRequestHandler<Careless>
+class CarelessHandler(IHttpContextAccessor http) : IRequestHandler<Careless>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Careless command, CancellationToken cancellationToken)
     {
-        using IServiceScope scope = scopes.CreateScope();
-        await ledger.Database.GetDbConnection().OpenAsync();
-        await Task.WhenAll(ledger.SaveChangesAsync(), archive.SaveChangesAsync());
         await http.HttpContext!.SignInAsync(new());
         return Unit.Value;
     }

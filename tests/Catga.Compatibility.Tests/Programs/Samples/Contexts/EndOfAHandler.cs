@@ -43,22 +43,18 @@ foreach (bool intercepts in (bool[])[false, true])
     await CheckAsync("Work that ends after its timeout is committed", request => SendAsync(new Dawdle()), "late");
     foreach (IRequest<Unit> import in new IRequest<Unit>[] { new Poll(), new Swallow(), new Forward() })
     {
-        await CheckAsync($"Work that {import.GetType().Name} has broken off is rolled back", async request =>
-        {
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => SendAsync(import, request.Get<Card>().Client.Token));
-            Assert.True(IsNamed("Warning", $"of {import.GetType().Name} has succeeded after its cancellation"));
-        });
+        await CheckAsync($"Work that {import.GetType().Name} has broken off is rolled back", request =>
+            Assert.ThrowsAnyAsync<OperationCanceledException>(() => SendAsync(import, request.Get<Card>().Client.Token)));
     }
 
-    // With an interceptor, a further statement of Catga meets the cancelled token, as an unsaved change does.
-    await CheckAsync("Half of the work that its handler has saved is rolled back or named", async request =>
+    await CheckAsync("Half of the work that its handler has saved is rolled back", request =>
+        Assert.ThrowsAnyAsync<OperationCanceledException>(() => SendAsync(new Poll(Saves: true), request.Get<Card>().Client.Token)));
+    await CheckAsync("A sender can go on after its nested command was canceled", request => request.SendAsync(async () =>
     {
-        Exception? failure = await Record.ExceptionAsync(() => SendAsync(new Poll(Saves: true), request.Get<Card>().Client.Token));
-        Assert.Equal(intercepts, failure is OperationCanceledException);
-        Assert.Equal(!intercepts, IsNamed("Warning", "of Poll has succeeded after its cancellation, and what it has saved is committed"));
-    }, intercepts ? [] : ["half"]);
-    await CheckAsync("A sender can give a command a budget", request => request.SendAsync(async () =>
-        await request.Get<ISender>().SendAsync(new Poll(), request.Get<Card>().Client.Token)), "half");
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+            await request.Get<ISender>().SendAsync(new Poll(), request.Get<Card>().Client.Token));
+        request.Write("own");
+    }), "own");
 
     await CheckAsync("A repeat gets the generated key", async request =>
     {
@@ -67,19 +63,11 @@ foreach (bool intercepts in (bool[])[false, true])
         Assert.Equal((true, first), (first > 0, (await SendAsync(command)).Id));
         Assert.False(IsNamed(nameof(AddNote), "empty id"));
     }, "new");
-    await CheckAsync("A reply that the save gives a cycle is recorded as it was", async request =>
-    {
-        AddTags command = new(Guid.NewGuid());
-        await SendAsync(command);
-        Assert.Single((await SendAsync(command)).Children);
-        Assert.True(IsNamed("Warning", "A Tag cannot be written as JSON after the save"));
-    });
-    await CheckAsync("A key that is copied too early is named", async request =>
-    {
-        Assert.Equal(0, await SendAsync(new CopyKey(Saves: false)));
-        Assert.True(IsNamed("Warning", "handler of CopyKey has added a Note", "its response", "SaveChangesAsync"));
-        Assert.True(IsNamed("Warning", "handler of CopyKey has added a Note", nameof(NoteAdded)));
-    }, "new");
+    await CheckAsync("A reply that the save gives a cycle is refused", async request => Assert.StartsWith(
+        "A Tag cannot be written as JSON after the save",
+        (await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(new AddTags(Guid.NewGuid())))).Message));
+    await CheckAsync("A key that is copied too early is refused", async request => Assert.StartsWith(
+        "CATGA7428", (await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(new CopyKey(Saves: false)))).Message));
     await CheckAsync("A key that is copied after a save is real", async request => Assert.NotEqual(0, await SendAsync(new CopyKey(Saves: true))), "new");
 
     async Task SubscribeTwiceAsync(Request request)
@@ -227,6 +215,7 @@ class AnnounceHandler(Ledger ledger, IOutbox outbox) : IRequestHandler<Announce>
     public ValueTask HandleAsync(Broke broke, CancellationToken cancellationToken) => throw new InvalidDataException();
 }
 
+[CommitOnCancellation]
 class ChargeHandler(Ledger ledger, Card card) : IRequestHandler<Charge>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Charge command, CancellationToken cancellationToken)
@@ -240,7 +229,7 @@ class ChargeHandler(Ledger ledger, Card card) : IRequestHandler<Charge>
     }
 }
 
-[NotTransactional]
+[NotTransactional, CommitOnCancellation]
 class ChargeAloneHandler(ChargeHandler charges, IOutbox outbox) : IRequestHandler<ChargeAlone>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(ChargeAlone command, CancellationToken cancellationToken)
@@ -250,7 +239,7 @@ class ChargeAloneHandler(ChargeHandler charges, IOutbox outbox) : IRequestHandle
     }
 }
 
-[Timeout]
+[Timeout, CommitOnCancellation]
 class DawdleHandler(Ledger ledger) : IRequestHandler<Dawdle>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Dawdle command, CancellationToken cancellationToken)

@@ -1,4 +1,4 @@
-// In the replicated store too, the work of a handler that ignores its token is committed after its caller has left.
+// In the replicated store too, the work of a handler with [CommitOnCancellation] is committed after its caller has left.
 using Catga.Service;
 using Catga.Store;
 
@@ -11,7 +11,7 @@ Pay payment = new(Guid.NewGuid());
 await Record.ExceptionAsync(async () => await sender.SendAsync(payment, card.Client.Token));
 Assert.Equal((1, 1), ((await sender.SendAsync(payment)).Value, card.Charges));
 
-// A handler that looks at its token can have left half of its work.
+// Any other handler can have left half of its work.
 card.Client = new();
 await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await sender.SendAsync(new Import(), card.Client.Token));
 Assert.Equal(2, (await sender.SendAsync(new Pay(Guid.NewGuid()))).Value);
@@ -27,6 +27,7 @@ record Pay(Guid MessageId) : ICommand<int>, IIdentified;
 
 record Import : ICommand<bool>;
 
+[CommitOnCancellation]
 class PayHandler(IStoreTransaction store, Card card) : IRequestHandler<Pay, int>
 {
     public async ValueTask<CatgaResult<int>> HandleAsync(Pay payment, CancellationToken cancellationToken)

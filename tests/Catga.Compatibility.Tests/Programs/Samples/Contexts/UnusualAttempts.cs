@@ -63,19 +63,14 @@ await CheckAsync(
         }))),
     "fallback");
 await CheckAsync(
-    "Without the attribute, a success after the timeout of a behavior is reported",
-    async request =>
-    {
-        Assert.True(await request.SendAsync(new Guessed(
-            async _ =>
-            {
-                request.Write("half");
-                await second.CancelAsync();
-            },
-            next => next(second.Token))));
-        Assert.Equal(1, Logged("Warning", "Guessed returned a success after it was canceled"));
-    },
-    "half");
+    "Without the attribute, a success after the timeout of a behavior is rolled back too",
+    request => Assert.ThrowsAnyAsync<OperationCanceledException>(() => request.SendAsync(new Guessed(
+        async _ =>
+        {
+            request.Write("half");
+            await second.CancelAsync();
+        },
+        next => next(second.Token)))));
 
 Note note = new() { Text = "invalid" };
 await CheckAsync(

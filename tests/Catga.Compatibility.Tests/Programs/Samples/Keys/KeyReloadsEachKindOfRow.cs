@@ -32,7 +32,7 @@ foreach (Func<Task<string>> database in (Func<Task<string>>[])[async () => NewSq
     Assert.Equal(request.Ledger.ChangeTracker.Entries().DistinctBy(entry => entry.Metadata).Count() + 1, queries.Count(request.Ledger) - before);
     Assert.Equal(Describe(await LoadAsync(other.Ledger)), Describe(request.Ledger));
     Assert.All(request.Ledger.Set<Shelf>().Local, shelf => Assert.Equal((true, 3), (shelf.Sign is not null, shelf.Boards.Count)));
-    Assert.InRange(Logged("Warning", "tracks a Shelf", "loaded collections"), 1, 3);
+    Assert.InRange(Logged("Warning", "tracks a Shelf", "loaded collection"), 1, 3);
 
     // The caller's own changes of owned entities stay.
     Shelf[] own = [.. request.Ledger.Set<Shelf>().Local.Take(2)];

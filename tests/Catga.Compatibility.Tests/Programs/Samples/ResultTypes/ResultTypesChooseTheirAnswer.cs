@@ -44,11 +44,8 @@ await cases.RunAsync("The whole object goes through the converter, and is still 
     Assert.Equal("200  [true]", await GetAsync("/whole"));
     Assert.NotNull((await app.Services.GetRequiredService<ISender>().SendAsync(new Converted(true))).FindError(typeof(Converted)));
 });
-await cases.RunAsync("An ignored status of Ardalis is named", async () =>
-{
-    Assert.Equal(["200  7", "200  0"], [await GetAsync("/plain/true"), await GetAsync("/plain/false")]);
-    Assert.Equal(2, Logged("Warning", nameof(Plain), "ResultTypeHttpMode.Detailed"));
-});
+await cases.RunAsync("The status of Ardalis is kept", async () =>
+    Assert.Equal(["201 /items/7 7", "204  "], [await GetAsync("/plain/true"), await GetAsync("/plain/false")]));
 await cases.RunAsync("Detailed keeps the status of Ardalis", async () =>
     Assert.Equal(["201 /items/7 7", "204  "], [await GetAsync("/detailed/true"), await GetAsync("/detailed/false")]));
 await cases.RunAsync("Only Detailed lists the codes of ErrorOr", async () =>

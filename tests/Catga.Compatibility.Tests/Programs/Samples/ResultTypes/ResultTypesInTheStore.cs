@@ -36,7 +36,7 @@ await cases.RunAsync("A request can have its failures saved", async () =>
 await cases.RunAsync("A behavior refuses with the type of the response", async () =>
     Assert.Equal(ErrorType.Validation, (await sender.SendAsync(new Check())).Value.FirstError.Type));
 await cases.RunAsync("Types without a declaration are named", async () =>
-    Assert.Equal(1, Logged("Warning", "does not know how", nameof(WithFlag), nameof(WithUnknownCase), nameof(WithHttpResult), "IResultType")));
+    Assert.Equal(1, Logged("Warning", "does not know how", nameof(WithFlag), nameof(WithUnknownCase), "IResultType")));
 
 record Count(Guid MessageId, bool Fails) : ICommand<ErrorOr<int>>, IIdentified;
 

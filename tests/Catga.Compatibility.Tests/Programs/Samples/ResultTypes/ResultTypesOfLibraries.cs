@@ -9,10 +9,10 @@ using Functional = CSharpFunctionalExtensions;
 
 using Cases cases = new();
 ResultContract contract = new(cases);
-contract.Add<WithErrorOr, ErrorOr<int>>(each => each.IsError ? each.FirstError.Description : each.Value, 409, "\"value\":70");
+contract.Add<WithErrorOr, ErrorOr<int>>(each => each.IsError ? each.FirstError.Description : each.Value, 409);
 contract.Add<WithArdalis, Ardalis.Result.Result<int>>(
-    each => each.IsSuccess ? each.Value : each.ValidationErrors.Single().ErrorMessage, 400, "\"value\":70");
-contract.Add<WithFluent, FluentResults.Result<int>>(each => each.IsFailed ? each.Errors.Single().Message : each.Value, 422, "\"value\":70");
+    each => each.IsSuccess ? each.Value : each.ValidationErrors.Single().ErrorMessage, 400);
+contract.Add<WithFluent, FluentResults.Result<int>>(each => each.IsFailed ? each.Errors.Single().Message : each.Value, 422);
 contract.Add<WithOneOf, OneOf<int, OneOf.Types.Error<string>>>(each => each.Match<object>(balance => balance, error => error.Value), 422);
 contract.Add<WithFunctional, Functional.Result<int>>(each => each.IsFailure ? each.Error : each.Value, 422);
 await contract.RunAsync();

@@ -1,4 +1,4 @@
-// A mail that takes no token, and ends after its cancellation, is not sent again.
+// A mail whose handler has [CommitOnCancellation], and ends after its cancellation, is not sent again.
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite(), "Catga:Jobs:StopTimeout=00:00:00");
 Guid id = await app.Jobs().EnqueueAsync(new Mail()).OkAsync();
@@ -14,7 +14,7 @@ Assert.Equal(JobRunState.Succeeded, (await app.FindAsync(id)).State);
 
 record Mail : ICommand;
 
-[NotTransactional, Background(MaxAttempts = 1)]
+[NotTransactional, CommitOnCancellation, Background(MaxAttempts = 1)]
 class MailHandler : IRequestHandler<Mail>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Mail request, CancellationToken cancellationToken)

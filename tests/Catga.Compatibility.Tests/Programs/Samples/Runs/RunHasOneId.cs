@@ -8,8 +8,8 @@ foreach (string database in new[] { NewSqlite(), await NewPostgresAsync(), await
         Guid id = Guid.NewGuid();
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
         await using var transaction = await scope.ServiceProvider.GetRequiredService<Desk>().Database.BeginTransactionAsync();
-        await AddAsync(scope.ServiceProvider.GetRequiredService<IJobScheduler>(), id, isDelayedFirst);
-        Task second = Task.Run(() => AddAsync(app.Jobs(), id, !isDelayedFirst));
+        Assert.Null(await AddAsync(scope.ServiceProvider.GetRequiredService<IJobScheduler>(), id, isDelayedFirst));
+        Task<string?> second = Task.Run(() => AddAsync(app.Jobs(), id, !isDelayedFirst));
         if (database.StartsWith("Host="))
         {
             await UntilAsync("the second caller", async () => second.IsCompleted || await InScopeAsync(app, (Desk desk) => desk.Database
@@ -17,15 +17,15 @@ foreach (string database in new[] { NewSqlite(), await NewPostgresAsync(), await
         }
 
         await transaction.CommitAsync();
-        await second;
+        Assert.Equal(isDelayedFirst ? CatgaErrorCodes.Conflict : null, await second);
         await app.Jobs().CancelAsync(id).OkAsync();
 
         Assert.Empty(await app.Jobs().FindRunsAsync(new() { State = JobRunState.Waiting }).OkAsync());
     }
 }
 
-static Task AddAsync(IJobScheduler jobs, Guid id, bool isDelayed) =>
-    (isDelayed ? jobs.SendAtAsync(new Remind(), DateTimeOffset.UtcNow.AddDays(1), id) : jobs.EnqueueAsync(new Remind(), id)).OkAsync();
+static async Task<string?> AddAsync(IJobScheduler jobs, Guid id, bool isDelayed) =>
+    (await (isDelayed ? jobs.SendAtAsync(new Remind(), DateTimeOffset.UtcNow.AddDays(1), id) : jobs.EnqueueAsync(new Remind(), id))).Error?.Code;
 
 record Remind : ICommand;
 

@@ -1,23 +1,18 @@
-// A repeated id adds nothing. If the caller has probably meant new work, it learns of that.
+// A repeated id adds nothing. If the stored run would not do the caller's work, the call fails.
 // Uses: Works
 WebApplication app = await LaunchAsync(NewSqlite(), "Web", services => services.AddCatga().AddScoped<IContextHook, Tenant>());
 (Guid delayed, Guid running, DateTimeOffset tomorrow) = (Guid.NewGuid(), Guid.NewGuid(), DateTimeOffset.UtcNow.AddDays(1));
 
-await DelayAsync(tomorrow);
-await DelayAsync(tomorrow.AddSeconds(5));
-Assert.Equal(0, Logged("was not added"));
-await DelayAsync(tomorrow.AddDays(1));
-Assert.Equal(1, Logged("Warning", "another time"));
+foreach (DateTimeOffset time in (DateTimeOffset[])[tomorrow, tomorrow.AddSeconds(-5), tomorrow.AddDays(1)])
+    Assert.Null(await DelayAsync(time));
 Guid later = await app.Jobs().SendAtAsync(new Place(0, 0, null), tomorrow, Guid.NewGuid()).OkAsync();
-await app.Jobs().EnqueueAsync(new Place(0, 0, null), later).OkAsync();
-Assert.Equal(2, Logged("Warning", "another time"));
+Assert.Contains("due later", (await app.Jobs().EnqueueAsync(new Place(0, 0, null), later)).Error?.Message);
 Tenant.Name = "south";
-await DelayAsync(tomorrow);
-Assert.Equal(1, Logged("Warning", "another tenant"));
+Assert.Contains("another tenant", await DelayAsync(tomorrow));
 
 await app.Jobs().EnqueueAsync(new Sync(), running).OkAsync();
 await UntilAsync("the handler", () => Seen.Count == 1);
-Assert.Equal(1, Logged("Warning", "the run of the caller itself"));
+Assert.Contains("the run of the caller itself", Seen.Single());
 await app.Jobs().StopRunAsync(running).OkAsync();
 Assert.Contains("is being stopped", (await app.Jobs().EnqueueAsync(new Sync(), running)).Error?.Message);
 
@@ -26,7 +21,8 @@ await app.EndedAsync(running);
 await app.Jobs().EnqueueAsync(new Sync(), running).OkAsync();
 await UntilAsync("the second run", () => Seen.Count == 2);
 
-Task DelayAsync(DateTimeOffset time) => InScopeAsync(app, (IJobScheduler jobs) => jobs.SendAtAsync(new Sync(), time, delayed).OkAsync());
+Task<string?> DelayAsync(DateTimeOffset time) =>
+    InScopeAsync(app, async (IJobScheduler jobs) => (await jobs.SendAtAsync(new Sync(), time, delayed)).Error?.Message);
 
 class Tenant : IContextHook
 {
@@ -46,8 +42,7 @@ class SyncHandler(IJobScheduler jobs, CurrentRun run) : IRequestHandler<Sync>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Sync request, CancellationToken cancellationToken)
     {
-        await jobs.EnqueueAsync(request, run.Id, cancellationToken).OkAsync();
-        Seen.Enqueue("begun");
+        Seen.Enqueue((await jobs.EnqueueAsync(request, run.Id, cancellationToken)).Error?.Message ?? "added");
         await Gate.Task;
         return Unit.Value;
     }

@@ -5,26 +5,21 @@ using Microsoft.AspNetCore.Authorization;
 
 string database = await NewPostgresAsync();
 WebApplicationBuilder builder = CreateBuilder("DOTNET_WATCH=1");
-builder.Services.AddAuthorization().AddDbContext<HiLoDesk>(options => options.UseNpgsql(database)).AddCatga().WithDatabase<HiLoDesk>();
+builder.Services.AddAuthorization().AddDbContext<Desk>(options => options.UseNpgsql(database)).AddCatga().WithDatabase<Desk>();
 WebApplication app = builder.Build();
 app.MapPost<Open>("/open");
-await StartAsync<HiLoDesk>(app);
+await StartAsync<Desk>(app);
 await InScopeAsync(app, (IJobScheduler jobs) => jobs.EnqueueAsync(new Open()).OkAsync());
 
 await app.EndedAsync(await InScopeAsync(app, (IServiceProvider scope) =>
 {
-    scope.GetRequiredService<HiLoDesk>().Write("unsaved");
+    scope.GetRequiredService<Desk>().Write("unsaved");
     return scope.GetRequiredService<IJobScheduler>().EnqueueAsync(new Close(null)).OkAsync();
 }));
 
 Assert.All(
-    ["mapped endpoint: Close.", "is enqueued outside", "UseHiLo()", "has no ToString()", "has no key", "Hot reload"],
+    ["is enqueued outside", "has no ToString()", "has no key", "Hot reload"],
     text => Assert.Equal(1, Logged(text)));
-
-class HiLoDesk(DbContextOptions options) : Desk(options)
-{
-    protected override void OnModelCreating(ModelBuilder model) => base.OnModelCreating(model.UseHiLo());
-}
 
 class AccountId
 {

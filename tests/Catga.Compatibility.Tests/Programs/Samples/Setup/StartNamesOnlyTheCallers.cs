@@ -1,36 +1,28 @@
-// A context and a service have methods that conflict with a transaction. The warnings name only the handlers that call them.
+// A context and a service have methods that conflict with a transaction. The startup names only the handlers that call them.
 // Uses: Ledger
 using Microsoft.AspNetCore.Authentication;
 
-await Ledger.StartAsync(NewSqlite(), register: services => services
-    .AddHttpContextAccessor().AddDbContext<Archive>(options => options.UseSqlite(NewSqlite()))
-    .AddScoped<Accounts>().AddScoped(typeof(IWork<>), typeof(Work<>)).AddScoped<Step, TransactionStep>());
+Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Ledger.StartAsync(NewSqlite(), register: services => services
+    .AddHttpContextAccessor().AddScoped<Accounts>().AddScoped(typeof(IWork<>), typeof(Work<>)).AddScoped<Step, TransactionStep>()));
 
-string[] NamesIn(string code) => [.. Log.Single(line => line.Contains(code)).Split(": ")[^1].Split(". ")[0].Split(", ").Order()];
-Assert.Equal(["Delegated", "Extended", "Generic", "Inherited", "Overridden"], NamesIn("CATGA7406"));
-foreach (string code in (string[])["CATGA7408", "CATGA7409", "CATGA7410", "CATGA7411", "CATGA7412"])
-    Assert.Equal(["Careless"], NamesIn(code));
-Assert.Equal(0, Logged("Remove that call"));
+string[] NamesIn(string text) => [.. text.Split(": ")[^1].Split(". ")[0].Split(", ").Order()];
+Assert.Matches("CATGA7411: .* and 1 more", refusal.Message);
+Assert.DoesNotContain("Careful", refusal.Message);
+Assert.Contains("Careless", NamesIn(Log.Single(line => line.Contains("CATGA7412"))));
 
 partial class Ledger
 {
     // In many applications, only a page filter calls this method.
-    public async Task StartWorkAsync() => await Database.BeginTransactionAsync();
+    public async Task StartWorkAsync() => await AccessFailedAsync();
+
+    private Task AccessFailedAsync() => SaveChangesAsync();
 }
 
-class Archive(DbContextOptions<Archive> options) : DbContext(options);
-
-class Accounts(Ledger ledger, Archive archive, IServiceScopeFactory scopes, IHttpContextAccessor http)
+class Accounts(Ledger ledger, IHttpContextAccessor http)
 {
     public Task<int> CountAsync() => ledger.Accounts.CountAsync();
 
-    public async Task DoEverythingAsync()
-    {
-        using IServiceScope scope = scopes.CreateScope();
-        await ledger.Database.GetDbConnection().OpenAsync();
-        await Task.WhenAll(ledger.SaveChangesAsync(), archive.SaveChangesAsync());
-        await PasswordSignInAsync();
-    }
+    public async Task DoEverythingAsync() => await PasswordSignInAsync();
 
     private Task PasswordSignInAsync() => http.HttpContext!.SignInAsync(new());
 }

@@ -5,34 +5,30 @@ using Catga.Service.Tests.Events.Shop;
 
 namespace Catga.Service.Tests.Events.Handlers;
 
-/// <summary>The runs of events keep the order of a key only within one event type.</summary>
-public sealed class EventOrderWarningTests(TestDatabaseFixture databases)
+/// <summary>An ordering key keeps its order across event types.</summary>
+public sealed class EventOrderTests(TestDatabaseFixture databases)
 {
-    private const string Code = "CATGA7216";
-
-    [Theory]
-    [InlineData("order 7", true)]
-    [InlineData(null, false)]
-    public async Task A_background_handler_of_two_event_types_is_reported_if_they_have_a_key(string? key, bool isReported)
+    [Fact]
+    public async Task The_runs_of_a_background_handler_share_one_line_for_all_its_event_types()
     {
         Action<DbContextOptionsBuilder> database = await CreateDatabaseAsync();
-        await using EventTestApplication shop = await new EventTestApplication().StartAsync(services => services
+        await using EventTestApplication shop = await new EventTestApplication
+        {
+            Settings = [$"Catga:Jobs:QueueLimits:{BackgroundAttribute.DefaultQueue}=0"],
+        }.StartAsync(services => services
             .AddNotificationHandler<Placed, Ledger>().AddNotificationHandler<Billed, Ledger>()
             .AddDbContext<QueuedShopContext>(database).WithDatabase<QueuedShopContext>());
-        await EnqueueAsync(shop, key, new Placed(7), new Placed(7));
-        await shop.WaitForEmptyOutboxAsync();
-        Assert.DoesNotContain(Code, shop.Log, StringComparison.Ordinal);
 
-        await EnqueueAsync(shop, key, new Billed(7));
+        await EnqueueAsync(shop, "order 7", new Placed(7), new Billed(7));
         await shop.WaitForEmptyOutboxAsync();
 
-        Assert.Equal(isReported, shop.Log.Contains(Code, StringComparison.Ordinal));
+        IReadOnlyList<JobRun> runs = (await shop.Get<IJobScheduler>().FindRunsAsync(new(), EventTestApplication.TestToken)).GetValueOrThrow();
+        Assert.Equal(2, runs.Count);
+        Assert.NotNull(Assert.Single(runs.Select(run => run.Key).Distinct(StringComparer.Ordinal)));
     }
 
-    [Theory]
-    [InlineData(true, "Second")]
-    [InlineData(false, "Slow Second")]
-    public async Task An_event_overtakes_an_interrupted_one_only_if_that_is_isolated_and_reported(bool isolates, string calls)
+    [Fact]
+    public async Task No_event_overtakes_one_that_a_stop_has_interrupted()
     {
         Action<DbContextOptionsBuilder> database = await CreateDatabaseAsync();
         await using (EventTestApplication stopped = new()
@@ -46,16 +42,15 @@ public sealed class EventOrderWarningTests(TestDatabaseFixture databases)
             await stopped.WaitForCallLogAsync(1);
         }
 
-        // No worker takes the run of the interrupted event.
+        // No worker would take a run of the interrupted event.
         await using EventTestApplication shop = await new EventTestApplication
         {
-            Settings = [$"Catga:Events:IsolatesKeyedEvents={isolates}", $"Catga:Jobs:QueueLimits:{BackgroundAttribute.DefaultQueue}=0"],
+            Settings = [$"Catga:Jobs:QueueLimits:{BackgroundAttribute.DefaultQueue}=0"],
         }.StartAsync(Register);
         await EnqueueAsync(shop, "order 7", new Billed(7));
         await shop.WaitForEmptyOutboxAsync();
 
-        Assert.Equal(calls, string.Join(' ', shop.CallLog));
-        Assert.Equal(isolates, shop.Log.Contains(Code, StringComparison.Ordinal));
+        Assert.Equal("Slow Second", string.Join(' ', shop.CallLog));
 
         void Register(IServiceCollection services) => services
             .AddNotificationHandler<Placed, Slow>().AddNotificationHandler<Billed, Second<Billed>>()

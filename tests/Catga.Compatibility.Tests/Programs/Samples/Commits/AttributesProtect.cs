@@ -1,0 +1,49 @@
+// Handwritten endpoints send requests that have [Authorize], and a body contains values that clients must not set.
+// Uses: Logins
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc.ModelBinding;
+
+WebApplicationBuilder builder = CreateBuilder().WithDatabase();
+builder.Services.AddAuthorizationBuilder().AddPolicy("admin", policy => policy.RequireClaim("sub", "ann"));
+WebApplication app = builder.BuildWithLogins();
+app.MapPost("/own", async (ISender sender) => (await sender.SendAsync(new Purge())).ToHttpResult());
+app.MapPost("/nested", async (ISender sender) => (await sender.SendAsync(new Tidy())).ToHttpResult());
+app.MapPost("/stream", async (ISender sender) => await sender.StreamAsync(new Dump()).SingleAsync());
+app.MapPost<Purge>("/mapped");
+app.MapPost<Register>("/register");
+app.MapPost<Cancel>("/orders/{order-id}/cancel");
+await StartAsync<Office>(app);
+
+foreach (string path in (string[])["/own", "/stream", "/mapped"])
+    Assert.Equal(("401", "403", "done"), (await app.PostAsync(path), await app.PostAsync(path, "bob"), await app.PostAsync(path, "ann")));
+Assert.Equal("done", await app.PostAsync("/nested"));
+Assert.Equal("done", (await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Purge()))).Value);
+Assert.Equal("eve user", await app.PostAsync("/register", body: new { name = "eve", role = "admin" }));
+Assert.Equal("7", await app.PostAsync("/orders/7/cancel", body: new { orderId = 8 }));
+
+[Authorize("admin")]
+record Purge : ICommand<string>;
+
+[Authorize("admin")]
+record Dump : IStreamRequest<string>;
+
+record Tidy : IQuery<string>;
+
+record Register(string Name, [property: BindNever] string Role = "user") : ICommand<string>;
+
+record Cancel(int OrderId) : ICommand<string>;
+
+class Handlers(ISender sender) :
+    IRequestHandler<Purge, string>, IRequestHandler<Tidy, string>, IRequestHandler<Register, string>, IRequestHandler<Cancel, string>,
+    IStreamRequestHandler<Dump, string>
+{
+    public ValueTask<CatgaResult<string>> HandleAsync(Purge request, CancellationToken cancellationToken) => new("done");
+
+    public ValueTask<CatgaResult<string>> HandleAsync(Tidy request, CancellationToken cancellationToken) => sender.SendAsync(new Purge(), cancellationToken);
+
+    public ValueTask<CatgaResult<string>> HandleAsync(Register request, CancellationToken cancellationToken) => new($"{request.Name} {request.Role}");
+
+    public ValueTask<CatgaResult<string>> HandleAsync(Cancel request, CancellationToken cancellationToken) => new($"{request.OrderId}");
+
+    public IAsyncEnumerable<string> HandleAsync(Dump request, CancellationToken cancellationToken) => AsyncEnumerable.Repeat("done", 1);
+}
