@@ -36,7 +36,7 @@ internal sealed class ParcelHandler(WorkContext context, Script script) : INotif
 }
 
 [MessageName("notice")]
-internal sealed record Notice(string Text) : INotification;
+internal sealed record Notice(string Text, string Filling = "") : INotification;
 
 [NotRegistered]
 internal sealed class NoticeHandler(Work work, WorkContext context) : INotificationHandler<Notice>
