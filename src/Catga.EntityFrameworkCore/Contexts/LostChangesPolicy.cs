@@ -33,6 +33,10 @@ internal sealed class LostChangesPolicy(
         + "or because its JSON column was outdated. If a service keeps the entity, load it before you send the "
         + "command, or query it again. Resolve a conflict in the handler, or send the command again."));
 
+    internal static InvalidOperationException DescribeCleared(Type request, Type entity) => new(
+        $"The handler of {request.Name} has cleared the change tracker, which contained a nested command's unsaved "
+        + $"change to a {entity.Name}. Nothing was saved. Call SaveChangesAsync before ChangeTracker.Clear.");
+
     internal static InvalidOperationException DescribeChangeInGet(Type request) => new(WarningFilter.Format(
         WarningCode.TransactionalGet,
         $"The handler of {request.Name} has changed an entity during a GET request, so nothing was saved. If the "

@@ -100,6 +100,8 @@ internal sealed class CommitPipeline(
         if (!_isBatched)
             await BatchedCommit.RequireNoErrorAsync(work, cancellationToken).ConfigureAwait(false);
 
+        work.NestedSaver.RequireNoneCleared();
+
         // An error now ends the transaction, so no savepoint is needed.
         using AutoSavepointSettingScope savepoints = new(_context, isEnabled: false);
         await work.SaveChangesAsync(isLast: true, cancellationToken).ConfigureAwait(false);

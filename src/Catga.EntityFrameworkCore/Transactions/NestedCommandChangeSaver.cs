@@ -15,6 +15,8 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
 {
     private readonly List<EntityEntry> _leftovers = [];
     private DbUpdateException? _refusal;
+    private Type? _clearedEntity;
+    private bool _hasUsedSavepoint;
 
     /// <summary>Whether a command has left changes. Later commands then run one at a time, due to the save.</summary>
     internal bool HasChanges { get; private set; }
@@ -43,9 +45,20 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
 
         _leftovers.AddRange(changed);
         HasChanges = true;
+        _hasUsedSavepoint |= transaction.Messages.Savepoints > 0;
         if (savesNow)
             await TrySaveAsync(hasOthers: before.Length > 0, cancellationToken).ConfigureAwait(false);
         transaction.Secondaries.Saves.Keys.RecordResponse(request, response);
+    }
+
+    /// <summary>Refuses to commit the rest of a command whose deferred changes its sender has thrown away.</summary>
+    internal void RequireNoneCleared()
+    {
+        _ = AreLeft();
+
+        // After a rollback to its own savepoint, the application is right to clear the context.
+        if (_clearedEntity is not null && !_hasUsedSavepoint)
+            throw LostChangesPolicy.DescribeCleared(transaction.Request, _clearedEntity);
     }
 
     /// <summary>Lists the unsaved entries that differ from those that <see cref="BeginAsync"/> returned.</summary>
@@ -64,7 +77,8 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     /// <param name="before">What <see cref="BeginAsync"/> has returned for the commands that are running.</param>
     internal Action CreateSavepoint(IEnumerable<EntryValueSnapshot> before)
     {
-        (EntityEntry[] left, bool exist) = ([.. _leftovers], HasChanges);
+        _ = AreLeft();
+        (EntityEntry[] left, bool exist, Type? cleared) = ([.. _leftovers], HasChanges, _clearedEntity);
         EntryValueSnapshot[][] contexts =
         [
             .. from each in before
@@ -75,9 +89,9 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         ];
         return () =>
         {
-            HasChanges = exist;
+            (HasChanges, _clearedEntity) = (exist, cleared);
             _leftovers.Clear();
-            _leftovers.AddRange(left);
+            _leftovers.AddRange(left.Select(CreateNewestFinder()).OfType<EntityEntry>());
             foreach (EntryValueSnapshot[] entries in contexts)
             {
                 TrackedEntries current = new(entries[0].Entry.Context);
@@ -93,9 +107,21 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
 
     private bool AreLeft()
     {
-        TrackedEntries[] now = [.. transaction.Secondaries.Members.Select(context => new TrackedEntries(context))];
-        _leftovers.RemoveAll(entry => !Array.Exists(now, each => TrackedEntries.IsUnsaved(each.FindNewest(entry))));
+        if (_leftovers.Count == 0)
+            return false;
+
+        Func<EntityEntry, EntityEntry?> findNewest = CreateNewestFinder();
+        _clearedEntity ??= _leftovers
+            .Find(entry => TrackedEntries.IsUnsaved(entry) && findNewest(entry) is null)?.Metadata.ClrType;
+        _leftovers.RemoveAll(entry => !TrackedEntries.IsUnsaved(findNewest(entry)));
         return _leftovers.Count > 0;
+    }
+
+    private Func<EntityEntry, EntityEntry?> CreateNewestFinder()
+    {
+        Lazy<TrackedEntries[]> now =
+            new(() => [.. transaction.Secondaries.Members.Select(context => new TrackedEntries(context))]);
+        return entry => now.Value.Select(each => each.FindNewest(entry)).FirstOrDefault(newest => newest is not null);
     }
 
     private async Task<bool> TrySaveAsync(bool hasOthers, CancellationToken cancellationToken)

@@ -39,10 +39,18 @@ internal sealed class MissingHandlerAnalyzer() : CatgaAnalyzer(Rule)
             Location call = SymbolWalk.First(calls);
             ExternallyHandledRequests elsewhere = ExternallyHandledRequests.From(end.Options, call);
             HashSet<ITypeSymbol> handled = HandledRequests(symbols, handledByHand);
+
+            // The body of a request can be marked as a request too, without ever being sent.
+            HashSet<ITypeSymbol> parts = new(
+                handled.SelectMany(each => each.GetMembers().OfType<IPropertySymbol>()).Select(each => each.Type),
+                SymbolEqualityComparer.Default);
             foreach (INamedTypeSymbol request in Requests(symbols))
             {
-                if (elsewhere.Covers(request) || request.SelfAndBases().Any(handled.Contains))
+                if (elsewhere.Covers(request) || parts.Contains(request)
+                    || request.SelfAndBases().Any(handled.Contains))
+                {
                     continue;
+                }
 
                 string remedy = Remedy(request, symbols);
                 end.ReportDiagnostic(Diagnostic.Create(Rule, call, request.ToDisplayString(), remedy));

@@ -42,6 +42,25 @@ public sealed class MissingHandlerTests
             Missing("Shop.WatchOrders", "IStreamRequestHandler<WatchOrders, int>"));
 
     [Fact]
+    public Task A_request_that_is_a_property_of_a_handled_request_needs_no_handler() =>
+        AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync("""
+            namespace Shop;
+
+            public sealed record Body(string Text) : IRequest<int>;
+            public sealed record Comment(Body Body) : IRequest<int>;
+
+            public sealed class CommentHandler : IRequestHandler<Comment, int>
+            {
+                public ValueTask<CatgaResult<int>> HandleAsync(Comment request, CancellationToken cancellationToken) => default;
+            }
+
+            public static class Start
+            {
+                public static void Configure(IServiceCollection services) => services.AddCatga();
+            }
+            """);
+
+    [Fact]
     public Task Nothing_is_reported_in_a_project_that_does_not_call_AddCatga() =>
         AnalyzerVerifier<MissingHandlerAnalyzer>.ExpectAsync(Orders);
 

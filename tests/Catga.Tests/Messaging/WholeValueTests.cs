@@ -55,6 +55,36 @@ public sealed partial class WholeValueTests
     }
 
     [Fact]
+    public void A_renamed_member_does_not_exchange_its_default_for_another_one()
+    {
+        Assert.Contains("'value'", Refusal<Mailing>(new Box<bool>(false)));
+        Assert.Contains("'value'", Refusal<Mailing>(new Box<OldLevel>(OldLevel.Reminder)));
+
+        _options = Configure(services => services.AddConversion<Mailing>(json => json["mails"] = json.Remove("value", out JsonNode? value) ? value : true));
+        Assert.False(Send<Mailing>(new Box<bool>(false)).Mails);
+    }
+
+    [Fact]
+    public void A_number_is_not_rounded_and_an_ignored_member_is_not_dropped()
+    {
+        Assert.Contains("more digits", Refusal<Box<float>>(new Box<decimal>(1_234_567.89m)));
+        Assert.Contains("more digits", Refusal<Box<double?>>(new Box<long>(9_007_199_254_740_993)));
+        Assert.Contains("'value'", Refusal<Ignoring>(new Box<string>("keep")));
+        Assert.Equal(12.5f, Send<Box<float>>(new Box<decimal>(12.500000m)).Value);
+        Assert.All([Math.PI, double.Epsilon, double.MaxValue, 0.1 + 0.2], each => Assert.Equal(each, Send<Box<double>>(new Box<double>(each)).Value));
+    }
+
+    [Fact]
+    public void Every_enum_value_of_a_long_list_has_its_name_or_the_message_is_refused()
+    {
+        OldLevel[] levels = [.. Enumerable.Range(100, 500).Select(number => (OldLevel)number), OldLevel.FinalNotice];
+
+        Assert.Equal(NewLevel.FinalNotice, Send<Box<NewLevel[]>>(new Box<OldLevel[]>(levels)).Value[^1]);
+        Assert.Throws<InvalidOperationException>(
+            () => Send<Box<NewLevel[]>>(new Box<OldLevel[]>([.. Enumerable.Range(0, 5_000).Select(number => (OldLevel)number)])));
+    }
+
+    [Fact]
     public void An_enum_keeps_its_name_at_any_depth()
     {
         Box<Dictionary<string, Box<OldLevel?>[]>> sent = new(new(StringComparer.Ordinal) { ["a"] = [new(OldLevel.FinalNotice), new(OldLevel.Collections), new(null)] });
@@ -209,6 +239,10 @@ public sealed partial class WholeValueTests
     private sealed record Box<T>(T Value);
 
     private sealed record Totaled(decimal Total);
+
+    private sealed record Mailing(bool Mails = true);
+
+    private sealed record Ignoring([property: JsonIgnore] string? Value = null);
 
     private sealed record Amounted(decimal Amount);
 

@@ -12,13 +12,11 @@ internal ref struct JsonScan
 {
     private const int MaxMembersOnStack = 128;
 
-    // Notes travel in headers. Beyond this length, the remaining enums are read by their numbers.
-    private const int MaxNotesLength = 4_096;
-
     private readonly ReadOnlySpan<byte> _json;
     private readonly ValueRole _role;
     private Utf8JsonReader _reader;
     private HashSet<(string Path, long? Number)>? _notedValues;
+    private StringBuilder? _notes;
     private int _objectDepth;
 
     /// <summary>Scans the whole JSON.</summary>
@@ -37,10 +35,11 @@ internal ref struct JsonScan
         (_role, MembersAtDefault) = (role, defaults);
         _reader.Read();
         Visit(shape, shape.HasNotes(role) ? "" : null);
+        Notes = _notes?.ToString();
     }
 
     /// <summary>The entries of the notes; null if the value needs none.</summary>
-    internal string? Notes { get; private set; }
+    internal string? Notes { get; }
 
     /// <summary>The position of the closing brace of the first object that has members, or 0.</summary>
     internal int FirstObjectEnd { get; private set; }
@@ -50,7 +49,7 @@ internal ref struct JsonScan
     /// <summary>Whether an enum has a number, other than zero, that has no name in this release.</summary>
     internal bool HasUnnamedNumber { get; private set; }
 
-    /// <summary>Whether a needed member is missing, or a local time belongs to another time zone.</summary>
+    /// <summary>Whether a needed member is missing, or reading would change a number or a local time.</summary>
     internal bool HasOtherDifference { get; private set; }
 
     /// <summary>Receives each member that has its default value, with its text and the comma before it.</summary>
@@ -79,6 +78,9 @@ internal ref struct JsonScan
                 break;
             case (JsonTokenType.Number, JsonTypeInfoKind.None) when shape!.Contract.Type.IsEnum && _objectDepth > 0:
                 NoteEnum(shape.Contract.Type, path!);
+                break;
+            case (JsonTokenType.Number, JsonTypeInfoKind.None) when _role == ValueRole.Message:
+                HasOtherDifference |= FloatingPoint.Rounds(shape!.Contract.Type, _reader.ValueSpan);
                 break;
             case (JsonTokenType.String, JsonTypeInfoKind.None) when _role == ValueRole.Message:
                 HasOtherDifference |=
@@ -152,7 +154,7 @@ internal ref struct JsonScan
         if (path is not null && _role == ValueRole.Message && member.NeedsNote
             && IsAtDefault(member, value) != JsonMember.IsZero(value) && IsNew(path + member.Segment, number: null))
         {
-            Notes += ValueNotes.OfDefault(path + member.Segment, member.Default);
+            (_notes ??= new()).Append(ValueNotes.OfDefault(path + member.Segment, member.Default));
         }
     }
 
@@ -167,11 +169,10 @@ internal ref struct JsonScan
 
         string name = Enum.ToObject(type, number).ToString()!;
         HasUnnamedNumber |= number != 0 && !ValueFitter.IsName(name);
-        Notes += ValueNotes.OfEnum(path, number, name);
+        (_notes ??= new()).Append(ValueNotes.OfEnum(path, number, name));
     }
 
-    private bool IsNew(string path, long? number) =>
-        !(Notes?.Length > MaxNotesLength) && (_notedValues ??= []).Add((path, number));
+    private bool IsNew(string path, long? number) => (_notedValues ??= []).Add((path, number));
 
     // The reader is a copy, so the caller reads the object from its beginning again.
     private static string? FindDiscriminator(Utf8JsonReader reader, string name)

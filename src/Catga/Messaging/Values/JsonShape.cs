@@ -21,8 +21,9 @@ internal sealed class JsonShape
     private JsonShape(JsonTypeInfo contract, ConcurrentDictionary<JsonTypeInfo, JsonShape?> shapes)
     {
         (Contract, _shapes) = (contract, shapes);
-        Members = [.. contract.Properties.Where(each => !each.IsExtensionData)
-            .Select(each => new JsonMember(each, this))];
+        Members = [.. contract.Properties
+            .Where(each => !each.IsExtensionData && !IsIgnored(each)).Select(each => new JsonMember(each, this))];
+        HasExtensionData = contract.Properties.Any(each => each.IsExtensionData);
         _items = new(() => contract.ElementType is { } item ? Find(item) : null);
         _sample = new(CreateSample);
         _hasEnums = new(() => Reaches(shape => shape.Contract.Type.IsEnum, []));
@@ -33,7 +34,7 @@ internal sealed class JsonShape
 
     internal JsonMember[] Members { get; }
 
-    internal bool HasExtensionData => Members.Length < Contract.Properties.Count;
+    internal bool HasExtensionData { get; }
 
     /// <summary>The shape of a collection's items; null if they need no comparison.</summary>
     internal JsonShape? Items => _items.Value;
@@ -88,9 +89,12 @@ internal sealed class JsonShape
         if (Nullable.GetUnderlyingType(type) is { } underlying)
             return contract.Options.TryGetTypeInfo(underlying, out JsonTypeInfo? inner) ? Of(inner, shapes) : null;
         return contract.Kind != JsonTypeInfoKind.None || type == typeof(DateTime) || IsNumberedEnum(contract)
+            || type == typeof(float) || type == typeof(double)
             ? new(contract, shapes)
             : null;
     }
+
+    private static bool IsIgnored(JsonPropertyInfo member) => member is { Get: null, Set: null };
 
     private static bool IsNumberedEnum(JsonTypeInfo contract) =>
         contract.Type.IsEnum && !BackingFieldAccessor.IsOfTheFramework(contract.Type)

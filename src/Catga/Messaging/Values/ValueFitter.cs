@@ -77,7 +77,9 @@ internal sealed class ValueFitter(
         (JsonArray items, JsonTypeInfoKind.Enumerable) =>
             new JsonArray([.. items.Select(item => Fit(item, shape!.Items, place))]),
         (JsonValue value, JsonTypeInfoKind.None) =>
-            shape!.Contract.Type.IsEnum ? FitEnum(value, shape.Contract.Type, place) : FitTime(value, place),
+            shape!.Contract.Type.IsEnum ? FitEnum(value, shape.Contract.Type, place)
+            : shape.Contract.Type == typeof(DateTime) ? FitTime(value, place)
+            : FitNumber(value, shape.Contract.Type, place),
         _ => node?.DeepClone(),
     };
 
@@ -125,6 +127,7 @@ internal sealed class ValueFitter(
     private JsonObject FitMembers(JsonObject written, JsonShape shape, JsonShape declared, Place place, ValueRole rule)
     {
         (JsonObject fitted, List<string> lost, List<JsonMember> absent) = ([], [], [.. shape.Members]);
+        List<string> atDefault = [];
         foreach ((string name, JsonNode? value) in written)
         {
             Place inner = new(place.Path + ValueNotes.Segment(name), shape.Contract.Type);
@@ -138,9 +141,13 @@ internal sealed class ValueFitter(
             bool hasPlace = shape.HasExtensionData || declared.IsMetadata(name);
             if (hasPlace || KeepsUnknown)
                 fitted[name] = value?.DeepClone();
-            if (!hasPlace && !IsAtDefault(value, inner.Path))
-                lost.Add(name);
+            if (!hasPlace && _notes.GetValueOrDefault(inner.Path) is not "")
+                (IsAtDefault(value, inner.Path) ? atDefault : lost).Add(name);
         }
+
+        // A member that the value lacks may be a skipped one under a new name, whose default must then be the same.
+        lost.AddRange(atDefault.Where(
+            name => absent.Exists(member => member.IsAlwaysWritten && !IsDefaultOf(member, written[name]))));
 
         bool refusesLost = rule == ValueRole.Message
             || (rule == ValueRole.Response && absent.Exists(member => member.IsAlwaysWritten));
@@ -157,6 +164,10 @@ internal sealed class ValueFitter(
         return fitted;
     }
 
+    private static bool IsDefaultOf(JsonMember member, JsonNode? value) => member.Default is { } declared
+        ? JsonNode.DeepEquals(JsonNode.Parse(declared), value)
+        : JsonMember.IsZero(Encoding.UTF8.GetBytes(value?.ToJsonString() ?? "null"));
+
     private bool IsAtDefault(JsonNode? value, string path)
     {
         // The text of an enum has become its name, but the note of its default value has the number.
@@ -166,7 +177,7 @@ internal sealed class ValueFitter(
             && note.Value == value.ToString())
             .Key?[path.Length..] ?? value?.ToJsonString() ?? "null";
         return _notes.TryGetValue(path, out string? declared)
-            ? declared is "" || JsonNode.DeepEquals(JsonNode.Parse(declared), JsonNode.Parse(json))
+            ? JsonNode.DeepEquals(JsonNode.Parse(declared), JsonNode.Parse(json))
             : JsonMember.IsZero(Encoding.UTF8.GetBytes(json));
     }
 
@@ -201,6 +212,13 @@ internal sealed class ValueFitter(
         throw new UnreadableValueException(
             place.Owner, $"'{place.Member}' has a value{shown} that {TypeNames.Of(type)} does not define.");
     }
+
+    private JsonNode FitNumber(JsonValue written, Type type, Place place) =>
+        role == ValueRole.Message && place.Owner is not null
+        && FloatingPoint.Rounds(type, Encoding.UTF8.GetBytes(written.ToJsonString()))
+            ? throw new UnreadableValueException(
+                place.Owner, $"'{place.Member}' has more digits than a {TypeNames.Of(type)} can hold.")
+            : written.DeepClone();
 
     private JsonNode FitTime(JsonValue written, Place place) =>
         role == ValueRole.Message && place.Owner is not null && written.TryGetValue(out DateTime read)

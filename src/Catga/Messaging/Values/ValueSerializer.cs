@@ -13,16 +13,28 @@ namespace Catga.Messaging.Values;
 /// </remarks>
 internal sealed class ValueSerializer(MessageSerializerOptions options)
 {
+    // The notes of a message travel in a header.
+    private const int MaxNotesLength = 32 * 1024;
+
     private readonly ConcurrentDictionary<JsonTypeInfo, JsonShape?> _shapes = new();
 
     /// <summary>Whether any message of a type can need notes.</summary>
     internal bool NeedsNotes(JsonTypeInfo contract) => FindAnnotated(contract, ValueRole.Message) is not null;
 
     /// <summary>Returns the notes for the JSON of a message; null if it needs none.</summary>
-    internal string? Annotate(ReadOnlySpan<byte> json, JsonTypeInfo contract) =>
-        FindAnnotated(contract, ValueRole.Message) is { } shape
-            ? ValueNotes.Sign(new JsonScan(json, shape, ValueRole.Message).Notes, json)
-            : null;
+    /// <exception cref="InvalidOperationException">The notes are too long.</exception>
+    internal string? Annotate(ReadOnlySpan<byte> json, JsonTypeInfo contract)
+    {
+        if (FindAnnotated(contract, ValueRole.Message) is not { } shape)
+            return null;
+
+        string? entries = new JsonScan(json, shape, ValueRole.Message).Notes;
+        return entries?.Length > MaxNotesLength
+            ? throw new InvalidOperationException(
+                $"{contract.Type.Name} has so many different enum values that their names exceed "
+                + $"{MaxNotesLength / 1024} KB. Put a JsonStringEnumConverter on the enum, or split the message.")
+            : ValueNotes.Sign(entries, json);
+    }
 
     /// <summary>Adds notes to the JSON of a value that has no headers.</summary>
     internal byte[] Embed(byte[] json, JsonTypeInfo contract, ValueRole role) =>
