@@ -11,6 +11,7 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
     private readonly JsonSerializerOptions _options = new(application)
     {
         RespectNullableAnnotations = refusesNull || application.RespectNullableAnnotations,
+        TypeInfoResolver = application.TypeInfoResolver?.WithAddedModifier(NeverBoundMembers.Protect),
     };
 
     internal bool RefusesNull => refusesNull;

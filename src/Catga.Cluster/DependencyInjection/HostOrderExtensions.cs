@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Hosting;
-
 namespace Catga.Cluster.DependencyInjection;
 
 internal static class HostOrderExtensions

@@ -1,7 +1,6 @@
 using System.Data;
 using System.Reflection;
 using System.Reflection.Emit;
-using System.Transactions;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 

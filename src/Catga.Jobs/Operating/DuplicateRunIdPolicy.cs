@@ -1,6 +1,5 @@
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
-using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 

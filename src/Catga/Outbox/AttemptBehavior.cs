@@ -1,4 +1,3 @@
-using Catga.Cluster;
 using Catga.Dispatch;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -35,7 +34,8 @@ internal sealed class AttemptBehavior(RouteCatalog catalog)
 
     private bool HasBehaviorInsideTransaction(HandlerRoute route) => catalog.BehaviorsOf(route, declaredOnly: true)
         .SkipWhile(part => !part.Is(typeof(TransactionalBehavior<,>)))
-        .Any(part => part.Type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Store"));
+        .Select(part => part.Type.Assembly.GetName().Name)
+        .Any(assembly => assembly is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Store"));
 
     private sealed class PartFactory : IRequestRouteVisitor
     {
@@ -43,7 +43,10 @@ internal sealed class AttemptBehavior(RouteCatalog catalog)
 
         public void Visit<TRequest, TResponse>(string name)
             where TRequest : IRequest<TResponse> => Part = new(
-                typeof(AttemptBehavior<TRequest, TResponse>), ServiceLifetime.Scoped, int.MaxValue, BehaviorSource.RunTime)
+                typeof(AttemptBehavior<TRequest, TResponse>),
+                ServiceLifetime.Scoped,
+                int.MaxValue,
+                BehaviorSource.RunTime)
             {
                 Create = static services =>
                     new AttemptBehavior<TRequest, TResponse>(services.GetRequiredService<RunningAttempts>()),

@@ -72,6 +72,7 @@ public sealed class DeserializationValueChangeTests
     public void An_ordinary_record_is_copied_only_the_first_time()
     {
         MessageSerializer serializer = new(Options.Create(_options));
+        _options.Json.MakeReadOnly(); // Until then, each use creates a new contract.
         serializer.Serialize(new Watched(5, 4, 3, 2, 1));
         Watched watched = new(1, 2, 3, 4, 5);
 

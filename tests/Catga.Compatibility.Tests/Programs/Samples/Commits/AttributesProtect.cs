@@ -11,6 +11,7 @@ app.MapPost("/nested", async (ISender sender) => (await sender.SendAsync(new Tid
 app.MapPost("/stream", async (ISender sender) => await sender.StreamAsync(new Dump()).SingleAsync());
 app.MapPost<Purge>("/mapped");
 app.MapPost<Register>("/register");
+app.MapPost<Invite>("/invite");
 app.MapPost<Cancel>("/orders/{order-id}/cancel");
 await StartAsync<Office>(app);
 
@@ -19,6 +20,7 @@ foreach (string path in (string[])["/own", "/stream", "/mapped"])
 Assert.Equal("done", await app.PostAsync("/nested"));
 Assert.Equal("done", (await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Purge()))).Value);
 Assert.Equal("eve user", await app.PostAsync("/register", body: new { name = "eve", role = "admin" }));
+Assert.Equal("eve user 1", await app.PostAsync("/invite", body: new { guests = new[] { new { name = "eve", role = "admin", seats = 9 } } }));
 Assert.Equal("7", await app.PostAsync("/orders/7/cancel", body: new { orderId = 8 }));
 
 [Authorize("admin")]
@@ -31,12 +33,23 @@ record Tidy : IQuery<string>;
 
 record Register(string Name, [property: BindNever] string Role = "user") : ICommand<string>;
 
+record Invite(Guest[] Guests) : ICommand<string>;
+
+record Guest(string Name, [property: BindNever] string Role = "user")
+{
+    [BindNever]
+    public int Seats { get; init; } = 1;
+}
+
 record Cancel(int OrderId) : ICommand<string>;
 
 class Handlers(ISender sender) :
     IRequestHandler<Purge, string>, IRequestHandler<Tidy, string>, IRequestHandler<Register, string>, IRequestHandler<Cancel, string>,
-    IStreamRequestHandler<Dump, string>
+    IRequestHandler<Invite, string>, IStreamRequestHandler<Dump, string>
 {
+    public ValueTask<CatgaResult<string>> HandleAsync(Invite request, CancellationToken cancellationToken) =>
+        new(request.Guests.Select(guest => $"{guest.Name} {guest.Role} {guest.Seats}").Single());
+
     public ValueTask<CatgaResult<string>> HandleAsync(Purge request, CancellationToken cancellationToken) => new("done");
 
     public ValueTask<CatgaResult<string>> HandleAsync(Tidy request, CancellationToken cancellationToken) => sender.SendAsync(new Purge(), cancellationToken);
