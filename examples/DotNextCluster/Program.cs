@@ -17,7 +17,7 @@ builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 
 // These two lines choose the engine. With --Engine raft, the embedded Raft elects the leader instead.
 if (builder.Configuration["Engine"] != "raft")
-    builder.Services.AddDotNextEngine(applyNodeSettings: true);
+    builder.Services.AddDotNextEngine();
 
 builder.Services.AddCatga().WithCluster();
 builder.Services.AddSingletonTask<PrinterCheck>();

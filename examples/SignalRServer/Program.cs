@@ -36,7 +36,6 @@ else
 builder.Services.AddKeyClaims<Device>();
 builder.Services.AddSignalR(options => options.AddFilter<HttpContextHubFilter>());
 builder.Services.AddSingleton<IUserIdProvider, TenantUserIdProvider>();
-builder.Services.Configure<RaftClusterConfiguration>(options => options.Forwarding.UserClaims = [Tenants.ClaimType]);
 
 builder.Services.Configure<KeyedTaskOptions>(options => options.ClaimDrainRate = 50);
 builder.Services.AddHealthChecks().AddKeyClaimsHealthCheck();

@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Catga.AspNetCore.Binding;
 using Catga.Cluster;
 using Catga.Inbox;
 using Microsoft.AspNetCore.Authentication;
@@ -10,11 +9,6 @@ namespace Catga.AspNetCore;
 /// <summary>Tells the inbox which user has sent the idempotency key of an HTTP request.</summary>
 internal sealed class HttpIdempotencyKeyOwner : IdempotencyKeyOwner
 {
-    private static readonly string[] OtherIds = ["oid", ClaimTypes.Email, "email"];
-
-    // These claims change when a client renews its token between two attempts, so ignore them.
-    private static readonly string[] PerTokenClaims = ["exp", "iat", "nbf", "jti", "auth_time", "nonce", "sid"];
-
     private Lazy<string?>? _name;
 
     internal override string? Name => _name?.Value;
@@ -48,17 +42,8 @@ internal sealed class HttpIdempotencyKeyOwner : IdempotencyKeyOwner
         // A middleware can read the key before the authentication, which then puts its user into this feature.
         ClaimsPrincipal now = context.User;
         IHttpAuthenticationFeature? later = context.Features.Get<IHttpAuthenticationFeature>();
-        _name = new(() => (Describe(later?.User ?? now) ?? anonymous) is { } user ? NameOf(id, user) : null);
-    }
-
-    internal static string? Describe(ClaimsPrincipal user)
-    {
-        Claim[] all = [.. UserClaimSource.ClaimsOf(user)];
-        Claim? id = UserClaimSource.IdOf(user) ?? Array.Find(all, claim => OtherIds.Contains(claim.Type));
-        IEnumerable<Claim> claims = id is null ? all.Where(claim => !PerTokenClaims.Contains(claim.Type)) : [id];
-        return all.Length == 0 ? null : string.Join(' ', claims
-            .Select(claim => $"{claim.Issuer} {claim.Type} {claim.Value.Length} {claim.Value}")
-            .Order(StringComparer.Ordinal));
+        _name = new(
+            () => (UserIdentity.Describe(later?.User ?? now) ?? anonymous) is { } user ? NameOf(id, user) : null);
     }
 
     // A context that a test has created has no services, so check for null.

@@ -47,7 +47,7 @@ internal sealed class ClusterSymbols
     /// <summary>The requests of a handler that can be forwarded, including those of the Mediator package.</summary>
     internal IEnumerable<(ITypeSymbol Request, ITypeSymbol Answer)> ForwardedRequestsOf(INamedTypeSymbol handler) =>
         (_forwardsAll || HasForward(handler) || OwnerAttributesOf(handler).Any() ? RequestsOf(handler) : [])
-            .Concat(MediatorMessagesOf(handler).Where(each => HasForward(each.Request)));
+            .Concat(MediatorMessagesOf(handler).Where(each => InheritsForward(each.Request)));
 
     /// <summary>The requests, commands and queries of the Mediator package that a class handles.</summary>
     internal static IEnumerable<(ITypeSymbol Request, ITypeSymbol Answer)> MediatorMessagesOf(
@@ -79,6 +79,10 @@ internal sealed class ClusterSymbols
         each.ToDisplayString() is "Mediator.IBaseRequest" or "Mediator.IBaseCommand" or "Mediator.IBaseQuery");
 
     private bool HasForward(ITypeSymbol type) => type.GetAttributes().Any(each => Is(each.AttributeClass, _forward));
+
+    // The nearest type that has a cluster attribute decides.
+    private bool InheritsForward(ITypeSymbol? message) => message is INamedTypeSymbol type
+        && (LeaderAttributesOf(type).Any() ? HasForward(type) : InheritsForward(type.BaseType));
 
     private static bool Is(ISymbol? one, ISymbol other) => SymbolEqualityComparer.Default.Equals(one, other);
 }

@@ -9,8 +9,7 @@ namespace Catga.Cluster.DotNext;
 
 /// <summary>Sets up a DotNext cluster with Catga's settings, for an application that has none.</summary>
 internal sealed class DotNextClusterSetup(
-    RaftClusterConfiguration settings, IClusterConfigurationStorage<UriEndPoint> members,
-    RuntimeWarnings? runtimeWarnings)
+    IOptions<RaftClusterConfiguration> cluster, IClusterConfigurationStorage<UriEndPoint> members, IPersistentState log)
     : IStartupFilter
 {
     private const string Path = "/cluster-consensus/raft";
@@ -18,18 +17,18 @@ internal sealed class DotNextClusterSetup(
     // The log holds one entry for each election. Without a snapshot, no node depends on receiving one.
     private const long EntriesPerSnapshot = 1_000_000_000;
 
-    public required bool AppliesNodeSettings { get; init; }
+    // A leader steps down if a majority misses this limit even once. VoteHandler gives votes a shorter one.
+    private static readonly TimeSpan MinResponseTimeout = TimeSpan.FromSeconds(2);
 
-    public static void Apply(RaftClusterConfiguration from, HttpClusterMemberConfiguration to, bool withNodeSettings)
+    public static void Apply(RaftClusterConfiguration from, HttpClusterMemberConfiguration to)
     {
         to.PublicEndPoint = new Uri(from.LocalAddress, Path);
         to.LowerElectionTimeout = (int)from.ElectionTimeout.TotalMilliseconds;
         to.UpperElectionTimeout = to.LowerElectionTimeout * 2;
         to.HeartbeatThreshold = from.EffectiveHeartbeatInterval / from.ElectionTimeout;
         to.ColdStart = false;
-        if (!withNodeSettings)
-            return;
-
+        to.RpcTimeout = from.ElectionTimeout > MinResponseTimeout ? from.ElectionTimeout : MinResponseTimeout;
+        to.RequestTimeout = to.RpcTimeout * 2;
         foreach ((string name, string value) in from.Metadata)
             to.Metadata[name] = value;
         if (from.Standby || from.Observer)
@@ -37,7 +36,7 @@ internal sealed class DotNextClusterSetup(
     }
 
     public static IPersistentState CreateLog(RaftClusterConfiguration settings) =>
-        FolderOf(settings) is { } folder
+        DotNextFolder.Open(settings) is { } folder
             ? new WriteAheadLog(new() { Location = folder }, IStateMachine.CreateNoOp(EntriesPerSnapshot))
             : new ConsensusOnlyState();
 
@@ -45,7 +44,7 @@ internal sealed class DotNextClusterSetup(
     public static IClusterConfigurationStorage<UriEndPoint> CreateMemberStorage(RaftClusterConfiguration settings)
     {
         IServiceCollection storage = new ServiceCollection();
-        if (settings.KeepMembersInMemory || FolderOf(settings) is not { } folder)
+        if (settings.KeepMembersInMemory || DotNextFolder.Open(settings) is not { } folder)
             storage.UseInMemoryConfigurationStorage();
         else
             storage.UsePersistentConfigurationStorage(System.IO.Path.Combine(folder, "members"));
@@ -55,6 +54,7 @@ internal sealed class DotNextClusterSetup(
     /// <summary>Writes the configured members into an empty storage.</summary>
     public async Task AddFirstMembersAsync(CancellationToken cancellationToken)
     {
+        RaftClusterConfiguration settings = cluster.Value;
         IClusterConfiguration<UriEndPoint> known =
             await members.LoadConfigurationAsync(cancellationToken).ConfigureAwait(false);
         if (known.Members.Count > 0)
@@ -66,11 +66,11 @@ internal sealed class DotNextClusterSetup(
         Uri[] others = [.. settings.Members.Select(AddressOf).Except([self])];
         if (settings.JoinsExisting && others.Length == 0)
         {
-            runtimeWarnings?.Warn(
+            throw new InvalidOperationException(WarningFilter.Format(
                 WarningCode.JoinsWithoutMembers,
                 "Cluster:JoinsExisting is set, but Cluster:Members lists no other node. DotNext votes only for members "
                 + "that it knows, so if the leader steps down just after it has added this node, the cluster may never "
-                + "elect another one. List the current members in Cluster:Members.");
+                + "elect another one. List the current members in Cluster:Members."));
         }
 
         foreach (Uri address in settings.JoinsExisting ? others : others.Append(self))
@@ -80,14 +80,11 @@ internal sealed class DotNextClusterSetup(
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
+        if (log is ConsensusOnlyState)
+            application.Use(following => context => following(InMemoryLog.Disregard(log, context)));
         application.UseConsensusProtocolHandler();
         next(application);
     };
 
     private static Uri AddressOf(string endpoint) => new(new Uri(endpoint), Path);
-
-    public static string? FolderOf(RaftClusterConfiguration settings) => settings.PersistentStatePath is { } path
-        ? Directory.CreateDirectory(System.IO.Path.Combine(
-            path, $"dotnext-{settings.LocalAddress.Authority.Replace(':', '-')}")).FullName
-        : null;
 }

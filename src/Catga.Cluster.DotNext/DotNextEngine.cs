@@ -31,7 +31,6 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
     private Leader _leader = new(null, 0);
     private Lease? _lease;
     private long _tokens;
-    private volatile bool _hasStopped;
 
     public DotNextEngine(
         IDotNextTransport transport,
@@ -191,8 +190,6 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
 
     private string? ExplainMissingLeader(IClusterMember? leader, IReadOnlyList<ClusterMember> members)
     {
-        if (_hasStopped)
-            return "DotNext has stopped after an error. This node cannot lead or follow until you restart it.";
         if (leader is not null && members.Any(member => member.Endpoint == RaftClusterConfiguration.NoEndpoint
             && member.NodeId == _transport.NameOf(leader.EndPoint)))
         {
@@ -236,9 +233,11 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
         }
         catch (Exception failure)
         {
-            _hasStopped = true;
-            _subscribers.Publish(this);
             DotNextLog.Stopped(_logger, failure);
+
+            // DotNext never recovers by itself. The exit code makes an orchestrator restart the process.
+            Environment.ExitCode = 1;
+            _lifetime.StopApplication();
         }
     }
 

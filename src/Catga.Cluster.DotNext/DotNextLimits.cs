@@ -8,9 +8,7 @@ internal static class DotNextLimits
     private const string NoDemotion = "A failed member keeps its vote. To remove such members, register a failure "
         + "detector of DotNext, as docs/reference/engines.md describes.";
 
-    private const string NeedsOptIn = "To apply it, call AddDotNextEngine(applyNodeSettings: true).";
-
-    private static readonly string[] NodeSettings = ["Standby", "Observer", "Metadata", "JoinsExisting"];
+    private const string CouldLead = "This node could lead. Turn on DotNext's own Standby setting.";
 
     public static IEnumerable<EngineLimit> OfEveryCluster(ClusterSettingsInUse settings) =>
     [
@@ -33,9 +31,8 @@ internal static class DotNextLimits
         .. WarnOfDiscovery(settings, DotNextMembership.NeedsPersistentLog),
     ];
 
-    public static IEnumerable<EngineLimit> OfOwnCluster(ClusterSettingsInUse settings, bool appliesNodeSettings) =>
+    public static IEnumerable<EngineLimit> OfOwnCluster(ClusterSettingsInUse settings) =>
     [
-        .. appliesNodeSettings ? [] : NodeSettings.SelectMany(name => settings.Warn(name, NeedsOptIn)),
         .. settings.Warn(
             "Observer",
             "Every member of a DotNext cluster votes, so this node learns of a leader only if the others list it. "
@@ -51,18 +48,23 @@ internal static class DotNextLimits
         .. settings.Overwrite("LocalNodeEndpoint", "ElectionTimeout", "HeartbeatInterval"),
         .. settings.Ignore("Members", "PersistentStatePath", "KeepMembersInMemory"),
         .. settings.Warn("JoinsExisting", "Nothing adds this node. Use DotNext's ClusterMemberAnnouncer instead."),
-        .. isStandby ? [] : settings.Warn("Standby", "This node can lead. Use DotNext's Standby setting instead."),
-        .. settings.Warn("Observer", "This node votes. To keep it from leading, use DotNext's Standby setting."),
+        .. isStandby ? [] : settings.Refuse("Standby", CouldLead),
+        .. isStandby ? settings.Warn("Observer", "This node votes.") : settings.Refuse("Observer", CouldLead),
         .. settings.Values.Metadata.Except(metadata).Any()
             ? settings.Warn("Metadata", "Other nodes do not see it. Use DotNext's Metadata setting instead.")
             : [],
     ];
 
-    public static IEnumerable<EngineLimit> OfTcp(ClusterSettingsInUse settings) =>
+    public static IEnumerable<EngineLimit> OfTcp(ClusterSettingsInUse settings, bool acceptsAnyone) =>
     [
         new("IClusterMembership.AddAsync"),
         .. WarnOfDiscovery(settings, DotNextMembership.NeedsTcpAddress),
-        .. settings.Warn("AllowedNetworks", "The setting applies to HTTP, but not to DotNext's TCP port."),
+        .. acceptsAnyone
+            ? settings.Refuse(
+                "AllowedNetworks",
+                "DotNext's TCP port would accept callers from all networks. Require client certificates in "
+                + "TcpConfiguration.SslOptions. If a firewall protects the ports, remove the setting instead.")
+            : settings.Warn("AllowedNetworks", "The setting applies to HTTP, but not to DotNext's TCP port."),
     ];
 
     private static IEnumerable<EngineLimit> WarnOfDiscovery(ClusterSettingsInUse settings, string warning) =>

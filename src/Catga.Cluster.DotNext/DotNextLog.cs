@@ -4,7 +4,7 @@ namespace Catga.Cluster.DotNext;
 internal static partial class DotNextLog
 {
     [LoggerMessage(EventId = 3800, Level = LogLevel.Error,
-        Message = "DotNext has stopped taking part in elections. This node cannot lead until it is restarted")]
+        Message = "DotNext has stopped taking part in elections and cannot resume, so this node stops. Restart it")]
     internal static partial void Stopped(ILogger logger, Exception failure);
 
     [LoggerMessage(EventId = 3801, Level = LogLevel.Warning,

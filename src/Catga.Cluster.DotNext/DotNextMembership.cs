@@ -74,7 +74,6 @@ internal sealed class DotNextMembership(IDotNextTransport transport) : IDisposab
         return stored.Select(transport.NameOf).Contains(transport.NameOf(address), StringComparer.Ordinal) == isAdding
             ? null
             : CatgaError.Unavailable(
-                "DotNext did not change the members. Check that the node is running, and try again. On a busy machine, "
-                + "increase Cluster:ElectionTimeout, which limits how long the leader waits for each response.");
+                "DotNext did not change the members. Check that the node is running, and try again.");
     }
 }

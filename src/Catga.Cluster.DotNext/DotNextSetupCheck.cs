@@ -21,12 +21,19 @@ internal sealed class DotNextSetupCheck(
         if (ownSetup is not null)
             return DotNextSettingsCheck.FindIgnoredSetting(cluster.Value, configuration);
 
-        string? list = cluster.Value.Members.Count > 1 ? "Cluster:Members"
-            : configuration is null ? null
-            : DotNextSettingsCheck.FindMemberList(configuration);
-        return list is null
-            ? null
-            : $"DotNext does not read the setting '{list}', {DotNextSettingsCheck.Consequence} that has the same "
-                + "setup. Add the members to DotNext's configuration storage, or call AddDotNextEngine() instead.";
+        if (cluster.Value.Members is [var first, _, ..])
+            return DescribeList("Cluster:Members", first);
+        return configuration is not null
+            && DotNextSettingsCheck.FindMemberList(configuration, needsAddress: false) is { } list
+                ? DescribeList(list.Path, list.GetChildren().First().Value)
+                : null;
     }
+
+    // An application can start one node alone, and add the listed ones itself. If only the first may, only one leads.
+    private string? DescribeList(string path, string? first) =>
+        Uri.TryCreate(first, UriKind.Absolute, out Uri? address) && Endpoints.Format(address) == engine.Status.Endpoint
+            ? null
+            : $"DotNext does not read the setting '{path}', {DotNextSettingsCheck.Consequence} that has the same "
+                + "setup. Add the members to DotNext's configuration storage, or call AddDotNextEngine() instead. If "
+                + "your code adds the members, list this node first, or turn off its coldStart.";
 }

@@ -48,7 +48,7 @@ internal sealed class HttpTransport(
 
     public IEnumerable<EngineLimit> FindLimits(ClusterSettingsInUse settings) => ownSetup is null
         ? DotNextLimits.OfExistingCluster(settings, options.Value.Standby, options.Value.Metadata)
-        : DotNextLimits.OfOwnCluster(settings, ownSetup.AppliesNodeSettings);
+        : DotNextLimits.OfOwnCluster(settings);
 
     public Task StartingAsync(CancellationToken cancellationToken) =>
         ownSetup?.AddFirstMembersAsync(cancellationToken) ?? Task.CompletedTask;

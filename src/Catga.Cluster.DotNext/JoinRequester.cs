@@ -27,7 +27,7 @@ internal sealed class JoinRequester(
         string self = Endpoints.Format(settings.LocalAddress);
         string[] members = [.. settings.Members.Select(member => Endpoints.Format(new Uri(member))).Except([self])];
 
-        // Startup warns about a node that has no persistent log or no members.
+        // Startup warns about a node that has no persistent log.
         if (!settings.JoinsExisting || engine is not DotNextEngine { FencingRefusal: null } || members.Length == 0)
             return;
 

@@ -17,7 +17,7 @@ internal sealed class PeerGuard(
 
     // DotNext acts only on a request with this header. A later middleware, such as UsePathBase, can change any path to
     // that of DotNext, so the path alone does not show where a request ends.
-    private const string MessageTypeHeader = "X-Raft-Message-Type";
+    internal const string MessageTypeHeader = "X-Raft-Message-Type";
 
     /// <summary>Returns the type of one of DotNext's requests, such as <c>PreVote</c>.</summary>
     public static string? FindMessageType(HttpRequestMessage request) =>

@@ -17,13 +17,15 @@ internal sealed class TcpTransport : IDotNextTransport
     private readonly RaftCluster _raft;
     private readonly RaftCluster.TcpConfiguration _node;
     private readonly ListeningCheck _listening;
+    private readonly bool _acceptsAnyone;
 
     public TcpTransport(
         RaftCluster raft, RaftCluster.TcpConfiguration node, ListeningCheck listening, bool allowsUnauthenticated)
     {
         (_raft, _node, _listening) = (raft, node, listening);
         bool isLoopback = GetHostEndPoint(node) is IPEndPoint bound && Loopback.IsLocalHost(bound.Address.ToString());
-        if (!isLoopback && !allowsUnauthenticated && node.SslOptions?.ServerOptions.ClientCertificateRequired != true)
+        _acceptsAnyone = !isLoopback && node.SslOptions?.ServerOptions.ClientCertificateRequired != true;
+        if (_acceptsAnyone && !allowsUnauthenticated)
         {
             throw new InvalidOperationException(
                 $"DotNext listens on {GetHostEndPoint(node)}, where Cluster:Secret does not apply. Anyone who can "
@@ -82,7 +84,8 @@ internal sealed class TcpTransport : IDotNextTransport
         _raft.RemoveMemberAsync(address, cancellationToken);
 
     public IEnumerable<EngineLimit> FindLimits(ClusterSettingsInUse settings) =>
-        DotNextLimits.OfExistingCluster(settings, _node.Standby, _node.Metadata).Concat(DotNextLimits.OfTcp(settings));
+        DotNextLimits.OfExistingCluster(settings, _node.Standby, _node.Metadata)
+            .Concat(DotNextLimits.OfTcp(settings, _acceptsAnyone));
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {

@@ -29,17 +29,9 @@ internal sealed class ForwardedMessages : IWrappedTargets
     public ForwardedMessages(IServiceCollection services, MessageSerializerOptions options)
     {
         _options = options;
-        ForwardsAsCommands = services.Any(service => service.ServiceType == typeof(MediatorContextCollector));
-        Type[] handlers =
-        [
-            .. services.Select(service => service.ServiceType)
-                .Where(type => type.IsConstructedGenericType && HandlerTypes.Contains(type.GetGenericTypeDefinition()))
-                .DistinctBy(handler => handler.GenericTypeArguments[0]),
-        ];
-        Handled = [.. handlers.Select(handler => handler.GenericTypeArguments[0])];
         All =
         [
-            .. handlers.Where(handler => IsForwarded(handler.GenericTypeArguments[0]))
+            .. FindHandlers(services).Where(handler => IsForwarded(handler.GenericTypeArguments[0]))
                 .Select(handler => new Target(handler)
                 {
                     NeedsLeader = true,
@@ -53,18 +45,25 @@ internal sealed class ForwardedMessages : IWrappedTargets
 
     public IReadOnlyList<CommandTarget> All { get; }
 
-    public bool ForwardsAsCommands { get; }
-
-    /// <summary>All messages that have a handler, including those that are not forwarded.</summary>
-    internal IReadOnlyList<Type> Handled { get; }
-
     /// <summary>The names that belong to more than one message, and therefore identify none.</summary>
     internal IEnumerable<IGrouping<string, CommandTarget>> SharedNames => _byName
         .Concat(_byFormerName.Where(former => !_byName.Contains(former.Key)))
         .Where(targets => targets.Count() > 1);
 
-    internal static bool IsForwarded(Type message) =>
-        message.IsDefined(typeof(ForwardToLeaderAttribute), inherit: false);
+    /// <summary>Returns one handler interface for each message, including those that are not forwarded.</summary>
+    internal static IEnumerable<Type> FindHandlers(IServiceCollection services) => services
+        .Select(service => service.ServiceType)
+        .Where(type => type.IsConstructedGenericType && HandlerTypes.Contains(type.GetGenericTypeDefinition()))
+        .DistinctBy(handler => handler.GenericTypeArguments[0]);
+
+    /// <summary>Returns the cluster attribute of a message, or of its nearest base type that has one.</summary>
+    internal static Attribute? AttributeOf(Type? message) => message is null
+        ? null
+        : message.GetCustomAttribute<ForwardToLeaderAttribute>()
+            ?? message.GetCustomAttribute<LeaderOnlyAttribute>()
+            ?? AttributeOf(message.BaseType);
+
+    internal static bool IsForwarded(Type message) => AttributeOf(message) is ForwardToLeaderAttribute;
 
     /// <summary>
     /// The name of a message between nodes: that of <see cref="MessageNameAttribute"/>, or the full name of the type.
@@ -77,6 +76,9 @@ internal sealed class ForwardedMessages : IWrappedTargets
 
     public CommandTarget? Find(string name) =>
         (_byName.Contains(name) ? _byName : _byFormerName)[name].ToArray() is [var only] ? only : null;
+
+    public ValueTask<object?> SendAsync(IServiceProvider scope, object message, CancellationToken cancellationToken) =>
+        scope.GetRequiredService<global::Mediator.ISender>().Send(message, cancellationToken);
 
     public (string Name, byte[] Body)? Unwrap(string command, ReadOnlySpan<byte> body)
     {

@@ -33,11 +33,9 @@ internal sealed class MediatorCommand : ICommand<JsonElement>, IMessageWrapper
     }
 
     WrappedMessage? IMessageWrapper.Wrapped => _wrapped;
-
-    void IMessageWrapper.Replace(byte[] json) => Body = JsonElement.Parse(json);
 }
 
-/// <summary>Sends the message through Mediator on the leader, unless the receiver has unwrapped it.</summary>
+/// <summary>Sends the message through Mediator, if a custom forwarder has brought its wrapper to the leader.</summary>
 internal sealed class MediatorCommandHandler(
     ForwardedMessages messages, ClusterGate gate, IServiceProvider services, IOptions<MessageSerializerOptions> options)
     : IRequestHandler<MediatorCommand, JsonElement>
@@ -79,4 +77,5 @@ internal sealed class MediatorCommandHandler(
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(MediatorCommand))]
 [JsonSerializable(typeof(JsonElement))]
+[JsonSerializable(typeof(global::Mediator.Unit))]
 internal sealed partial class MediatorJson : JsonSerializerContext;

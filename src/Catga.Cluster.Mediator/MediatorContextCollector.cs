@@ -21,22 +21,3 @@ internal sealed class MediatorContextCollector(CommandScope commands, IServicePr
         }
     }
 }
-
-/// <summary>Calls the collector with the services from which Mediator has resolved its behaviors.</summary>
-internal sealed class MediatorContextBehavior<TMessage, TResponse>(
-    MediatorContextCollector collector, IServiceProvider services)
-    : global::Mediator.IPipelineBehavior<TMessage, TResponse>
-    where TMessage : notnull, global::Mediator.IMessage
-{
-    private static readonly bool IsForwarded = ForwardedMessages.IsForwarded(typeof(TMessage));
-
-    public async ValueTask<TResponse> Handle(
-        TMessage message,
-        global::Mediator.MessageHandlerDelegate<TMessage, TResponse> next,
-        CancellationToken cancellationToken)
-    {
-        if (IsForwarded)
-            collector.Collect(services);
-        return await next(message, cancellationToken).ConfigureAwait(false);
-    }
-}

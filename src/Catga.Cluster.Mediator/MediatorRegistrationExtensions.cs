@@ -16,7 +16,8 @@ public static class MediatorRegistrationExtensions
     /// <remarks>
     /// This method calls <c>AddCatgaCluster</c>. Apply the attributes to messages, not to their handlers. If the
     /// cluster rejects a message, <c>Send</c> throws a <see cref="CatgaException"/> with one of the
-    /// <see cref="ClusterErrorCodes"/>.
+    /// <see cref="ClusterErrorCodes"/>. Like a command of Catga, a forwarded message keeps its
+    /// <see cref="IIdentified.MessageId"/> and the values of each <see cref="IContextHook"/>.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Overrides the cluster settings after they are read from configuration.</param>
@@ -29,8 +30,14 @@ public static class MediatorRegistrationExtensions
             return services;
 
         // The first behavior wraps the others, which then run on the leader only.
-        services.Insert(0, ServiceDescriptor.Singleton(
-            typeof(global::Mediator.IPipelineBehavior<,>), typeof(LeaderBehavior<,>)));
+        if (LeaderBehaviorCheck.CanCreateBehaviors(services))
+        {
+            services.Insert(0, ServiceDescriptor.Transient(
+                typeof(global::Mediator.IPipelineBehavior<,>), typeof(LeaderBehavior<,>)));
+        }
+
+        services.AddSingleton<IStartupCheck>(new LeaderBehaviorCheck(services));
+        services.AddSingleton<MediatorContextCollector>();
         services.AddSingleton(provider => new ForwardedMessages(
             services, provider.GetRequiredService<IOptions<MessageSerializerOptions>>().Value));
         services.AddSingleton<IWrappedTargets>(static provider => provider.GetRequiredService<ForwardedMessages>());
@@ -39,30 +46,5 @@ public static class MediatorRegistrationExtensions
             .AddLeaderOnlyBehavior<MediatorCommand, JsonElement>();
         return services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, MediatorJson.Default));
-    }
-
-    /// <summary>
-    /// Forwards messages of the Mediator package like Catga's own commands: with their IDs, the values of the context
-    /// hooks and the same error codes. Call this method on every node, after
-    /// <see cref="AddMediatorCluster"/>.
-    /// </summary>
-    /// <remarks>
-    /// If a follower repeats a message with the same <see cref="IIdentified.MessageId"/>, the leader returns its
-    /// recorded reply. An <see cref="IContextHook"/> gets the sender's scope only if Mediator has a scoped lifetime.
-    /// </remarks>
-    /// <param name="services">The service collection.</param>
-    /// <returns>The same service collection.</returns>
-    public static IServiceCollection AddMediatorCommandForwarding(this IServiceCollection services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        if (!services.Any(service => service.ServiceType == typeof(ForwardedMessages)))
-            services.AddMediatorCluster();
-        if (services.Any(service => service.ServiceType == typeof(MediatorContextCollector)))
-            return services;
-
-        // This behavior must run before the one that forwards the message.
-        services.Insert(0, ServiceDescriptor.Transient(
-            typeof(global::Mediator.IPipelineBehavior<,>), typeof(MediatorContextBehavior<,>)));
-        return services.AddSingleton<MediatorContextCollector>();
     }
 }

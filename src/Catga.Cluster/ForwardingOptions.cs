@@ -78,10 +78,10 @@ public sealed class ForwardingOptions
     public bool SendsUser { get; set; } = true;
 
     /// <summary>
-    /// Additional claim types to forward with a command, such as <c>tenant</c>. The user's name, ID and roles are
-    /// always included.
+    /// Limits the claims that are forwarded with a command to these types. The user's name, ID and roles are always
+    /// included.
     /// </summary>
-    /// <value>Default: none.</value>
+    /// <value>Default: none, so all claims are forwarded.</value>
     public IReadOnlyList<string> UserClaims { get; set; } = [];
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Catga.Cluster.Settings;
 using Catga.Raft.Hosting;
 using Catga.Settings;
 
@@ -69,9 +70,14 @@ public sealed class RaftClusterConfiguration
 
     /// <summary>The folder for the log and votes. The node creates a subfolder named after itself.</summary>
     /// <value>
-    /// Default: null. The node then keeps everything in memory, and starts as a new member after a restart.
+    /// A relative path starts at the content root. Default: <c>catga-data</c> with the replicated store. Otherwise
+    /// null, so the node keeps everything in memory, and starts as a new member after a restart.
     /// </value>
-    public string? PersistentStatePath { get; set; }
+    public string? PersistentStatePath
+    {
+        get;
+        set => field = StatePathResolver.Resolve(WrittenStatePath = value, ContentRoot);
+    }
 
     /// <summary>A shared secret that the nodes use to authenticate each other.</summary>
     /// <value>
@@ -84,18 +90,8 @@ public sealed class RaftClusterConfiguration
     /// A second secret that this node accepts from callers, so that you can change <see cref="Secret"/> with rolling
     /// restarts. The node never uses it for its own requests.
     /// </summary>
-    /// <value>
-    /// At least 16 characters. With a shorter one, the embedded Raft does not start, and other engines ignore it.
-    /// Default: none.
-    /// </value>
+    /// <value>At least 16 characters. Default: none.</value>
     public string? SecondarySecret { get; set; }
-
-    /// <summary>
-    /// Whether this node accepts a <see cref="SecondarySecret"/> with fewer than 16 characters. Set it only while you
-    /// replace a short <see cref="Secret"/>. The embedded Raft never accepts a short secret.
-    /// </summary>
-    /// <value>Default: false.</value>
-    public bool AcceptsShortSecondarySecret { get; set; }
 
     /// <summary>
     /// The networks from which other nodes and backup commands can access this node, such as <c>10.0.0.0/8</c>. Client
@@ -163,6 +159,12 @@ public sealed class RaftClusterConfiguration
     /// <summary>Options for automatic membership changes by the leader.</summary>
     public MembershipOptions Membership { get; } = new();
 
+    /// <summary>The content root of the application; empty if it is unknown.</summary>
+    internal string ContentRoot { get; set; } = "";
+
+    /// <summary>The value that the application has given <see cref="PersistentStatePath"/>.</summary>
+    internal string? WrittenStatePath { get; private set; }
+
     /// <summary>Whether this node is a worker that only sends commands to the others.</summary>
     internal bool HasNoServer => LocalNodeEndpoint == NoEndpoint;
 
@@ -184,7 +186,7 @@ public sealed class RaftClusterConfiguration
     public static RaftClusterConfiguration FromConfiguration(IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
-        RaftClusterConfiguration read = new();
+        RaftClusterConfiguration read = new() { ContentRoot = configuration[HostDefaults.ContentRootKey] ?? "" };
         read.Read(configuration);
         return read;
     }
@@ -214,7 +216,6 @@ public sealed class RaftClusterConfiguration
         ReadMembership(section.Section(nameof(Membership)));
         AllowedPort = (int?)section.Value(nameof(AllowedPort), typeof(int)) ?? AllowedPort;
         SecondarySecret = section.Text(nameof(SecondarySecret)) ?? SecondarySecret;
-        AcceptsShortSecondarySecret = section.Flag(nameof(AcceptsShortSecondarySecret), AcceptsShortSecondarySecret);
         section.Leave("Broadcast", "Etcd", "Lease", "Locks", "QuickTakeover", "Raft", "Tasks");
         section.CheckNames();
         Unreadable = section.Mistakes;

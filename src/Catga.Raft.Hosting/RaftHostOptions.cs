@@ -114,6 +114,9 @@ public sealed class RaftHostOptions
     /// <summary>True if the node has no endpoint for other nodes.</summary>
     internal bool IsAlone { get; set; }
 
+    /// <summary>Whether the node refuses to form a new cluster beside the data of a node that ran alone.</summary>
+    internal bool RefusesToLeaveData { get; set; }
+
     /// <summary>Returns the state that the node uses in place of the registered one.</summary>
     internal Func<IReplicatedState, IReplicatedState> DecorateState { get; set; } = static state => state;
 

@@ -42,9 +42,6 @@ public sealed record RaftHostStatus
     /// <inheritdoc cref="Runtime.LagTracker.EntriesBehind"/>
     internal long EntriesBehind { get; init; }
 
-    /// <summary>Whether the node is a cluster of one, and a node of another cluster keeps calling it.</summary>
-    internal bool IsCalledByOtherCluster { get; init; }
-
     /// <summary>Why the node is not a member, and the fix; null if it is a member or only has to wait.</summary>
     internal string? Problem { get; init; }
 

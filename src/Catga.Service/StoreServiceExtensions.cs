@@ -1,7 +1,5 @@
-using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Service.Defaults;
-using Catga.Startup;
 using Catga.Store;
 
 namespace Catga.Service;
@@ -9,8 +7,6 @@ namespace Catga.Service;
 /// <summary>Sets up a service that needs no database.</summary>
 public static class StoreServiceExtensions
 {
-    private const string DefaultFolder = "catga-data";
-
     /// <summary>
     /// Sets up a complete service on the replicated store: the cluster, transactions, inbox, outbox, jobs, health
     /// checks and error responses. The same code works for one node or several.
@@ -28,11 +24,9 @@ public static class StoreServiceExtensions
     {
         CommonServiceRegistrar.Begin(services, nameof(WithReplicatedStore));
         services.AddCatgaCluster().AddReplicatedStore().AddOutboxProcessor();
-        services.AddOptions<RaftClusterConfiguration>().PostConfigure<IHostEnvironment>(static (node, environment) =>
-            node.PersistentStatePath ??= Path.Combine(environment.ContentRootPath, DefaultFolder));
         CommonServiceRegistrar.Complete(services);
         CommonServiceRegistrar.AddClusterHealth(services);
         DefaultBehaviors.AddForReplicatedStore(services);
-        return services.AddSingleton<IStartupCheck, UnsavedDbContextCheck>().IdleDuringBuild();
+        return services.IdleDuringBuild();
     }
 }

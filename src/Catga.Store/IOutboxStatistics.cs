@@ -32,7 +32,6 @@ public readonly record struct OutboxStatistics
     public long Published { get; init; }
 
     /// <summary>The number of dead letters.</summary>
-    /// <value>0 to <see cref="StoreOptions.DeadLetterCapacity"/>.</value>
     public int Dead { get; init; }
 
     /// <summary>

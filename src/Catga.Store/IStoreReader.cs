@@ -22,7 +22,7 @@ public interface IStoreReader
     /// <summary>Reads the entries whose keys start with a prefix, in the order of their keys.</summary>
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="prefix">The prefix; empty to read all entries.</param>
-    /// <param name="max">The maximum number of entries; at least 1. Default: 1,000.</param>
+    /// <param name="max">The maximum number of entries; at least 1. Default: all entries.</param>
     /// <param name="after">
     /// The key after which the scan starts. To get the next page, pass the last key of the previous page. Default:
     /// null.
@@ -32,7 +32,7 @@ public interface IStoreReader
     /// <exception cref="StoreException">
     /// The transaction has scanned more than <see cref="StoreOptions.MaxScannedEntries"/>.
     /// </exception>
-    IReadOnlyList<StoreEntry<T>> Scan<T>(string prefix, int max = 1_000, string? after = null);
+    IReadOnlyList<StoreEntry<T>> Scan<T>(string prefix, int max = int.MaxValue, string? after = null);
 
     /// <summary>Reads a value.</summary>
     /// <typeparam name="T">The type of the value.</typeparam>

@@ -19,10 +19,7 @@ public interface IStoreTransaction : IStoreReader
     /// <param name="key">The key; not empty.</param>
     /// <param name="value">The value. It is serialized immediately.</param>
     /// <exception cref="StoreException">The key, the value or the transaction is too large.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// There is no transaction. Or the stored value has a member that the type lacks, and
-    /// <c>Catga:WarningsAsErrors</c> lists CATGA7430.
-    /// </exception>
+    /// <exception cref="InvalidOperationException">There is no transaction.</exception>
     void Put<T>(string key, T value);
 
     /// <summary>Deletes an entry, if it exists.</summary>

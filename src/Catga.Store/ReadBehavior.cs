@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Catga.Dispatch;
+using Catga.Store.Transactions;
 
 namespace Catga.Store;
 
@@ -29,7 +30,8 @@ public abstract class ReadBehavior<TRequest, TResponse> : IPipelineBehavior<TReq
         if (!state.TryGetValue(out IStoreReader? reader, out CatgaError? error))
             return error;
 
-        _store.Current.Reader = reader;
+        // As with a database, a nested query sees what the transaction of its sender has written.
+        _store.Current.Reader = _store.Current.Enclosing?.AddChangesTo((StoreReader)reader) ?? reader;
         return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,8 @@
 using Catga.Cluster;
 using Catga.Raft;
 using Catga.Raft.Hosting;
+using Catga.Store.Inboxes;
+using Catga.Store.State;
 
 namespace Catga.Store;
 
@@ -19,13 +21,16 @@ internal static class StoreErrors
     internal static CatgaError Conflict(string key) => CatgaError.Conflict(
         $"Another transaction changed the entry '{key}' after this transaction read it.");
 
-    internal static CatgaError StoreFull(long bytes, long replyBytes, long limit) => CatgaError.Unavailable(
-        $"The store is full: it uses {bytes} bytes, and this transaction can increase this to {limit}. "
-        + $"{AdviseOnSpace(bytes, replyBytes)}, or raise StoreOptions.MaxStoreBytes.");
+    internal static CatgaError StoreFull(StoreState state, long limit) => CatgaError.Unavailable(
+        $"The store is full: it uses {state.Cost} bytes, and this transaction can increase this to {limit}. "
+        + $"{AdviseOnSpace(state)}, or raise StoreOptions.MaxStoreBytes.");
 
     /// <summary>Returns the best way to free space, as the beginning of a sentence.</summary>
-    internal static string AdviseOnSpace(long bytes, long replyBytes) => replyBytes > bytes / 2
-        ? "Most of it holds recorded replies. Shorten StoreOptions.ReplyWindow"
+    internal static string AdviseOnSpace(StoreState state) =>
+        ReplyTable.CostOfClients(state) > state.Cost / 2
+            ? "Most of it holds recorded replies. Shorten StoreOptions.ReplyWindow"
+        : state[StoreTable.Dead].Cost > state[StoreTable.Entries].Cost
+            ? "Dead letters use more of it than entries. Retry or discard them"
         : "Delete entries";
 
     internal static CatgaError OutboxFull(int count, long capacity) => CatgaError.Unavailable(

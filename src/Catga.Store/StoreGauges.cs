@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Catga.Cluster.Telemetry;
 using Catga.Store.Adapters;
-using Catga.Store.Inboxes;
 using Catga.Store.Machine;
 using Catga.Store.State;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -75,5 +74,5 @@ internal sealed class StoreHealthCheck(
         CultureInfo.InvariantCulture,
         $"The store uses {100 * share:0} % of StoreOptions.MaxStoreBytes. It rejects new entries at "
         + $"{100 * StoreCapacity.OrdinaryShare:0} % or more. "
-        + $"{StoreErrors.AdviseOnSpace(state.Cost, ReplyTable.CostOfClients(state))}, or raise the limit");
+        + $"{StoreErrors.AdviseOnSpace(state)}, or raise the limit");
 }

@@ -25,8 +25,8 @@ public sealed class StoreOptions
     public int MaxScannedEntries { get; set; } = 10_000;
 
     /// <summary>
-    /// The maximum memory that the store can use, in bytes, including messages and recorded replies. The last 10% is
-    /// reserved for transactions that add no entries, so that you can delete entries when the store is full.
+    /// The maximum memory that the store can use, in bytes, including messages, dead letters and recorded replies. The
+    /// last 10% is reserved for transactions that add no entries, so that you can delete entries in a full store.
     /// </summary>
     /// <value>At least 1 MiB. Default: 536,870,912 (512 MiB).</value>
     public long MaxStoreBytes { get; set; } = 512L * 1024 * 1024;
@@ -45,10 +45,6 @@ public sealed class StoreOptions
     /// <summary>The maximum number of pending messages in the outbox.</summary>
     /// <value>At least 1. Default: 100,000.</value>
     public int OutboxCapacity { get; set; } = 100_000;
-
-    /// <summary>The maximum number of stored dead letters. When the limit is exceeded, the oldest is removed.</summary>
-    /// <value>At least 1. Default: 1,000.</value>
-    public int DeadLetterCapacity { get; set; } = 1_000;
 
     /// <summary>
     /// How long the inbox retains a reply. A duplicate that arrives later is handled as a new message.
@@ -85,7 +81,6 @@ internal sealed class StoreOptionsValidator(IOptions<RaftHostOptions> host) : IV
         Check(nameof(options.MaxStoreBytes), options.MaxStoreBytes, min: 1024 * 1024);
         Check(nameof(options.MaxAttempts), options.MaxAttempts, min: 1, max: 100);
         Check(nameof(options.OutboxCapacity), options.OutboxCapacity, min: 1);
-        Check(nameof(options.DeadLetterCapacity), options.DeadLetterCapacity, min: 1);
         Check(nameof(options.MaxReplyBytes), options.MaxReplyBytes, min: 1);
         if (options.ReplyWindow <= TimeSpan.Zero)
             result.AddError($"StoreOptions.ReplyWindow must be more than zero, but is {options.ReplyWindow}.");

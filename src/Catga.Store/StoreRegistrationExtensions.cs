@@ -17,13 +17,16 @@ namespace Catga.Store;
 /// <summary>Registers the replicated store.</summary>
 public static class StoreRegistrationExtensions
 {
+    private const string DefaultFolder = "catga-data";
+
     /// <summary>
     /// Registers the replicated store: <see cref="IReplicatedStore"/>, <see cref="IStoreTransaction"/> and
     /// <see cref="IStoreReader"/> for handlers, an outbox, an inbox, and transactions for <c>[Transactional]</c>.
     /// </summary>
     /// <remarks>
     /// Also call <c>AddCatgaCluster</c>, before or after this method, and <c>AddOutboxProcessor</c> to publish outbox
-    /// messages. To use a format other than JSON, register an <see cref="IStoreSerializer"/> first.
+    /// messages. To use a format other than JSON, register an <see cref="IStoreSerializer"/> first. Data is stored in
+    /// the <c>catga-data</c> folder under the content root, unless you set <c>Cluster:PersistentStatePath</c>.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>
@@ -44,6 +47,9 @@ public static class StoreRegistrationExtensions
         }
 
         services.RequireNode();
+        services.AddOptions<RaftClusterConfiguration>().PostConfigure(
+            static node => node.PersistentStatePath ??=
+                Path.GetFullPath(Path.Combine(node.ContentRoot, DefaultFolder)));
         services.AddOutbox();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<StoreStateMachine>();

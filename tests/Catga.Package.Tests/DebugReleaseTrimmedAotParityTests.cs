@@ -52,7 +52,10 @@ public sealed class DebugReleaseTrimmedAotParityTests(NuGetPackagesFixture packa
 
     private static async Task<string[]> RunAsync(string program, params string[] options)
     {
-        ProcessStartInfo start = new(program, [.. FreePorts.Choose(2).Select(port => $"http://127.0.0.1:{port}"), .. options]);
+        ProcessStartInfo start = new(program, [.. FreePorts.Choose(2).Select(port => $"http://127.0.0.1:{port}"), .. options])
+        {
+            WorkingDirectory = Path.GetDirectoryName(program),
+        };
         return (await ExternalCommand.ReadOutputAsync(start, TestContext.Current.CancellationToken))
             .Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
     }

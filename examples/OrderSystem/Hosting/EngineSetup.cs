@@ -17,8 +17,7 @@ internal static class EngineSetup
     public static IServiceCollection WithEngine(this IServiceCollection services, NodeSettings node) =>
         node.Engine switch
         {
-            Engine.DotNext =>
-                services.AddDotNextEngine(applyNodeSettings: true).AddDatabaseStorage(node).WithDatabase<ShopContext>(),
+            Engine.DotNext => services.AddDotNextEngine().AddDatabaseStorage(node).WithDatabase<ShopContext>(),
             Engine.Database => services.AddDatabaseStorage(node).WithDatabase<ShopContext>(),
             _ => services.WithReplicatedStore().AddReplicatedStorage(),
         };

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Security.Claims;
 using System.Text.Json.Serialization;
+using Catga.Inbox;
 
 namespace Catga.AspNetCore.Binding;
 
@@ -13,16 +14,6 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
     private readonly TextValueParser _parser = TextValueParser.Of(member.Type) ?? throw new InvalidOperationException(
         $"{SourceFinder.Describe(member)} has [FromUserClaim], but {member.Type.Name} cannot be parsed from a string. "
         + "Use a string, or implement IParsable<T>.");
-
-    internal static IEnumerable<Claim> ClaimsOf(ClaimsPrincipal user) =>
-        user.Identities.Where(identity => identity.IsAuthenticated).SelectMany(identity => identity.Claims)
-            .Where(claim => claim.Value.Length > 0);
-
-    // ASP.NET Core Identity uses the first type for the id of a user, and OpenID Connect the second one.
-    internal static Claim? IdOf(ClaimsPrincipal user) =>
-        ClaimsOf(user).FirstOrDefault(claim => claim.Type == ClaimTypes.NameIdentifier)
-        ?? ClaimsOf(user).FirstOrDefault(claim => claim.Type == "sub")
-        ?? ClaimsOf(user).FirstOrDefault(claim => claim.Type == claim.Subject?.NameClaimType);
 
     /// <summary>Lists the names of the members that have the attribute, including base constructors.</summary>
     internal static IEnumerable<string> ListClaimMembers(Type? type) => type is null
@@ -55,8 +46,9 @@ internal sealed class UserClaimSource(RequestMember member, string? claimType)
     {
         ClaimsPrincipal user = input.Context.User;
         IEnumerable<Claim?> claims = claimType is null
-            ? Enumerable.Repeat(IdOf(user), 1)
-            : ClaimsOf(user).Where(claim => claim.Type.Equals(claimType, StringComparison.OrdinalIgnoreCase));
+            ? Enumerable.Repeat(UserIdentity.IdOf(user), 1)
+            : UserIdentity.ClaimsOf(user)
+                .Where(claim => claim.Type.Equals(claimType, StringComparison.OrdinalIgnoreCase));
         string[] texts = [.. claims.OfType<Claim>().Select(claim => claim.Value).Distinct(StringComparer.Ordinal)];
         if (texts.Length == 0 && Member.AcceptsNull)
             return new(MemberValue.Of(null));

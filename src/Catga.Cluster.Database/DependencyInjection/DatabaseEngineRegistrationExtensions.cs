@@ -45,7 +45,9 @@ public static class DatabaseEngineRegistrationExtensions
             provider.GetService<ProcessHeartbeat>(),
             provider.GetRequiredService<IOptions<DatabaseEngineOptions>>().Value,
             provider.GetService<ThreadPoolStarvationMonitor>()));
-        services.TryAddSingleton<ITransactionFence, LeaderFence>();
+
+        // A test can replace the engine.
+        services.TryAddSingleton(static provider => (provider.GetService<IClusterEngine>() as IDatabaseElection)!);
         return services;
     }
 
@@ -62,7 +64,7 @@ public static class DatabaseEngineRegistrationExtensions
     /// <param name="configure">Configures the options.</param>
     /// <returns>The same service collection.</returns>
     public static IServiceCollection AddEtcdEngine(
-        this IServiceCollection services, string address, string cluster = "catga",
+        this IServiceCollection services, string address, string cluster,
         Action<DatabaseEngineOptions>? configure = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(cluster);
@@ -72,7 +74,7 @@ public static class DatabaseEngineRegistrationExtensions
             throw new ArgumentException($"The address {wrong} must begin with http:// or https://.", nameof(address));
 
         if (services.Any(service => service.ServiceType == typeof(OneCallServiceRegistration))
-            && services.Any(service => service.ServiceType == typeof(ITransactionFence)))
+            && services.Any(service => service.ServiceType == typeof(IDatabaseElection)))
         {
             throw new InvalidOperationException(
                 "The database already elects the leader. Call AddEtcdEngine before WithDatabase.");
@@ -180,6 +182,7 @@ public static class DatabaseEngineRegistrationExtensions
             NodeId = settings.NodeId ?? settings.LocalAddress.Authority,
             Endpoint = Endpoints.Format(settings.LocalAddress),
             Machine = Environment.MachineName,
+            Network = NetworkStack.Id,
             Role = settings.Observer ? MemberRole.Observer : settings.Standby ? MemberRole.Standby : MemberRole.Voter,
             Metadata = new Dictionary<string, string>(settings.Metadata, StringComparer.Ordinal),
             SessionLock = options.QuickTakeover ? (provider.GetService<ILeaseStore>() as ISessionLocks)?.Own : null,

@@ -1,5 +1,6 @@
 using Catga.Background;
 using Catga.Cluster.Engines;
+using Catga.EntityFrameworkCore.Tables;
 
 namespace Catga.Cluster.Database.Leases;
 
@@ -101,8 +102,6 @@ internal sealed class LeaderLease(
     public async Task ReleaseAsync(NodeDescription? successor, CancellationToken cancellationToken)
     {
         LeaseRecord? held = Record;
-        if (Leadership is { } leadership)
-            TermHistory.Release(leadership.Term);
         await EndAsync().ConfigureAwait(false);
         if (held is not null)
         {

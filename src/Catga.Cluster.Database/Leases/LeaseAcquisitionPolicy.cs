@@ -47,12 +47,12 @@ internal sealed class LeaseAcquisitionPolicy(NodeDescription self, TimeSpan dura
     /// <summary>Whether this node may take a lease now.</summary>
     /// <param name="tracker">Knows how long the lease has not changed.</param>
     /// <param name="record">The lease; null when it does not exist.</param>
-    /// <param name="isListening">Whether this process listens on the address of this node.</param>
-    public bool MayTake(LeaseTracker tracker, LeaseRecord? record, bool isListening) =>
+    /// <param name="ownsAddress">Whether only this process can listen on the address of this node.</param>
+    public bool MayTake(LeaseTracker tracker, LeaseRecord? record, bool ownsAddress) =>
         record is null
         || tracker.HasExpired(record)
         || (record.IsHeld
-            ? isListening && IsFormerProcess(record)
+            ? ownsAddress && IsFormerProcess(record)
             : record.Node is null || record.Node.NodeId == self.NodeId);
 
     /// <summary>Creates the record with which this node takes a lease.</summary>
@@ -66,7 +66,8 @@ internal sealed class LeaseAcquisitionPolicy(NodeDescription self, TimeSpan dura
         Node = self,
     };
 
-    // Two processes cannot listen on the same address of a machine, so the other one has exited.
+    // Two processes cannot listen on the same address of a network stack, so the other one has exited.
     private bool IsFormerProcess(LeaseRecord record) =>
-        record.Node is { } node && node.Machine == self.Machine && node.Endpoint == self.Endpoint;
+        record.Node is { } node && node.Machine == self.Machine && node.Endpoint == self.Endpoint
+        && (node.Network is null || node.Network == self.Network);
 }

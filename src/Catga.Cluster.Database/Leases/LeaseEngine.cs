@@ -2,7 +2,11 @@ using System.Runtime.CompilerServices;
 using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
+using Catga.Cluster.Listeners;
+using Catga.EntityFrameworkCore.Tables;
 using Catga.Raft.Hosting.Runtime;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
 
 namespace Catga.Cluster.Database.Leases;
 
@@ -13,7 +17,7 @@ namespace Catga.Cluster.Database.Leases;
 /// </remarks>
 internal sealed class LeaseEngine
     : LifecycleService, IClusterEngine, IStartsBeforeHost, IExtendsLocksDuringElection, IAvoidsLeadership,
-      IPollsMembers, IHasLimits, IDisposable
+      IPollsMembers, IHasLimits, IDatabaseElection, IDisposable
 {
     private readonly ILeaseStore _store;
     private readonly LeaseLeaderElector _elector;
@@ -24,6 +28,7 @@ internal sealed class LeaseEngine
     private readonly SubscriberNotifier<LeaseEngine> _subscribers;
     private readonly CancellationTokenSource _stopped = new();
     private readonly ThreadPoolStarvationMonitor? _pool;
+    private readonly IServer? _server;
     private readonly Lazy<Task> _runTask;
     private volatile NodeDescription? _duplicateNode;
     private volatile bool _isFailing;
@@ -31,8 +36,10 @@ internal sealed class LeaseEngine
 
     public LeaseEngine(
         ILeaseStore store, LeaseAcquisitionPolicy policy, IHostApplicationLifetime lifetime,
-        ILogger<LeaseEngine> logger, LeaseClock? clock = null, ThreadPoolStarvationMonitor? pool = null)
+        ILogger<LeaseEngine> logger, LeaseClock? clock = null, ThreadPoolStarvationMonitor? pool = null,
+        IServer? server = null)
     {
+        _server = server;
         (_store, _policy, _lifetime, _logger, _pool) = (store, policy, lifetime, logger, pool);
         _clock = clock?.Value ?? new DedicatedTimers(BootClock.Best);
         _runTask = new Lazy<Task>(BeginAsync);
@@ -49,6 +56,8 @@ internal sealed class LeaseEngine
     public EngineLeadership? Leadership => _elector.Leadership;
 
     public TermHistory TermHistory => _elector.TermHistory;
+
+    public TimeSpan MaxIdleTime => _policy.MaxIdleTime;
 
     /// <inheritdoc cref="LeaseLeaderElector.IsRejected"/>
     public bool IsRejected
@@ -190,7 +199,13 @@ internal sealed class LeaseEngine
 
     private Task BeginAsync()
     {
-        _lifetime.ApplicationStarted.Register(() => _elector.IsListening = true);
+        _lifetime.ApplicationStarted.Register(() =>
+        {
+            _elector.OwnsAddress =
+                _server?.Features.Get<IServerAddressesFeature>()?.Addresses is not { Count: > 0 } bound
+                || bound.Any(address => ListenAddressClassifier.IsExclusive(address, new(_policy.Self.Endpoint)));
+            _elector.IsListening = true;
+        });
         _lifetime.ApplicationStopping.Register(() => _elector.IsStopping = true);
 
         // A caller that starts the engine must not pass on its context, such as its transaction.

@@ -1,4 +1,5 @@
 using Catga.Cluster.Engines;
+using Catga.EntityFrameworkCore.Tables;
 
 namespace Catga.Cluster.Database.Leases;
 
@@ -49,6 +50,9 @@ internal sealed class LeaseLeaderElector
     /// <summary>Whether this process listens on the address of the node.</summary>
     public bool IsListening { get; set; }
 
+    /// <summary>Whether no other process of this machine can listen on that address too.</summary>
+    public bool OwnsAddress { get; set; } = true;
+
     /// <summary>Whether the process is stopping, so that the node must not become the leader.</summary>
     public bool IsStopping { get; set; }
 
@@ -74,6 +78,9 @@ internal sealed class LeaseLeaderElector
 
     private bool CanLead => _ownLease.IsHeld && !IsStopping && _policy.Self.Role == MemberRole.Voter
         && Now >= _ineligibleUntil && !IsDrained && !_tracker.HasDeletedLeader;
+
+    // A process that takes this node's lease while this one runs is a duplicate, and not a predecessor.
+    private bool ReplacesFormerProcess => IsListening && OwnsAddress && !_ownLease.WasTaken;
 
     private IEnumerable<NodeDescription> Successors => _tracker.Records
         .Where(record => record.IsHeld && record.Name != LeaseRecord.Leader && !_tracker.HasExpired(record))
@@ -248,7 +255,7 @@ internal sealed class LeaseLeaderElector
     {
         _tracker.Update(await _store.ReadAsync(cancellationToken).ConfigureAwait(false));
         await _copy.VerifyAsync(cancellationToken).ConfigureAwait(false);
-        await _ownLease.CheckAsync(IsListening, cancellationToken).ConfigureAwait(false);
+        await _ownLease.CheckAsync(ReplacesFormerProcess, cancellationToken).ConfigureAwait(false);
         LeaseRecord? leader = _tracker.Find(LeaseRecord.Leader);
         if (_leader.Record is { } held)
         {
@@ -259,7 +266,7 @@ internal sealed class LeaseLeaderElector
             else
                 await ForgetNodesAsync(cancellationToken).ConfigureAwait(false);
         }
-        else if (CanLead && (_policy.MayTake(_tracker, leader, IsListening)
+        else if (CanLead && (_policy.MayTake(_tracker, leader, ReplacesFormerProcess)
             || (_quick is not null && await _quick.HasEndedAsync(leader, cancellationToken).ConfigureAwait(false))))
         {
             if (IsRejected && LeavesToOthers(leader))

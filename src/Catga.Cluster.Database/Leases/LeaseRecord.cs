@@ -40,8 +40,12 @@ internal sealed record NodeDescription
     /// <summary>The address at which the others reach the node.</summary>
     public required string Endpoint { get; init; }
 
-    /// <summary>The name of the machine or container. Two processes on it cannot have the same address.</summary>
+    /// <summary>The name of the machine or container.</summary>
     public required string Machine { get; init; }
+
+    /// <summary>Distinguishes machines and containers that have one name; null if the node reports none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? Network { get; init; }
 
     public MemberRole Role { get; init; } = MemberRole.Voter;
 

@@ -15,13 +15,16 @@ internal sealed class NodeLease(
     /// <summary>Whether the leader has removed this node. It does not rejoin until its process restarts.</summary>
     public bool IsRemoved { get; private set; }
 
+    /// <summary>Whether another process has taken the lease from this one.</summary>
+    public bool WasTaken { get; private set; }
+
     /// <summary>The address of another process that uses the name of this node; null when there is none.</summary>
     public NodeDescription? DuplicateNode { get; private set; }
 
     public TimeSpan Age => clock.GetElapsedTime(0) - _sentAt;
 
     /// <summary>Compares what was read with what this node has written, and adds the node if it is missing.</summary>
-    public async Task CheckAsync(bool isListening, CancellationToken cancellationToken)
+    public async Task CheckAsync(bool replacesFormerProcess, CancellationToken cancellationToken)
     {
         LeaseRecord? found = tracker.Find(_name);
         if (found?.Holder == _process)
@@ -31,8 +34,9 @@ internal sealed class NodeLease(
         }
 
         IsRemoved |= _record is not null && found is { IsHeld: false };
+        WasTaken |= _record is not null && found is { IsHeld: true };
         _record = null;
-        bool mayTake = policy.MayTake(tracker, found, isListening);
+        bool mayTake = policy.MayTake(tracker, found, replacesFormerProcess && !WasTaken);
         DuplicateNode = mayTake ? null : found?.Node;
         if (mayTake && !IsRemoved)
             await WriteAsync(found, policy.Take(_name, _process, 1), cancellationToken).ConfigureAwait(false);

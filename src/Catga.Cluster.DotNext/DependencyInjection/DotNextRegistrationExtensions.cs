@@ -5,8 +5,6 @@ using Catga.Cluster.Telemetry;
 using Catga.Startup;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
-using DotNext.Net.Cluster.Consensus.Raft.Membership;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DotNext;
@@ -24,39 +22,23 @@ public static class DotNextRegistrationExtensions
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>
-    public static IServiceCollection AddDotNextEngine(this IServiceCollection services) =>
-        services.AddDotNextEngine(applyNodeSettings: false);
-
-    /// <inheritdoc cref="AddDotNextEngine(IServiceCollection)"/>
-    /// <param name="services">The service collection.</param>
-    /// <param name="applyNodeSettings">
-    /// Whether <c>Cluster:Standby</c> and <c>Cluster:Observer</c> keep this node from leading, other nodes see its
-    /// <c>Cluster:Metadata</c>, and <c>Cluster:JoinsExisting</c> makes it ask the members to add it.
-    /// </param>
-    public static IServiceCollection AddDotNextEngine(this IServiceCollection services, bool applyNodeSettings)
+    public static IServiceCollection AddDotNextEngine(this IServiceCollection services)
     {
         services.AddEngine(allowUnauthenticatedTcp: false);
         services.ConfigureLocalNode(static _ => { });
         DotNextServiceProvider.AddTo(services);
         services.AddOptions<HttpClusterMemberConfiguration>()
             .Configure<IOptions<RaftClusterConfiguration>>(
-                (node, cluster) => DotNextClusterSetup.Apply(cluster.Value, node, applyNodeSettings));
+                static (node, cluster) => DotNextClusterSetup.Apply(cluster.Value, node));
         services.AddSingleton(static provider => DotNextClusterSetup.CreateLog(SettingsOf(provider)));
         services.AddSingleton(static provider => DotNextClusterSetup.CreateMemberStorage(SettingsOf(provider)));
-        services.AddSingleton(provider => new DotNextClusterSetup(
-            SettingsOf(provider),
-            provider.GetRequiredService<IClusterConfigurationStorage<UriEndPoint>>(),
-            provider.GetService<RuntimeWarnings>())
-        {
-            AppliesNodeSettings = applyNodeSettings,
-        });
+        services.AddSingleton<DotNextClusterSetup>();
         services.AddEndpointOfNodes<DotNextClusterSetup>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();
-        if (applyNodeSettings)
-            services.AddHostedService<JoinRequester>();
+        services.AddHostedService<JoinRequester>();
         services.AddHostedService(static provider => new StateSizeGauge(
-            provider.GetRequiredService<IClusterEngine>(), _ => DotNextClusterSetup.FolderOf(SettingsOf(provider))));
+            provider.GetRequiredService<IClusterEngine>(), _ => DotNextFolder.Open(SettingsOf(provider))));
         return services;
     }
 

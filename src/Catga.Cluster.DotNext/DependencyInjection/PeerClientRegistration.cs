@@ -16,8 +16,8 @@ internal static class PeerClientRegistration
         services.AddSingleton<PeerFailures>();
         services.AddCampaignGate();
         services.AddHttpClient(PeerSigner.ClientName)
-            .UseSocketsHttpHandler(static (handler, provider) =>
-                handler.ConnectTimeout = TimeSpan.FromMilliseconds(NodeOf(provider).LowerElectionTimeout))
+            .UseSocketsHttpHandler(static (handler, provider) => handler.ConnectTimeout = TimeSpan.FromMilliseconds(
+                double.Max(NodeOf(provider).LowerElectionTimeout, NodeOf(provider).RpcTimeout.TotalMilliseconds)))
             .UseSocketsHttpHandler(static (handler, provider) =>
                 handler.ConnectCallback ??= provider.GetRequiredService<NodeConnector>().OpenStreamAsync)
             .RemoveDefaultResilienceHandlers()
@@ -25,8 +25,10 @@ internal static class PeerClientRegistration
                 handlers.Insert(0, new PeerFailureHandler(provider.GetRequiredService<PeerFailures>())))
             .AddHttpMessageHandler(
                 static provider => new PeerSigner(provider.GetRequiredService<PeerSignatureService>()))
-            .AddHttpMessageHandler(static provider =>
-                new PreVoteDelayHandler(provider.GetRequiredService<CampaignGate>(), NodeOf(provider)))
+            .AddHttpMessageHandler(static provider => new VoteHandler(
+                provider.GetRequiredService<CampaignGate>(),
+                NodeOf(provider),
+                limitsVotes: provider.GetService<DotNextClusterSetup>() is not null))
             .AddHttpMessageHandler(static () => new Http2FallbackHandler())
             .SetHandlerLifetime(Timeout.InfiniteTimeSpan)
             .RemoveAllLoggers();

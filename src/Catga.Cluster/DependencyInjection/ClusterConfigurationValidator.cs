@@ -82,14 +82,15 @@ internal sealed partial class ClusterConfigurationValidator : IValidateOptions<R
         Check(result, options.NodeId, options.NodeId is null || IsName(options.NodeId),
             $"must have 1 to {MaxNodeIdLength} letters, digits, '.', '-', '_' or ':', because it is also used as a "
             + "folder name");
-        string? path = options.PersistentStatePath;
+        string? path = options.WrittenStatePath;
 
         // The first release used the unexpanded path as the folder name, so data may exist there.
         string move = Directory.Exists(path)
             ? $". Move the existing data from {Path.GetFullPath(path)} to that path"
             : "";
-        Check(result, options.PersistentStatePath, path is null || !Variable.IsMatch(path),
-            $"must be a literal path, because Catga does not expand ~ or variables{move}");
+        Check(result, path, path is null || !Variable.IsMatch(path),
+            $"must be a literal path, because Catga does not expand ~ or variables{move}",
+            $"options.{nameof(options.PersistentStatePath)}");
         if (options.Secret is { Length: > 0 } && string.IsNullOrWhiteSpace(options.Secret))
             result.AddError($"{Section}:{nameof(options.Secret)} is only whitespace; it must be a random string.");
         if (options is { Standby: true, Observer: true })

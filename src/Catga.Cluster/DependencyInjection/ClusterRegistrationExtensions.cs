@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.Forwarding;
+using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Listeners;
 using Catga.Cluster.Locks;
@@ -89,7 +90,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddSingleton<SingletonTaskNames>();
         services.RemovePlaceholder(MissingCluster);
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
-        services.TryAddSingleton<FormerLeaderCommandCheck>();
+        services.TryAddSingleton<LeaderCommandScopes>();
         services.TryAddSingleton(CreateGate);
         services.AddForwarding();
         services.AddMessenger();
@@ -100,9 +101,9 @@ public static class ClusterRegistrationExtensions
         services.AddOperations();
         services.AddControl();
         services.AddEmbeddedRaft();
+        services.KeepDataOfSingleNode();
         services.AddNetworkGuard();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, RelativeStatePathCheck>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, HeartbeatIntervalCheck>());
         services.AddEngineChecks();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, SecretLengthCheck>());
@@ -231,6 +232,7 @@ public static class ClusterRegistrationExtensions
 
     private static void ReadSettings(RaftClusterConfiguration settings, IServiceProvider provider)
     {
+        settings.ContentRoot = provider.GetService<IHostEnvironment>()?.ContentRootPath ?? "";
         if (provider.GetService<IConfiguration>() is not { } configuration)
             return;
 
@@ -286,12 +288,13 @@ public static class ClusterRegistrationExtensions
             provider.GetRequiredService<CommandCallerResolver>(),
             provider.GetRequiredService<LeaderWaitQueue>(),
             provider.GetRequiredService<HandlingNodes>(),
+            provider.GetRequiredService<LeaderCommandScopes>(),
+            provider.GetRequiredService<LocalReplyCache>(),
             settings.Forwarding.Timeout,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<ClusterGate>>())
         {
             RequestsForOwners = forOwners.Count > 0 ? forOwners : null,
-            FormerLeaderCommandCheck = provider.GetRequiredService<FormerLeaderCommandCheck>(),
             WrappedTargets = provider.GetService<IWrappedTargets>(),
         };
     }

@@ -24,7 +24,8 @@ internal sealed class DotNextSettingsCheck(
             report.Add(
                 WarningCode.DotNextSetupIgnored,
                 $"The application runs a DotNext cluster, but Catga does not use it, {Consequence}. Call "
-                + "UseDotNextCluster() from the package Catga.Cluster.DotNext.");
+                + "UseDotNextCluster() from the package Catga.Cluster.DotNext. If this node is meant to run alone, "
+                + "list its own address in Cluster:Members.");
         }
         else if (FindIgnoredSetting(cluster, configuration) is { } mistake)
         {
@@ -37,18 +38,22 @@ internal sealed class DotNextSettingsCheck(
     /// <summary>Describes a setting of DotNext in place of <c>Cluster:Members</c>, or returns null.</summary>
     public static string? FindIgnoredSetting(RaftClusterConfiguration cluster, IConfiguration? configuration) =>
         configuration is not null && FormsClusterOfOne(cluster)
-        && (FindMemberList(configuration) ?? (configuration[AddressKey] is null ? null : AddressKey)) is { } found
-            ? $"Catga does not read DotNext's setting '{found}', {Consequence}. Set Cluster:LocalNodeEndpoint and "
-                + "Cluster:Members."
+        && FindMemberList(configuration, needsAddress: true) is { } found
+            ? $"Catga does not read DotNext's setting '{found.Path}', {Consequence}. Set Cluster:LocalNodeEndpoint "
+                + "and Cluster:Members."
             : null;
 
-    /// <summary>Returns the path of a list of several nodes in the settings of DotNext, or null.</summary>
-    /// <remarks>DotNext's settings are at the root, or in the section that contains the node's address.</remarks>
-    public static string? FindMemberList(IConfiguration configuration) => configuration.AsEnumerable()
-        .Where(setting => setting.Key.EndsWith($":{AddressKey}", StringComparison.OrdinalIgnoreCase))
+    /// <summary>Returns a list of several nodes in the settings of DotNext, or null.</summary>
+    /// <param name="configuration">DotNext's settings are at its root, or beside the node's address.</param>
+    /// <param name="needsAddress">Whether a list without that address can be the application's own setting.</param>
+    public static IConfigurationSection? FindMemberList(
+        IConfiguration configuration, bool needsAddress) => configuration
+        .AsEnumerable()
+        .Where(setting => $":{setting.Key}".EndsWith($":{AddressKey}", StringComparison.OrdinalIgnoreCase))
         .Select(setting => $"{setting.Key[..^AddressKey.Length]}members")
-        .Prepend("members")
-        .FirstOrDefault(path => configuration.GetSection(path).GetChildren().Count(IsAddress) > 1);
+        .Concat(needsAddress ? [] : ["members"])
+        .Select(configuration.GetSection)
+        .FirstOrDefault(list => list.GetChildren().Count(IsAddress) > 1);
 
     private static bool FormsClusterOfOne(RaftClusterConfiguration cluster) =>
         cluster is { Members.Count: 0, JoinsExisting: false, Observer: false };

@@ -15,7 +15,13 @@ internal sealed class EngineLimitsCheck(
 
         EngineLimit[] limits = [.. limited.FindLimits(new ClusterSettingsInUse(services))];
         foreach (EngineLimit limit in limits.Where(limit => limit.Warning is not null))
-            report.Add(WarningCode.UnsupportedByEngine, $"The engine does not support {limit.Name}. {limit.Warning}");
+        {
+            string text = $"The engine does not support {limit.Name}. {limit.Warning}";
+            if (limit.IsRefused)
+                report.Refuse(WarningFilter.Format(WarningCode.UnsupportedByEngine, text));
+            else
+                report.Add(WarningCode.UnsupportedByEngine, text);
+        }
 
         string harmless = string.Join(", ", limits.Where(limit => limit.Warning is null).Select(limit => limit.Name));
         if (logger is not null && harmless.Length > 0)

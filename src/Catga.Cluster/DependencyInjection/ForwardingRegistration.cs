@@ -8,6 +8,7 @@ using Catga.Cluster.Leadership;
 using Catga.Cluster.Receiving;
 using Catga.Cluster.SingletonTasks;
 using Catga.Execution;
+using Catga.Inbox;
 using Catga.Raft.Hosting;
 using Catga.Raft.Hosting.Transport;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -28,6 +29,7 @@ internal static class ForwardingRegistration
             return services;
 
         services.AddHttpContextAccessor();
+        services.TryAddSingleton<IRequestUser, RequestUser>();
         services.AddHttpClient(ForwardingOptions.HttpClientName)
             .ConfigurePrimaryHttpMessageHandler(CreateHandler)
 
@@ -58,6 +60,7 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<CommandSerializer>();
         services.TryAddSingleton<RecordedReplyPolicy>();
         services.TryAddSingleton<LoopbackSender>();
+        services.TryAddSingleton<UnknownOutcomes>();
         services.TryAddSingleton<CommandSender>();
         if (services.FirstOrDefault(static each => each.ImplementationType == typeof(LocalCommandReceiver)) is { } own)
             services.Remove(own);
@@ -73,10 +76,16 @@ internal static class ForwardingRegistration
         // Services stop in reverse order, so this one waits after the hand-over.
         services.TryAddSingleton<RetryShutdownDelay>();
         services.AddHostedService(static provider => provider.GetRequiredService<RetryShutdownDelay>());
+        return services.AddReceiving();
+    }
+
+    private static IServiceCollection AddReceiving(this IServiceCollection services)
+    {
         services.TryAddSingleton<AuthenticationFailureTracker>();
         services.TryAddSingleton<ForwardedCommandReader>();
         services.TryAddSingleton<ForwardedResponseFactory>();
         services.TryAddSingleton<ForwardedCommandRunner>();
+        services.TryAddSingleton<LocalReplyCache>();
         services.TryAddSingleton<CommandEndpoint>();
         services.AddEndpointOfNodes<CommandEndpoint>();
         return services;

@@ -29,7 +29,7 @@ public static class HostedServiceRegistrationExtensions
         .AddSingleton<IStartupCheck>(static provider => new LeaderServiceDependencyCheck(typeof(TService), provider));
 
     /// <summary>Runs a hosted service that a factory creates only while this node is the leader.</summary>
-    /// <remarks>Only the first call for a type takes effect. To run several instances, give each a name.</remarks>
+    /// <remarks>A second factory for the type fails the startup. To run several instances, give each a name.</remarks>
     /// <typeparam name="TService">The service type.</typeparam>
     /// <param name="services">The service collection.</param>
     /// <param name="factory">Creates a new instance for each leadership term.</param>
@@ -45,7 +45,7 @@ public static class HostedServiceRegistrationExtensions
     /// <summary>Runs one of several hosted services of the same type only while this node is the leader.</summary>
     /// <typeparam name="TService">The service type.</typeparam>
     /// <param name="services">The service collection.</param>
-    /// <param name="name">Identifies the instance in logs. A later call with this type and name is ignored.</param>
+    /// <param name="name">Identifies the instance in logs. It must be unique for the type.</param>
     /// <param name="factory">Creates a new instance for each leadership term.</param>
     /// <returns>The same service collection.</returns>
     public static IServiceCollection AddHostedServiceOnLeader<TService>(

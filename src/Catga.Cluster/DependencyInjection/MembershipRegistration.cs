@@ -39,6 +39,7 @@ internal static class MembershipRegistration
             .AddRequestHandler<ReplayDeadLetters, Unit, DeadLettersHandler>()
             .AddRequestHandler<ChangeWaitingMessage, Unit, ChangeWaitingMessageHandler>()
             .AddRequestHandler<CompareSingletonTasks, string[], UnrunTasks>()
+            .AddRequestHandler<OfferToLead, bool, LeadershipOffers>()
             .AddRequestHandler<GetReport, string, GetReportHandler>();
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, OperationsJson.Default));

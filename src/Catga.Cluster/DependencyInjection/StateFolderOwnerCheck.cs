@@ -6,25 +6,18 @@ using Catga.Startup;
 
 namespace Catga.Cluster.DependencyInjection;
 
-/// <summary>Warns before a node opens the state that another application has written.</summary>
+/// <summary>Keeps a node from opening the state that another application has written.</summary>
 /// <remarks>The name is in a separate file in the node's folder, which the storage of every release ignores.</remarks>
 internal sealed class StateFolderOwnerCheck(
-    IServiceProvider services,
-    IOptions<RaftHostOptions> hostOptions,
-    ILogger<RaftClusterConfiguration> logger,
-    IHostEnvironment? environment = null) : LifecycleService
+    IOptions<RaftHostOptions> hostOptions, IHostEnvironment? environment = null) : LifecycleService
 {
     private readonly string? _application = environment?.ApplicationName?.Trim();
     private string? _missingFile;
 
     public override async Task StartingAsync(CancellationToken cancellationToken)
     {
-        WarningFilter filter = new(services);
-        if (hostOptions.Value.PersistentStatePath is not { } path || string.IsNullOrEmpty(_application)
-            || !filter.Allows(WarningCode.StateOfOtherApplication))
-        {
+        if (hostOptions.Value.PersistentStatePath is not { } path || string.IsNullOrEmpty(_application))
             return;
-        }
 
         string file = Path.Combine(FolderName.PathIn(path, RunningNode.NameOf(hostOptions.Value)), "application");
         string? owner = await ReadAsync(file).ConfigureAwait(false);
@@ -34,12 +27,11 @@ internal sealed class StateFolderOwnerCheck(
         }
         else if (owner is not null && owner != _application)
         {
-            filter.Warn(
-                logger,
+            throw new InvalidOperationException(WarningFilter.Format(
                 WarningCode.StateOfOtherApplication,
                 $"{_application} is opening the state that {owner} has written. Give each application its own "
                 + "Cluster:PersistentStatePath or volume, and with Compose its own project name. If you have renamed "
-                + $"the application, delete the file {file}.");
+                + $"the application, delete the file {file}."));
         }
     }
 
@@ -53,7 +45,7 @@ internal sealed class StateFolderOwnerCheck(
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The file only serves a warning, and the next start tries again.
+            // The file only serves this check, and the next start tries again.
         }
     }
 
@@ -62,10 +54,11 @@ internal sealed class StateFolderOwnerCheck(
     {
         try
         {
-            // The file is not synced, so a power failure can leave zeros in it.
-            return File.Exists(file)
+            // The file is not synced, so a power failure can leave zeros or other bytes in it.
+            string name = File.Exists(file)
                 ? (await File.ReadAllTextAsync(file, CancellationToken.None).ConfigureAwait(false)).Trim('\0').Trim()
                 : "";
+            return name.Any(char.IsControl) ? "" : name;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -19,7 +19,7 @@ internal sealed class UnusedReplicatedStateCheck(IServiceCollection services, IC
             report.Add(
                 WarningCode.ReplicatedStateUnused,
                 "The application registers both the replicated store and its own IReplicatedState, but a Raft log has "
-                + "one state. Only the one that was registered last receives commands. Remove one of the two.");
+                + "one state. Remove one of the two.");
         }
         else if (!hasStore && states > 0 && engine is not EmbeddedRaft
             && !registered.Any(service => service.ServiceType == typeof(IReplicatedLog)))

@@ -24,6 +24,10 @@ internal sealed class ClusterSettingsInUse(IServiceProvider services)
     public IEnumerable<EngineLimit> Warn(string name, string warning) =>
         IsInUse(name) ? [new EngineLimit(PathOf(name), warning)] : [];
 
+    /// <summary>Returns a limit that fails the startup if the setting is in use.</summary>
+    public IEnumerable<EngineLimit> Refuse(string name, string reason) =>
+        Warn(name, reason).Select(limit => limit with { IsRefused = true });
+
     /// <summary>Works like <see cref="Ignore"/>, for settings whose values the engine has overwritten.</summary>
     public IEnumerable<EngineLimit> Overwrite(params string[] names) =>
         names.Where(IsConfigured).Select(name => new EngineLimit(PathOf(name)));

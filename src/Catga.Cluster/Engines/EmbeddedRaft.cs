@@ -156,7 +156,6 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock, IReplicat
         IsDiskHanging = source.IsDiskHanging,
         AreFilesLost = source.AreFilesLost,
         EntriesBehind = source.EntriesBehind,
-        IsCalledByOtherCluster = source.IsCalledByOtherCluster,
         Problem = source.Problem,
         UnusedNodeFolderWarning = source.UnusedNodeFolderWarning,
     };

@@ -151,7 +151,4 @@ public sealed record EngineStatus
 
     /// <summary>The number of missing log entries if the node is behind for a long time; otherwise zero.</summary>
     internal long EntriesBehind { get; init; }
-
-    /// <summary>Whether the node is a cluster of one, and a node of another cluster keeps calling it.</summary>
-    internal bool IsCalledByOtherCluster { get; init; }
 }

@@ -13,4 +13,8 @@ internal interface IHasLimits
 /// <param name="Warning">
 /// The consequence and the remedy, if the application may rely on a guarantee that it does not get; otherwise, null.
 /// </param>
-internal sealed record EngineLimit(string Name, string? Warning = null);
+internal sealed record EngineLimit(string Name, string? Warning = null)
+{
+    /// <summary>Whether startup fails with <see cref="Warning"/>, because ignoring the setting would do harm.</summary>
+    public bool IsRefused { get; init; }
+}

@@ -16,13 +16,9 @@ internal sealed class ClusterSecret(IOptions<RaftClusterConfiguration> cluster, 
         cluster.Value.Secret ?? host.Value.Secret ?? DefaultSecret.Find(cluster.Value.LocalAddress, host.Value.Tls);
 
     /// <summary>Another secret that callers may use while the secret is rotated; null if there is none.</summary>
-    /// <remarks>A placeholder such as "none" must not give access, so a short value needs an opt-in.</remarks>
-    public string? Secondary { get; } = FindSecondary(cluster.Value, host.Value) is { } text
-        && (text.Length >= MinLength || cluster.Value.AcceptsShortSecondarySecret)
-            ? text
-            : null;
+    public string? Secondary { get; } = FindSecondary(cluster.Value, host.Value);
 
-    /// <summary>Returns the configured secondary secret of any length; null if there is none.</summary>
+    /// <summary>Returns the configured secondary secret; null if there is none.</summary>
     public static string? FindSecondary(RaftClusterConfiguration cluster, RaftHostOptions host) =>
         (cluster.SecondarySecret ?? host.SecondarySecret) is var text && !string.IsNullOrWhiteSpace(text) ? text : null;
 }

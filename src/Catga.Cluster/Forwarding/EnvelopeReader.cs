@@ -92,6 +92,7 @@ internal static class EnvelopeReader
                 case "caller": command.Caller = reader.GetString(); break;
                 case "origin": command.Origin = reader.GetString(); break;
                 case "user": command.User = Read(ref reader, json, Json.ForwardedUser); break;
+                case "userHash": command.UserHash = reader.GetUInt64(); break;
                 case "traceParent": command.TraceParent = reader.GetString(); break;
                 case "traceState": command.TraceState = reader.GetString(); break;
                 case "headers": command.Headers = Read(ref reader, json, Json.IReadOnlyDictionaryStringString); break;

@@ -24,7 +24,7 @@ internal sealed record ForwardedCommand
 
     /// <summary>
     /// Identifies the attempts of one send. A later send with the same command ID runs the handler again after a
-    /// transient failure. If the value is null, as for the leader, a later send gets any recorded reply.
+    /// transient failure. If the value is null, a later send gets any recorded reply.
     /// </summary>
     public Guid? SendId { get; set; }
 
@@ -84,6 +84,9 @@ internal sealed record ForwardedCommand
     /// <summary>The authenticated user on whose behalf the command is sent.</summary>
     public ForwardedUser? User { get; set; }
 
+    /// <inheritdoc cref="Inbox.Requester.User"/>
+    public ulong? UserHash { get; set; }
+
     /// <summary>The W3C trace context that the command belongs to.</summary>
     public string? TraceParent { get; set; }
 
@@ -105,6 +108,10 @@ internal sealed record ForwardedCommand
     /// <summary>Whether the message is <see cref="IIdempotentRequest"/>.</summary>
     [JsonIgnore]
     public bool IsRepeatable { get; set; }
+
+    /// <summary>Whether the command is for the leader, and neither a job nor a bus repeats it.</summary>
+    [JsonIgnore]
+    public bool IsClientCommandForLeader => Owner is null && Origin is null && Delivery is null && !IsDelivery;
 
     /// <summary>The description of the timeout in error messages.</summary>
     [JsonIgnore]
@@ -147,6 +154,7 @@ internal sealed record ForwardedCommand
         CommandId = CommandId,
         Timeout = Timeout,
         Caller = Caller,
+        User = UserHash,
         Origin = Origin,
         Fence = Fence,
         IsDelivery = IsDelivery,
@@ -202,7 +210,7 @@ internal sealed record ForwardedUser(
             from claim in each.Claims
             let type = claim.Type == each.RoleClaimType ? identity.RoleClaimType : claim.Type
             where type == identity.RoleClaimType || type == identity.NameClaimType
-                || IdTypes.Contains(type) || listedClaims.Contains(type)
+                || IdTypes.Contains(type) || listedClaims.Count == 0 || listedClaims.Contains(type)
             select new ForwardedClaim(type, claim.Value);
         return new(identity.AuthenticationType!, identity.NameClaimType, identity.RoleClaimType, [.. claims]);
     }

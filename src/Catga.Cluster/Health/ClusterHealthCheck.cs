@@ -20,7 +20,8 @@ internal sealed class ClusterHealthCheck(
     TimeProvider clock,
     SingletonTaskNames? tasks = null,
     LeaderProbeState? probe = null,
-    DrainedNodes? drained = null)
+    DrainedNodes? drained = null,
+    IOptions<RaftClusterConfiguration>? cluster = null)
     : IHealthCheck
 {
     public const string Name = "cluster";
@@ -72,13 +73,11 @@ internal sealed class ClusterHealthCheck(
     }
 
     // These conditions have no operation to reject, so they change the status.
-    private string? FindDegradation(IReadOnlyDictionary<string, object> facts) =>
+    private static string? FindDegradation(IReadOnlyDictionary<string, object> facts) =>
         facts.TryGetValue(EntriesBehind, out object? entries)
             ? $"This node is {entries} log entries behind the leader"
         : facts.TryGetValue(TasksNotRunning, out object? names)
             ? $"No node runs these singleton tasks, because the leader does not have them: {names}"
-        : engine.Status.IsCalledByOtherCluster
-            ? "This node runs alone, but another cluster calls it as a member. See event 2025 in its log"
         : null;
 
     private HealthCheckResult Evaluate(ClusterStatus view)
@@ -104,6 +103,11 @@ internal sealed class ClusterHealthCheck(
                 "This node's disk is not responding", data: facts),
             { LeadershipTerm.WriteRefusal: { } refusal } => HealthCheckResult.Unhealthy(
                 $"This leader's writes are being rejected. {refusal}", data: facts),
+
+            // A node with a server stays in service, so that a rolling update can add a task.
+            _ when cluster?.Value.HasNoServer == true && facts.TryGetValue(TasksNotRunning, out object? names) =>
+                HealthCheckResult.Unhealthy(
+                    $"This worker cannot lead, and the leader does not have its singleton tasks: {names}", data: facts),
             { IsSelf: true } => HealthCheckResult.Healthy("This node is the leader", facts),
             { LeaderNodeId: not null } when role is null => HealthCheckResult.Unhealthy(
                 "This node is not a member of the cluster", data: facts),

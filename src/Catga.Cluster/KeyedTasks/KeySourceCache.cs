@@ -16,13 +16,13 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
     private Task _readTask = Task.CompletedTask;
     private long? _askedAt;
     private volatile KeySourceResult? _lastList;
-    private volatile string? _failure;
+    private volatile KeyProblem? _failure;
 
     /// <summary>The keys that can run; null before they were read for the first time.</summary>
     public IReadOnlySet<string>? Keys => _lastList?.Keys;
 
     /// <summary>Sentences about the keys that cannot run, and about a source that fails.</summary>
-    public IEnumerable<string> Problems => new[] { _lastList?.Refusal, _failure }.OfType<string>();
+    public IEnumerable<KeyProblem> Problems => new[] { _lastList?.Refusal, _failure }.OfType<KeyProblem>();
 
     public bool IsDue => _askedAt is not { } askedAt
         || shared.Clock.GetElapsedTime(askedAt) >= (_lastList is null ? shared.Round : shared.Options.RefreshInterval);
@@ -51,7 +51,7 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
             KeySourceResult listed =
                 await Task.Run(() => ListAsync(token), token).WaitAsync(token).ConfigureAwait(false);
             if (listed.Refusal is { } refusal && refusal != _lastList?.Refusal)
-                KeyedTaskLog.Refused(shared.Logger, refusal);
+                KeyedTaskLog.Refused(shared.Logger, refusal.Text);
             if (listed.Keys.Count == 0 && _lastList is { Keys.Count: > 0 and var before })
                 KeyedTaskLog.SourceIsEmpty(shared.Logger, task.Name, before);
             (_lastList, _failure) = (listed, null);
@@ -62,7 +62,7 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
             string reason = limit.HasPassed
                 ? $"did not respond within {ReadTimeout.TotalSeconds} s"
                 : $"failed with {failure.GetType().Name}";
-            _failure = $"The key source of {task.Name} {reason}; see the log.";
+            _failure = new($"The key source of {task.Name} {reason}; see the log.");
             if (_logThrottle.ShouldLog(task.Name, reason))
                 KeyedTaskLog.SourceFailed(shared.Logger, failure, task.Name, reason);
         }
@@ -88,7 +88,7 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
 
             return new(keys, faults.Count == 0
                 ? null
-                : $"{task.Name} rejected some keys and runs the others: {KeyListFormatter.Join(faults, quote: "")}.");
+                : KeyProblem.Of($"{task.Name} rejected some keys and runs the others", faults, quote: ""));
         }
     }
 
@@ -110,10 +110,10 @@ internal sealed class KeySourceCache(KeyedTaskDefinition task, KeyedTaskServices
 
     private static string Printable(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
 
-    private sealed record KeySourceResult(HashSet<string> Keys, string? Refusal);
+    private sealed record KeySourceResult(HashSet<string> Keys, KeyProblem? Refusal);
 }
 
-/// <summary>Formats lists of keys for the log and the health check.</summary>
+/// <summary>Formats lists of keys for the log and the dashboard.</summary>
 internal static class KeyListFormatter
 {
     private const int MaxNamed = 10;

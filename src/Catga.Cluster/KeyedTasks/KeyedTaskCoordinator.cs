@@ -42,7 +42,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
     public IReadOnlyList<KeyedTaskRunner> Runs => _current;
 
     /// <summary>Sentences that describe the problems of the last round. Thread-safe.</summary>
-    public IReadOnlyList<string> Problems => _unservedKeys.Sentences;
+    public IReadOnlyList<KeyProblem> Problems => _unservedKeys.Sentences;
 
     /// <summary>Whether the last round has found nothing to do, now or later.</summary>
     public bool IsSettled { get; private set; }

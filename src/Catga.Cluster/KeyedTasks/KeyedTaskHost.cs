@@ -22,7 +22,7 @@ internal sealed class KeyedTaskHost(
 {
     public const string HealthCheck = "catga-tasks";
 
-    /// <summary>The name of the report, which is a JSON array with the sentences of the health check.</summary>
+    /// <summary>The name of the report, which is a JSON array with a sentence for each problem.</summary>
     public const string Report = "keyed-tasks.v1";
 
     private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(20);
@@ -47,7 +47,7 @@ internal sealed class KeyedTaskHost(
     /// <summary>The latest pause between rounds, for tests. It is completed while a round is due or running.</summary>
     public Task LatestPause { get; private set; } = Task.CompletedTask;
 
-    private string[] Problems => [.. _tasks.SelectMany(task => task.Problems)];
+    private KeyProblem[] Problems => [.. _tasks.SelectMany(task => task.Problems)];
 
     public override Task StartingAsync(CancellationToken cancellationToken) => engine.FencingRefusal is { } reason
         ? throw new InvalidOperationException(
@@ -60,7 +60,8 @@ internal sealed class KeyedTaskHost(
         _tasks =
             [.. definitions.Select(task =>
                 new KeyedTaskCoordinator(task, engine.Status.NodeId, shared, _changed.Fire))];
-        reports.Add(Report, () => JsonSerializer.Serialize(Problems, KeyedTaskJson.Default.StringArray));
+        reports.Add(Report, () => JsonSerializer.Serialize(
+            Array.ConvertAll(Problems, problem => problem.Text), KeyedTaskJson.Default.StringArray));
         _meter.CreateObservableGauge(
             ClusterTelemetry.UnservedKeys,
             () => _tasks.Select(task => new Measurement<long>(
@@ -143,7 +144,8 @@ internal sealed class KeyedTaskHost(
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(Problems is { Length: > 0 } problems
-            ? new HealthCheckResult(context.Registration.FailureStatus, string.Join(' ', problems))
+            ? new HealthCheckResult(
+                context.Registration.FailureStatus, string.Join(' ', problems.Select(each => each.WithoutKeys)))
             : HealthCheckResult.Healthy($"This node has {_tasks.Sum(task => task.Runs.Count)} keys"));
 
     /// <summary>Runs a round that skips all waiting periods, for tests.</summary>

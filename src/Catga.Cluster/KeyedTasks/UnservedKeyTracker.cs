@@ -6,9 +6,9 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
 {
     private Dictionary<string, long> _freeSince = new(StringComparer.Ordinal);
     private Dictionary<string, long> _refusedSince = new(StringComparer.Ordinal);
-    private volatile string[] _sentences = [];
+    private volatile KeyProblem[] _sentences = [];
 
-    public IReadOnlyList<string> Sentences => _sentences;
+    public IReadOnlyList<KeyProblem> Sentences => _sentences;
 
     /// <summary>The number of keys that have had no holder for too long, or that keep failing on theirs.</summary>
     public int UnservedCount { get; private set; }
@@ -43,46 +43,50 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
         ];
         string[] stubborn =
             [.. runs.Values.Where(each => each.TimeSinceCancel > shared.TimeToLive).Select(each => each.Key)];
-        List<string> sentences = [.. cache.Problems];
+        List<KeyProblem> sentences = [.. cache.Problems];
         if (surplus.Length > 0)
         {
-            Add(sentences, LogLevel.Error, "surplus", $"{task} has {cache.Keys!.Count} keys, but "
-                + $"Cluster:Tasks:MaxKeys allows {shared.Options.MaxKeys}. It runs that many and rejects these: "
-                + $"{KeyListFormatter.Join(surplus)}.");
+            Add(sentences, LogLevel.Error, "surplus", KeyProblem.Of(
+                $"{task} has {cache.Keys!.Count} keys, but Cluster:Tasks:MaxKeys allows {shared.Options.MaxKeys}. It "
+                + "runs that many and rejects these", surplus));
         }
 
         if (nowhere.Length > 0)
         {
-            Add(sentences, LogLevel.Warning, "nowhere", failure is null
-                ? $"No node is running these keys of {task}: {KeyListFormatter.Join(nowhere)}."
-                : $"These keys of {task} may not be running because no leader responds: "
-                    + $"{KeyListFormatter.Join(nowhere)}.");
+            Add(sentences, LogLevel.Warning, "nowhere", KeyProblem.Of(
+                failure is null
+                    ? $"No node is running these keys of {task}"
+                    : $"These keys of {task} may not be running because no leader responds",
+                nowhere));
         }
 
         if (stubborn.Length > 0)
         {
             Add(sentences, LogLevel.Warning, "stubborn",
-                $"{task} ignores cancellation, so these keys cannot move or stop: {KeyListFormatter.Join(stubborn)}.");
+                KeyProblem.Of($"{task} ignores cancellation, so these keys cannot move or stop", stubborn));
         }
 
         UnservedCount = nowhere.Length + holders.NodeOfKey.Count(each => !holders.IsPaused(each.Key)
             && (holders.HasHint(PlacementHint.Failed, each.Key, each.Value)
                 || runs.GetValueOrDefault(each.Key)?.Obstacle is not null));
         if (holders.Nodes.Contains(shared.Node) && !holders.FindWorkingNodes().Contains(shared.Node))
-            sentences.Add($"{task} keeps failing on {shared.Node}, so other nodes run its keys. See that node's log.");
+        {
+            sentences.Add(
+                new($"{task} keeps failing on {shared.Node}, so other nodes run its keys. See that node's log."));
+        }
 
         AddObstacles(sentences, runs.Values);
         _sentences = [.. sentences];
     }
 
-    private void AddObstacles(List<string> sentences, IEnumerable<KeyedTaskRunner> runs)
+    private void AddObstacles(List<KeyProblem> sentences, IEnumerable<KeyedTaskRunner> runs)
     {
         foreach (IGrouping<string?, string> keys in runs.Select(runner => (runner.Key, runner.Obstacle))
             .Where(run => run.Obstacle is not null)
             .GroupBy(run => run.Obstacle, run => run.Key, StringComparer.Ordinal))
         {
-            string sentence = $"No node is running these keys of {task} because the task {keys.Key}: "
-                + $"{KeyListFormatter.Join([.. keys])}.";
+            KeyProblem sentence =
+                KeyProblem.Of($"No node is running these keys of {task} because the task {keys.Key}", [.. keys]);
 
             // Failures are already logged, so they are only listed here.
             if (keys.Key == KeyedTaskRunner.StillLoading)
@@ -92,11 +96,11 @@ internal sealed class UnservedKeyTracker(string task, KeyedTaskServices shared)
         }
     }
 
-    private void Add(List<string> sentences, LogLevel level, string kind, string sentence)
+    private void Add(List<KeyProblem> sentences, LogLevel level, string kind, KeyProblem sentence)
     {
         sentences.Add(sentence);
         if (!_sentences.Contains(sentence) && shared.LogThrottle.ShouldLog($"{task}/{kind}", kind))
-            KeyedTaskLog.Problem(shared.Logger, level, sentence);
+            KeyedTaskLog.Problem(shared.Logger, level, sentence.Text);
     }
 
     private TimeSpan TimeSince(Dictionary<string, long> times, string key) =>

@@ -67,8 +67,8 @@ internal sealed class OwnLeadershipTracker(
     }
 
     /// <summary>
-    /// Continues after a failed attempt to hand leadership over. The old work was told to end, so this method cancels
-    /// it. New work gets a new object for the same term.
+    /// Continues after a failed hand-over, or after the database has rejected the term. This method cancels the old
+    /// work, and new work gets a new object for the same term.
     /// </summary>
     public async Task ResumeAsync(LeadershipTerm ended)
     {
@@ -116,6 +116,8 @@ internal sealed class OwnLeadershipTracker(
                 FencingRefusal = engine.FencingRefusal,
                 BeganAt = clock.GetTimestamp(),
                 Confirm = ConfirmAsync,
+                Prove = ProveAsync,
+                Restart = term => _ = ResumeAsync(term),
                 Scope = scope,
                 TaskRestarts = task => ClusterInstruments.CountRestart(engine.Status.NodeId, task),
             },
@@ -169,6 +171,21 @@ internal sealed class OwnLeadershipTracker(
         }
 
         return true;
+    }
+
+    private async ValueTask<bool> ProveAsync(LeadershipTerm leadershipTerm)
+    {
+        // An engine can fail to confirm a lease that it renews a moment later.
+        while (await ConfirmAsync(leadershipTerm).ConfigureAwait(false))
+        {
+            EngineLeadership? confirmed = await engine.ConfirmLeadershipAsync(default).ConfigureAwait(false);
+            if (confirmed is not null)
+                return confirmed.Value.Term == leadershipTerm.Term;
+            await Task.Delay(LapseCheckInterval, clock, leadershipTerm.Lost)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return false;
     }
 
     /// <summary>Pairs the engine's leadership with the <c>LeadershipTerm</c> that applications see.</summary>

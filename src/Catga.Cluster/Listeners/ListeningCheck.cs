@@ -95,6 +95,10 @@ internal static class ListenAddressClassifier
         // A host name can stand for any address of the machine except loopback addresses.
         && (IsAny(bound.Host) || IsSame(bound.Host, local) || !Loopback.IsLocalHost(bound.Host));
 
+    /// <summary>Returns true if listening on the address keeps other processes from being the same node.</summary>
+    public static bool IsExclusive(string address, Uri local) =>
+        Parse(address) is { } bound && bound.Port == local.Port && (IsAny(bound.Host) || IsSame(bound.Host, local));
+
     /// <summary>Returns true if other machines reach the address, and no certificates identify them.</summary>
     public static bool NeedsSecret(string address, bool hasMutualTls) =>
         Parse(address) is not { } bound

@@ -16,7 +16,7 @@ internal sealed class LockClient(
     IOptions<LockOptions> options,
     TimeProvider clock,
     ILogger<LockClient> logger)
-    : IClusterLocks
+    : IClusterLocks, IReportsLeaderLocks
 {
     // During startup, a caller waits for the grace periods of at most this many leaders.
     private const int MaxGracePeriods = 3;
@@ -29,6 +29,13 @@ internal sealed class LockClient(
 
     private readonly KeyedAsyncLock<string> _localQueue = new();
     private readonly LogThrottle _logThrottle = new(clock);
+    private bool _hasReportedFollower;
+
+    public void ReportCallOnFollower(string resource)
+    {
+        if (!Interlocked.Exchange(ref _hasReportedFollower, value: true))
+            LockLog.OnlyForLeader(logger, resource);
+    }
 
     public async ValueTask<DistributedLock?> TryAcquireAsync(
         string resource, TimeSpan timeout, CancellationToken cancellationToken = default)

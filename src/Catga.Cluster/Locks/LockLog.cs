@@ -28,4 +28,9 @@ internal static partial class LockLog
     [LoggerMessage(EventId = 4405, Level = LogLevel.Debug,
         Message = "This node could not read the leader's lease to extend its overdue locks")]
     internal static partial void WatchFailed(ILogger logger, Exception exception);
+
+    [LoggerMessage(EventId = 4406, Level = LogLevel.Information,
+        Message = "This follower did not get the lock {Resource}. DistributedLock.TryAcquireAsync succeeds only "
+            + "on the leader. To acquire a lock on any node, call IClusterCoordinator.Locks.TryAcquireAsync")]
+    internal static partial void OnlyForLeader(ILogger logger, string resource);
 }

@@ -64,8 +64,16 @@ internal sealed class KeyOwnerRouter(
         Destination destination = new(Leader: null, Owner: route);
         return forwarder.Check.CheckRequest(request) is { } refusal
             ? new ValueTask<CatgaResult<TResponse>>(refusal)
-            : new(forwarder.SendAsync<TResponse>(request, destination, context, cancellationToken));
+            : new(SendAsync<TResponse>(request, destination, context, cancellationToken));
     }
+
+    private async Task<CatgaResult<TResponse>> SendAsync<TResponse>(
+        object request, Destination destination, CommandContext context, CancellationToken cancellationToken) =>
+        request is not IQuery<TResponse> && commands.ActiveLeaderWork is { } work
+        && await work.CheckAsync().ConfigureAwait(false) is { } fenced
+            ? fenced
+            : await forwarder.SendAsync<TResponse>(request, destination, context, cancellationToken)
+                .ConfigureAwait(false);
 
     private void CheckSendToOwnKey(
         OwnerRoutingRule rule, IOwnerRoute route, Type messageType, CancellationToken cancellationToken)

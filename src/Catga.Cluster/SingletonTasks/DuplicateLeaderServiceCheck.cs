@@ -20,7 +20,7 @@ internal sealed record DuplicateLeaderServiceCheck(Type Service, string? Name, D
                 .Where(each => each.Service == service && each.Name == name),
         ];
 
-        // One warning covers all further registrations.
+        // One error covers all further registrations.
         if (earlier is [] || (earlier is [var first] && !first.Factory.Equals(factory)))
         {
             services.AddSingleton<IStartupCheck>(
@@ -37,7 +37,7 @@ internal sealed record DuplicateLeaderServiceCheck(Type Service, string? Name, D
             report.Add(
                 WarningCode.DuplicateLeaderService,
                 $"AddHostedServiceOnLeader was called with several factories for {Service.Name}, but only the first "
-                + "one runs. Remove a duplicate call, or name each service: AddHostedServiceOnLeader(name, factory).");
+                + "would run. Remove a duplicate call, or name each service: AddHostedServiceOnLeader(name, factory).");
         }
 
         return default;

@@ -39,4 +39,6 @@ internal sealed class EndedTasks(
 
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(CompareSingletonTasks))]
+[JsonSerializable(typeof(OfferToLead))]
+[JsonSerializable(typeof(bool))]
 internal sealed partial class EndedTasksJson : JsonSerializerContext;

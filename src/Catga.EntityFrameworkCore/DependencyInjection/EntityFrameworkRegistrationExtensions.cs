@@ -134,6 +134,10 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton(typeof(IDbContextOptionsConfiguration<>), typeof(ContextInterceptors<>));
         services.AddSingleton<LostChangesPolicy>();
         services.AddSingleton<PrimaryDatabaseCheck>();
+        services.AddSingleton<LeaderEpochs>();
+        services.AddHostedService(static provider => provider.GetRequiredService<LeaderEpochs>());
+        services.AddSingleton<LeaderFence>();
+        services.AddSingleton<LeaderConnectionInterceptor>();
         services.AddSingleton<CommitFenceInterceptor>();
         services.AddSingleton<KeyedTaskCommitFence>();
         services.AddSingleton<IKeyFences>(static provider => provider.GetRequiredService<KeyedTaskCommitFence>());

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Catga.Background;
-using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
@@ -34,8 +33,8 @@ internal sealed class DatabaseInbox(
             return CreateTurn<TResponse>(reply, replyKey);
         }
 
-        if (!await _locks.TakeAsync(key, cancellationToken).ConfigureAwait(false))
-            return InboxTurn<TResponse>.Repeat(ClusterErrors.IdReused(key.MessageName));
+        if (await _locks.TakeAsync(key, cancellationToken).ConfigureAwait(false) is { } reused)
+            return InboxTurn<TResponse>.Repeat(reused);
 
         bool isFirst = false;
         try

@@ -23,8 +23,8 @@ internal sealed class DatabaseInboxKeyBuilder(
     public InboxKey Complete<TRequest>(InboxKey key, TRequest request)
     {
         JsonTypeInfo typeInfo = messageOptions.Value.Json.GetTypeInfo(typeof(TRequest));
-        return (key with { Caller = caller.NameFor(key.MessageId) })
-            .WithContent(typeof(TRequest), JsonSerializer.SerializeToUtf8Bytes(request, typeInfo));
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, typeInfo);
+        return caller.Complete(key.WithContent(typeof(TRequest), json));
     }
 
     public async ValueTask<InboxTurn<TResponse>> FindAsync<TResponse>(InboxKey key, CancellationToken cancellationToken)

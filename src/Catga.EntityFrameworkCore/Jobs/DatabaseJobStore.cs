@@ -151,9 +151,15 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             action();
     }
 
-    public ValueTask<T> RunForCallerAsync<T>(
-        IServiceProvider? scope, Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
-        scope is null ? call() : _callers.JoinAsync(scope, call, cancellationToken);
+    public async ValueTask<T> RunForCallerAsync<T>(
+        IServiceProvider? scope, Func<ValueTask<T>> call, bool isFenced, CancellationToken cancellationToken)
+    {
+        if (isFenced)
+            _database.IsFenced = true;
+        return scope is null
+            ? await call().ConfigureAwait(false)
+            : await _callers.JoinAsync(scope, call, cancellationToken).ConfigureAwait(false);
+    }
 
     public bool HasRefusedValue(Exception failure) => ((DatabaseQueueStore)Queues).Dialect.HasRefusedValue(failure);
 

@@ -41,7 +41,7 @@ internal sealed class RunInsertion(
 
     // A generated ID conflicts with no other row, so its statement never waits, and can be repeated.
     private bool CanShare(JobRun run) => batcher is not null && current.Transaction is null
-        && Transaction.Current is null
+        && Transaction.Current is null && !database.IsFenced
         && run is { HasOwnId: false, IsDelivery: false, Content.Length: <= MaxBatchedLength };
 
     private async ValueTask<bool> CanShareAsync(DbContext context, CancellationToken cancellationToken) =>
@@ -61,6 +61,7 @@ internal sealed class RunInsertion(
             .ConfigureAwait(false);
         return await (current.Transaction is { } transaction
             ? transaction.WriteAsync(context => ChooseAsync(context, cancellationToken), cancellationToken)
+            : database.IsFenced ? database.RunInTransactionAsync(ChooseAsync, cancellationToken)
             : database.RunAsync(ChooseAsync, cancellationToken)).ConfigureAwait(false);
 
         async Task<bool> ChooseAsync(DbContext context, CancellationToken cancellationToken) =>

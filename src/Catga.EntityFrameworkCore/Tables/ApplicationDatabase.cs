@@ -17,6 +17,14 @@ internal sealed class ApplicationDatabase(
 {
     private readonly ReadOnlyConnectionEvictor _readOnly = new();
     private readonly AsyncLocal<bool> _isRunningOwnWork = new();
+    private readonly AsyncLocal<bool> _isFenced = new();
+
+    /// <summary>Whether Catga's statements store work for a leader or a keyed task, and must pass its fence.</summary>
+    internal bool IsFenced
+    {
+        get => _isFenced.Value;
+        set => _isFenced.Value = value;
+    }
 
     /// <summary>Whether the caller runs inside <see cref="RunAsync"/>.</summary>
     internal bool IsRunningOwnWork => _isRunningOwnWork.Value;
@@ -29,8 +37,9 @@ internal sealed class ApplicationDatabase(
     /// <summary>The server's idle transaction timeout, as read at startup; null if there is none.</summary>
     internal TimeSpan? IdleTransactionTimeout { get; set; }
 
-    /// <summary>Whether a context has the registered type, and is not running Catga's own statements.</summary>
-    internal bool IsUsedByApplication(DbContext? context) => contextType.IsInstanceOfType(context) && !IsRunningOwnWork;
+    /// <summary>Whether a context has the registered type, and runs statements for the application's code.</summary>
+    internal bool IsUsedByApplication(DbContext? context) =>
+        contextType.IsInstanceOfType(context) && (!IsRunningOwnWork || IsFenced);
 
     /// <summary>Creates a context that the caller keeps. Disposing the scope also disposes the context.</summary>
     internal AsyncServiceScope Open(out DbContext context) => scopes.Open(contextType, out context);

@@ -1,9 +1,10 @@
 namespace Catga.EntityFrameworkCore.Tables;
 
-/// <summary>The kinds of rows in CatgaFences, by name or prefix. The election engine adds the row "leader".</summary>
+/// <summary>The kinds of rows in CatgaFences, by name or prefix.</summary>
 /// <remarks>docs/reference/stored-formats.md describes their contents.</remarks>
 internal static class FenceName
 {
+    internal const string Leader = "leader";
     internal const string Outbox = "outbox";
     internal const string Jobs = "jobs";
     internal const string TableOwner = "service";

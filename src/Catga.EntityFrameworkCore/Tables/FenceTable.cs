@@ -97,6 +97,14 @@ internal static class FenceTable
         return (await select.ReadAsync(static _ => true, cancellationToken).ConfigureAwait(false)).Count == 1;
     }
 
+    /// <summary>Replaces the token of a resource, unless it has changed since it was read.</summary>
+    internal static async Task<bool> TryReplaceAsync(DbContext context, string resource, long? seen, long token) =>
+        seen is null
+            ? await context.TryInsertAsync(new FenceRow { Resource = resource, Token = token }, CancellationToken.None)
+                .ConfigureAwait(false)
+            : await Rows(context, resource).Where(fence => fence.Token == seen)
+                .ExecuteUpdateAsync(fence => fence.SetProperty(row => row.Token, token)).ConfigureAwait(false) == 1;
+
     /// <summary>Returns the newest token of a resource; null when there is none.</summary>
     internal static Task<long?> FindAsync(DbContext context, string resource, CancellationToken cancellationToken) =>
         Rows(context, resource).Select(fence => (long?)fence.Token).FirstOrDefaultAsync(cancellationToken);

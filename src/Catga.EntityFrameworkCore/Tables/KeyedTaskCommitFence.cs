@@ -53,6 +53,18 @@ internal sealed class KeyedTaskCommitFence(
     public ValueTask<CatgaError?> PassAsync(DbContext context, IdleTransactionTimeout timeout) =>
         FindFence(context) is { } fence ? new(PassAsync(fence, context, timeout)) : default;
 
+    /// <summary>Checks the same before a statement without a transaction, which can take no lock.</summary>
+    public async ValueTask<CatgaError?> PassWithoutTransactionAsync(DbContext? context)
+    {
+        for (KeyFence? fence = FindFence(context); fence is not null; fence = fence.Sender)
+        {
+            if (!await IsNewestAsync(fence).ConfigureAwait(false))
+                return Refuse(fence);
+        }
+
+        return null;
+    }
+
     /// <summary>Whether the commits of a context must pass the fence of a key.</summary>
     public bool GuardsContext(DbContext? context) => FindFence(context) is not null;
 
@@ -75,21 +87,15 @@ internal sealed class KeyedTaskCommitFence(
         if (!primary.IsEnabled)
         {
             isCurrent = await FenceTable.TryCheckAsync(context, HoldsAsync, CancellationToken.None)
-                .ConfigureAwait(false) || await IsNewestAsync().ConfigureAwait(false);
+                .ConfigureAwait(false) || await IsNewestAsync(fence).ConfigureAwait(false);
         }
         else
         {
             bool isTenant = await primary.IsOtherDatabaseAtCommitAsync(context).ConfigureAwait(false);
-            isCurrent = await (isTenant ? IsNewestAsync() : HoldsAsync()).ConfigureAwait(false);
+            isCurrent = await (isTenant ? IsNewestAsync(fence) : HoldsAsync()).ConfigureAwait(false);
         }
 
-        if (!isCurrent)
-            _observer?.Invoke(fence);
-        return isCurrent ? null : fence.Refuse();
-
-        // A tenant's database does not have the row, so a process pause right after this check goes undetected.
-        async Task<bool> IsNewestAsync() =>
-            await FenceTable.FindInMainDatabaseAsync(database, RowOf(fence)).ConfigureAwait(false) == fence.Token;
+        return isCurrent ? null : Refuse(fence);
 
         async Task<bool> HoldsAsync()
         {
@@ -98,5 +104,15 @@ internal sealed class KeyedTaskCommitFence(
                 .HoldsAsync(context, RowOf(fence), new(fence.Token), idleLimit, CancellationToken.None)
                 .ConfigureAwait(false);
         }
+    }
+
+    // A tenant's database does not have the row, so a process pause right after this check goes undetected.
+    private async Task<bool> IsNewestAsync(KeyFence fence) =>
+        await FenceTable.FindInMainDatabaseAsync(database, RowOf(fence)).ConfigureAwait(false) == fence.Token;
+
+    private CatgaError Refuse(KeyFence fence)
+    {
+        _observer?.Invoke(fence);
+        return fence.Refuse();
     }
 }

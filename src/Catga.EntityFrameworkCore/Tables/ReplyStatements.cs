@@ -2,7 +2,6 @@ using System.Data;
 using System.Data.Common;
 using System.Text;
 using System.Text.Json;
-using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Messaging.Values;
 using Microsoft.EntityFrameworkCore;
@@ -183,8 +182,8 @@ internal sealed class ReplyStatements(
     /// <summary>Reads the reply for a duplicate. Returns an error if the duplicate's content differs.</summary>
     internal CatgaResult<TResponse> Read<TResponse>(ReplyRow row, ReplyKey key)
     {
-        if (!key.Message.HasDigest(row.Digest, _values))
-            return ClusterErrors.IdReused(key.MessageName);
+        if (key.Message.CheckDigest(row.Digest, _values) is { } reused)
+            return reused;
         return row.Response is not null
             ? _values.ReadReply<TResponse>(Encoding.UTF8.GetBytes(row.Response))
             : JsonSerializer.Deserialize(row.Error!, TableJson.Default.CatgaError)!;

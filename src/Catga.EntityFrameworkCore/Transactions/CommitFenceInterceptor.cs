@@ -1,37 +1,27 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
-using Catga.Cluster;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Checks before a commit that the running code still owns its key, and that its node still leads.</summary>
 internal sealed class CommitFenceInterceptor(
-    CommandScope commands,
     CurrentTransaction current,
-    ApplicationDatabase database,
     KeyedTaskCommitFence keyFence,
-    IServiceProvider services,
-    RuntimeWarnings? runtimeWarnings = null) : SaveChangesInterceptor
+    LeaderFence leaderFence,
+    LeaderConnectionInterceptor leaders) : SaveChangesInterceptor
 {
     private readonly ConditionalWeakTable<DbContext, IdleTransactionTimeout> _limits = [];
-    private readonly bool _shouldWarn = new WarningFilter(services).Allows(WarningCode.LateLeaderCommit);
-
-    // Creating the engine opens a context, which needs this interceptor, so resolve it lazily.
-    private readonly Lazy<ITransactionFence?> _leader =
-        new(services.GetService<ITransactionFence>, LazyThreadSafetyMode.PublicationOnly);
 
     /// <summary>Checks a transaction that the application commits itself, or that its save has begun.</summary>
     /// <exception cref="CatgaException">Another node has the role, and the transaction is rolled back.</exception>
     public async ValueTask<InterceptionResult> RequireAsync(
         DbContext? context, DbTransaction transaction, InterceptionResult result)
     {
-        if (result.IsSuppressed || (!keyFence.GuardsContext(context) && FindWork(context) is null))
+        if (result.IsSuppressed || (!keyFence.GuardsContext(context) && leaders.FindWork(context) is null))
             return result;
 
         IdleTransactionTimeout timeout = new(context!);
@@ -39,7 +29,7 @@ internal sealed class CommitFenceInterceptor(
         try
         {
             CatgaError? refusal = await keyFence.PassAsync(context!, timeout).ConfigureAwait(false)
-                ?? await PassLeaderAsync(context!, timeout).ConfigureAwait(false);
+                ?? await PassLeaderAsync(context!, timeout, isOfApplication: true).ConfigureAwait(false);
             return refusal is null ? result : throw new CatgaException(refusal);
         }
         catch (Exception failure) when (failure is not DbException)
@@ -59,21 +49,12 @@ internal sealed class CommitFenceInterceptor(
 
     /// <summary>Checks the term of the running code, if it has one, as the last statement before a commit.</summary>
     /// <returns>Null if the transaction can be committed.</returns>
-    /// <exception cref="InvalidOperationException">The application has made the warning an error.</exception>
-    public async ValueTask<CatgaError?> PassLeaderAsync(DbContext context, IdleTransactionTimeout timeout)
-    {
-        if (FindWork(context) is not { } work)
-            return null;
-
-        LeadershipChange change = _leader.Value is { KnowsLeader: true } leader
-            ? await leader.FindLeadershipChangeAsync(context, work.Term.Term, timeout).ConfigureAwait(false)
-            : await IsLateAsync(work).ConfigureAwait(false) ? LeadershipChange.Unknown : LeadershipChange.None;
-        if (change == LeadershipChange.Takeover && !work.HasEnded)
-            return work.Refuse();
-        if (change != LeadershipChange.None)
-            WarnOfLateCommit(work, change);
-        return null;
-    }
+    public async ValueTask<CatgaError?> PassLeaderAsync(
+        DbContext context, IdleTransactionTimeout timeout, bool isOfApplication) =>
+        leaders.FindWork(context) is { } work
+        && !await leaderFence.IsLatestAsync(context, work.Term, timeout, isOfApplication).ConfigureAwait(false)
+            ? work.Refuse()
+            : null;
 
     public override InterceptionResult<int> SavingChanges(
         DbContextEventData eventData, InterceptionResult<int> result) =>
@@ -88,38 +69,49 @@ internal sealed class CommitFenceInterceptor(
 
         if (keyFence.GuardsContext(context))
             context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
-        if (current.Transaction?.Contains(context) == true || FindWork(context) is not { } work
-            || context.Database.CurrentTransaction is not null)
+
+        // An application that turns automatic transactions off has chosen to save in any term.
+        if (current.Transaction?.Contains(context) == true || leaders.FindWork(context) is not { } work
+            || context.Database is { CurrentTransaction: not null }
+                or { AutoTransactionBehavior: AutoTransactionBehavior.Never })
         {
             return result;
         }
 
-        if (_leader.Value is { KnowsLeader: true } && CanBeginTransaction(context))
+        if (CanBeginTransaction(context))
+        {
             context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
-        else if (await IsLateAsync(work).ConfigureAwait(false) && context.ChangeTracker.HasChanges())
-            WarnOfLateCommit(work, LeadershipChange.Unknown);
-        return result;
+            return result;
+        }
+
+        return await leaderFence.IsLatestAsync(work.Term).ConfigureAwait(false) || !context.ChangeTracker.HasChanges()
+            ? result
+            : throw new CatgaException(work.Refuse());
     }
 
     // With MultipleActiveResultSets, an application can save while it reads, but no transaction can begin then.
     private static bool CanBeginTransaction(DbContext context) =>
-        context.Database.AutoTransactionBehavior != AutoTransactionBehavior.Never
-        && System.Transactions.Transaction.Current is null
+        System.Transactions.Transaction.Current is null
         && !(context.Dialect() is SqlServerDialect
             && SqlServerDialect.HasMars(context.Database.GetDbConnection().ConnectionString));
 
-    private async ValueTask<bool> IsLateAsync(LeaderWork work) =>
-        _shouldWarn && !await work.Term.IsHeldAsync().ConfigureAwait(false);
+    /// <summary>Checks <c>ExecuteUpdate</c> and raw SQL without a transaction.</summary>
+    /// <remarks>They commit by themselves, so a process pause right after this check goes undetected.</remarks>
+    public async Task CheckStatementAsync(DbCommand command, CommandEventData source)
+    {
+        if (command.Transaction is not null
+            || source.CommandSource
+                is not (CommandSource.ExecuteUpdate or CommandSource.ExecuteDelete or CommandSource.ExecuteSqlRaw))
+        {
+            return;
+        }
 
-    private LeaderWork? FindWork(DbContext? context) =>
-        commands.LeaderWork is { } work && database.IsUsedByApplication(context) ? work : null;
-
-    // A correct program can commit in each of these cases, so only the application can make them errors.
-    private void WarnOfLateCommit(LeaderWork work, LeadershipChange change) => runtimeWarnings?.Warn(
-        WarningCode.LateLeaderCommit,
-        $"The leadership term of {work.Name} had ended when it saved changes, which can overwrite those of the next "
-        + "leader. "
-        + (work.HasEnded ? "It had returned and left work running. Await that work."
-            : change == LeadershipChange.HandOver ? "Stop the work sooner, or raise Cluster:HandOverTimeout."
-            : "Call CheckFenceAsync in the transaction that saves."));
+        if (await keyFence.PassWithoutTransactionAsync(source.Context).ConfigureAwait(false) is { } refusal)
+            throw new CatgaException(refusal);
+        if (leaders.FindWork(source.Context) is { } work
+            && !await leaderFence.IsLatestAsync(work.Term).ConfigureAwait(false))
+        {
+            throw new CatgaException(work.Refuse());
+        }
+    }
 }

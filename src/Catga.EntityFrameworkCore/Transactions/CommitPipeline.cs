@@ -155,10 +155,14 @@ internal sealed class CommitPipeline(
     private async ValueTask<CatgaError?> PassLeaderFenceAsync()
     {
         IdleTransactionTimeout timeout = work.Boundary.IdleTimeout;
-        if (shared is not { Fence: { KnowsLeader: true } fence, Commands.Leadership: { } leadership })
-            return CallerCommits ? null : await shared.Commits.PassLeaderAsync(_context, timeout).ConfigureAwait(false);
+        if (shared.Commands.Running?.Leadership is not { } leadership)
+        {
+            return CallerCommits
+                ? null
+                : await shared.Commits.PassLeaderAsync(_context, timeout, isOfApplication: false).ConfigureAwait(false);
+        }
 
-        return await fence.IsOpenAsync(_context, leadership.Term, timeout).ConfigureAwait(false)
+        return await shared.LeaderFence.IsOpenAsync(_context, leadership, timeout).ConfigureAwait(false)
             ? null
             : command?.Withdraw() ?? RunningCommand.LeaderChanged;
     }

@@ -25,6 +25,7 @@ internal sealed class ContextInterceptors<TContext>(ApplicationDatabase database
         optionsBuilder.AddInterceptors(
             serviceProvider.GetRequiredService<RowCountInterceptor>(),
             serviceProvider.GetRequiredService<IsolationResetInterceptor>(),
+            serviceProvider.GetRequiredService<LeaderConnectionInterceptor>(),
             serviceProvider.GetRequiredService<CommitFenceInterceptor>());
 
         // Entity Framework rejects a logger factory if the application has set an internal service provider.

@@ -5,7 +5,6 @@ using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.Inbox;
 using Catga.Outbox;
-using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -13,16 +12,17 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Describes the requests that another node can handle.</summary>
 internal sealed class ForwardedRoutes(
-    RouteCatalog catalog, HandlerDatabaseAccessInspector inspector, IServiceProvider root)
+    RouteCatalog catalog, HandlerDatabaseAccessInspector inspector, MessageEntities entities)
 {
     private readonly ConcurrentDictionary<Type, ForwardedRoute> _routes = new();
 
-    internal WarningFilter Warnings { get; } = new(root);
+    internal MessageEntities Entities => entities;
 
     /// <summary>Adds <see cref="ForwardedSendBehavior{TRequest, TResponse}"/> to these requests.</summary>
     internal static void AddTo(IServiceCollection services)
     {
         services.AddSingleton<ForwardedRoutes>();
+        services.AddSingleton<MessageEntities>();
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 

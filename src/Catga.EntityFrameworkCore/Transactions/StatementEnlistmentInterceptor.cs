@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Keeps the statements of a handler inside its transaction, and records where it has changed rows.</summary>
 internal sealed class StatementEnlistmentInterceptor(
-    CurrentTransaction current, ApplicationDatabase database, LostChangesPolicy policy)
+    CurrentTransaction current, ApplicationDatabase database, LostChangesPolicy policy, CommitFenceInterceptor fences)
     : DbCommandInterceptor, ISaveChangesInterceptor
 {
     // This blocks only if a handler uses a context that its constructors do not show.
@@ -54,6 +54,23 @@ internal sealed class StatementEnlistmentInterceptor(
     public ValueTask<int> SavedChangesAsync(
         SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default) =>
         new(SavedChanges(eventData, result));
+
+    public override InterceptionResult<int> NonQueryExecuting(
+        DbCommand command, CommandEventData eventData, InterceptionResult<int> result)
+    {
+        fences.CheckStatementAsync(command, eventData).GetAwaiter().GetResult();
+        return result;
+    }
+
+    public override async ValueTask<InterceptionResult<int>> NonQueryExecutingAsync(
+        DbCommand command,
+        CommandEventData eventData,
+        InterceptionResult<int> result,
+        CancellationToken cancellationToken = default)
+    {
+        await fences.CheckStatementAsync(command, eventData).ConfigureAwait(false);
+        return result;
+    }
 
     public override int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result) =>
         RecordRows(eventData, result);

@@ -202,7 +202,9 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             : null;
         _sender.Value!.UnsavedAtStart = before ?? [];
         (int replies, int conflicts) = (outer.Replies.Count, _contexts.ConflictCount);
-        CatgaResult<TResponse> result = await new UnitOfWorkCheckpoint(outer, requestType, attempt: null).RunAsync(
+        UnitOfWorkCheckpoint checkpoint =
+            new(outer, requestType, attempt: null) { OnUndone = outer.NestedSaver.CreateSavepoint([]) };
+        CatgaResult<TResponse> result = await checkpoint.RunAsync(
             async token =>
             {
                 await KeyLock.TakeAsync(outer, shared.Commands, requestType, token).ConfigureAwait(false);

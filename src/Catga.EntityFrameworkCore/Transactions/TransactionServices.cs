@@ -22,7 +22,7 @@ internal sealed record TransactionServices(
     RouteCatalog Catalog,
     KeyedTaskCommitFence KeyFence,
     CommitFenceInterceptor Commits,
-    ITransactionFence? Fence = null,
+    LeaderFence LeaderFence,
     RuntimeWarnings? RuntimeWarnings = null) : IRecordsReplies
 {
     internal TransactionLimiter Slots { get; } = new();

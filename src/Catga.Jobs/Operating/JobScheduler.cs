@@ -1,6 +1,5 @@
 using System.Transactions;
 using Catga.Cluster;
-using Catga.Cluster.Leadership;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
@@ -34,7 +33,7 @@ internal sealed class JobScheduler(
     IServiceProvider services,
     TimeProvider clock,
     ILogger<JobScheduler> logger,
-    FormerLeaderCommandCheck? formerLeaders = null)
+    CommandScope commands)
     : IJobScheduler
 {
     private const int MaxRecords = 1_000;
@@ -303,6 +302,7 @@ internal sealed class JobScheduler(
     private ValueTask<bool> IsInTransactionAsync(CancellationToken cancellationToken) => store.RunForCallerAsync(
         newRuns.ScopeOf(services),
         () => new ValueTask<bool>(store.IsInTransaction || Transaction.Current is not null),
+        isFenced: false,
         cancellationToken);
 
     private async ValueTask<CatgaResult<Guid>> AddAsync(
@@ -337,6 +337,34 @@ internal sealed class JobScheduler(
     private ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
         IRequestHandler<TRequest, TResponse> handler, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse> =>
+        commands is { ActiveLeaderWork: null, Context.Fence: null }
+        || request is not (EnqueueRun or EnqueueRuns or EnqueueBatch or ChangeTimer)
+            ? SendAsync(handler, request, isFenced: false, cancellationToken)
+            : SendFencedAsync(handler, request, cancellationToken);
+
+    private async ValueTask<CatgaResult<TResponse>> SendFencedAsync<TRequest, TResponse>(
+        IRequestHandler<TRequest, TResponse> handler, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse>
+    {
+        if (commands.ActiveLeaderWork is { } work && await work.CheckAsync().ConfigureAwait(false) is { } refusal)
+            return refusal;
+
+        try
+        {
+            return await SendAsync(handler, request, isFenced: true, cancellationToken).ConfigureAwait(false);
+        }
+        catch (CatgaException failure) when (failure.Error.Code == CatgaErrorCodes.Fenced)
+        {
+            return failure.Error;
+        }
+    }
+
+    private ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
+        IRequestHandler<TRequest, TResponse> handler,
+        TRequest request,
+        bool isFenced,
+        CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse> =>
         IsDirect
             ? store.RunForCallerAsync(
                 newRuns.ScopeOf(services),
@@ -347,21 +375,9 @@ internal sealed class JobScheduler(
                         ?? (request as EnqueueBatch)?.Batch;
                     if (added is not null && !Interlocked.Exchange(ref _hasEnqueued, value: true))
                         newRuns.CheckUnsaved(added, services);
-
-                    // A transaction is checked against the leader's fence when it commits.
-                    return formerLeaders is { IsInLeaderTerm: true } && !store.IsInTransaction
-                        && (added ?? (request as ChangeTimer)?.Run) is { } run
-                        ? CheckTermAndHandleAsync(handler, request, run, cancellationToken)
-                        : handler.HandleAsync(request, cancellationToken);
+                    return handler.HandleAsync(request, cancellationToken);
                 },
+                isFenced,
                 cancellationToken)
             : access.Sender.SendAsync(request, cancellationToken);
-
-    private async ValueTask<CatgaResult<TResponse>> CheckTermAndHandleAsync<TRequest, TResponse>(
-        IRequestHandler<TRequest, TResponse> handler, TRequest request, JobRun run, CancellationToken cancellationToken)
-        where TRequest : IRequest<TResponse>
-    {
-        await formerLeaders!.CheckAsync(run.Message).ConfigureAwait(false);
-        return await handler.HandleAsync(request, cancellationToken).ConfigureAwait(false);
-    }
 }

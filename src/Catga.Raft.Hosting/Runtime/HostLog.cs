@@ -84,13 +84,6 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 2024, Level = LogLevel.Information, Message = "This node has caught up with the leader")]
     internal static partial void HasCaughtUp(ILogger logger);
 
-    [LoggerMessage(EventId = 2025, Level = LogLevel.Warning,
-        Message = "CATGA2025: This node runs alone, but {Peer} calls it as a member of another cluster. It has "
-            + "probably started without both its Members setting and its folder, so it lacks that cluster's data. "
-            + "Restore the setting, and start it with an empty folder, which discards what it has stored alone. If it "
-            + "should run alone, remove it from the other cluster")]
-    internal static partial void CalledByOtherCluster(ILogger logger, Uri peer);
-
     [LoggerMessage(EventId = 2012, Level = LogLevel.Warning,
         Message = "CATGA2012: The number of configured members is {Count}. An even number tolerates no more failures "
             + "than a cluster with one fewer member")]

@@ -207,6 +207,13 @@ internal sealed class NodeMembershipCoordinator
 
     private void TakeSteps(IReadOnlyList<FormationStep> steps)
     {
+        // The node stops before it agrees to a new cluster, so that the others cannot form one either.
+        if (steps is not [] && UnusedNodeFolders.RefuseNewCluster(_services.Options) is { } refusal)
+        {
+            _services.Fail(refusal);
+            return;
+        }
+
         foreach (FormationStep step in steps)
         {
             if (step is FormationStep.Say(MemberId to, FormationMessage message))

@@ -57,6 +57,11 @@ internal sealed class RunningNode
     {
         try
         {
+            bool formsAlone = storage.Identity?.Founding is null && BootstrapOf(options).Count == 1
+                && !options.JoinsExisting && !options.IsObserver;
+            if (formsAlone && UnusedNodeFolders.RefuseNewCluster(options) is { } refusal)
+                throw refusal;
+
             StoredIdentity identity = IdentityIn(storage, options, clock);
             LoadedState? loaded = identity.Founding is null
                 ? null

@@ -11,16 +11,12 @@ internal sealed class StatusPublisher(
     // Even a very slow disk responds within this time.
     private static readonly TimeSpan DiskHangThreshold = TimeSpan.FromSeconds(10);
 
-    // A member calls a rejected peer again well within this time.
-    private static readonly TimeSpan MaxTimeBetweenCalls = TimeSpan.FromMinutes(1);
-
     private readonly StateFolderMonitor _folderMonitor = new(services);
     private RaftHostStatus _current = InitialStatus(services.Options);
     private Founding? _digestedFounding;
     private (ClusterConfiguration? Latest, ClusterConfiguration Committed) _listSource;
     private int _listedAt = -1;
     private (Uri Peer, string Reason)? _lastRefusal;
-    private TimeSpan? _lastCallOfOtherCluster;
 
     /// <summary>The current status, including entries that were applied after the last iteration.</summary>
     public RaftHostStatus Current
@@ -37,10 +33,8 @@ internal sealed class StatusPublisher(
         }
     }
 
-    private bool IsCalledByOtherCluster =>
-        _lastCallOfOtherCluster is { } last && services.Now - last < MaxTimeBetweenCalls;
-
     /// <summary>Records that a connection was rejected. Must be called on the event loop.</summary>
+    /// <remarks>A node that runs alone by mistake stops, so that it doesn't serve its own, empty state.</remarks>
     public void RecordRejection(PeerHello peer, string reason)
     {
         _lastRefusal = (peer.Endpoint, reason);
@@ -52,9 +46,11 @@ internal sealed class StatusPublisher(
             return;
         }
 
-        if (!IsCalledByOtherCluster)
-            HostLog.CalledByOtherCluster(services.Logger, peer.Endpoint);
-        _lastCallOfOtherCluster = services.Now;
+        services.Fail(new InvalidOperationException(
+            $"This node runs alone, but {EndpointName.Text(peer.Endpoint)} calls it as a member of another "
+            + "cluster. It has probably started without both its Members setting and its folder, so it lacks that "
+            + "cluster's data. Restore the setting, and start it with an empty folder, which discards what it has "
+            + "stored alone. If it should run alone, remove it from the other cluster."));
     }
 
     public void Publish()
@@ -74,7 +70,6 @@ internal sealed class StatusPublisher(
             IsDiskHanging = services.Disk.BusyFor >= DiskHangThreshold,
             AreFilesLost = _folderMonitor.AreFilesLost,
             EntriesBehind = membership.Consensus?.EntriesBehind ?? 0,
-            IsCalledByOtherCluster = IsCalledByOtherCluster,
             Problem = FindProblem(),
         };
         if (current.Cluster != former.Cluster && membership.Self.Founding is { } founding)
@@ -119,8 +114,7 @@ internal sealed class StatusPublisher(
         || current.Raft?.Role != former.Raft?.Role || current.Raft?.Term != former.Raft?.Term
         || current.Raft?.Leader != former.Raft?.Leader || current.LeaderEndpoint != former.LeaderEndpoint
         || !ReferenceEquals(current.Members, former.Members) || current.IsDiskHanging != former.IsDiskHanging
-        || current.Problem != former.Problem || current.AreFilesLost != former.AreFilesLost
-        || current.IsCalledByOtherCluster != former.IsCalledByOtherCluster;
+        || current.Problem != former.Problem || current.AreFilesLost != former.AreFilesLost;
 
     private string? FindProblem()
     {

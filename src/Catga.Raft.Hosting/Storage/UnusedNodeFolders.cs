@@ -14,15 +14,34 @@ internal sealed class UnusedNodeFolders(string? statePath, IReadOnlyList<(string
     public static UnusedNodeFolders Find(string? statePath, StoredIdentity own)
     {
         DateTime created = DateTime.UnixEpoch.AddMicroseconds(own.BornAt);
-        EnumerationOptions readable = new() { IgnoreInaccessible = true };
-        return new(statePath, !Directory.Exists(statePath) ? [] :
+        return new(statePath, [.. ReadAll(statePath, created).Where(each => each.Identity.Self != own.Self)]);
+    }
+
+    /// <summary>Returns the name whose data a node without other members continues; null to keep its own.</summary>
+    public static NodeId? FindFormerName(string statePath, NodeId own)
+    {
+        StoredIdentity[] all = [.. ReadAll(statePath, DateTime.MaxValue).Select(each => each.Identity)];
+        StoredIdentity[] candidates = all.Length == 1 ? all : Array.FindAll(all, BeganAlone);
+        return candidates is [var only] && !HasIdentity(FolderName.PathIn(statePath, own)) ? only.Self.Node : null;
+    }
+
+    /// <summary>Returns the error for a node that is about to form a new cluster; null if it can do so.</summary>
+    public static InvalidOperationException? RefuseNewCluster(RaftHostOptions options)
+    {
+        if (options is not { RefusesToLeaveData: true, PersistentStatePath: { } path })
+            return null;
+
+        string[] names =
         [
-            .. from folder in Directory.GetDirectories(statePath, "*", readable).Order(StringComparer.Ordinal)
-               where RecoveryFolderNames.PlaceOf(folder) == folder
-               let identity = ReadIfUnused(new(folder), created)
-               where identity is { Founding: not null } && identity.Self != own.Self
-               select (Path.GetFileName(folder), identity),
-        ]);
+            .. from each in ReadAll(path, DateTime.MaxValue)
+               where BeganAlone(each.Identity)
+               select $"'{each.Name}' (NodeId {each.Identity.Self.Node})",
+        ];
+        return names is [] ? null : new(
+            $"This node would form a new, empty cluster, although {Path.GetFullPath(path)} contains data under an "
+            + $"earlier name or address: {string.Join(", ", names)}. To keep using that data, set Cluster:NodeId to "
+            + "that name on one node, and restart all nodes. Otherwise, move the old folder elsewhere, or use another "
+            + "Cluster:PersistentStatePath.");
     }
 
     /// <summary>Logs and returns a message about data that this node's cluster lacks; null if there is none.</summary>
@@ -40,6 +59,20 @@ internal sealed class UnusedNodeFolders(string? statePath, IReadOnlyList<(string
         NodeStorageLog.LeftBehind(logger, Path.GetFullPath(statePath!), problem);
         return problem;
     }
+
+    private static bool HasIdentity(string folder) => File.Exists(Path.Combine(folder, IdentityFile.Name));
+
+    private static bool BeganAlone(StoredIdentity identity) =>
+        identity.Founding!.Start.Configuration is { Voters.Count: 1 } first && first.IsVoter(identity.Self);
+
+    /// <summary>Lists the folders whose nodes have a cluster, and have written nothing after a time.</summary>
+    private static IEnumerable<(string Name, StoredIdentity Identity)> ReadAll(string? statePath, DateTime since) =>
+        !Directory.Exists(statePath) ? [] :
+        from folder in Directory.GetDirectories(statePath, "*", new EnumerationOptions()).Order(StringComparer.Ordinal)
+        where RecoveryFolderNames.PlaceOf(folder) == folder
+        let identity = ReadIfUnused(new(folder), since)
+        where identity is { Founding: not null }
+        select (Path.GetFileName(folder), identity);
 
     private static StoredIdentity? ReadIfUnused(DirectoryInfo folder, DateTime since)
     {

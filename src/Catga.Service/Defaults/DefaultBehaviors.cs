@@ -5,6 +5,7 @@ using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Outbox;
 using Catga.Store;
+using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Service.Defaults;
 
@@ -40,6 +41,9 @@ internal static class DefaultBehaviors
                 && handler.Needs.Contains(typeof(IStoreReader))
                 && !Declares(route, typeof(LeaseReadBehavior<,>), typeof(LocalReadBehavior<,>))
                 && !Declares(route, typeof(TransactionalBehavior<,>)));
+        Add(services, typeof(UnsavedDbContextBehavior<,>), BehaviorOrder.Transaction + 1, ServiceLifetime.Scoped,
+            static (route, handler) => route.IsCommand && !Has<NotTransactionalAttribute>(handler)
+                && handler.Needs.Any(service => service.IsAssignableTo(typeof(DbContext))));
     }
 
     private static void Add(

@@ -40,7 +40,7 @@ internal sealed class ClientRunIdScheme(HttpContext context, string path)
 
     private Guid CreateId(byte[] seed)
     {
-        string owner = $"{path.Length} {path} {HttpIdempotencyKeyOwner.Describe(context.User)}";
+        string owner = $"{path.Length} {path} {UserIdentity.Describe(context.User)}";
         byte[] hash = SHA256.HashData([.. seed.AsSpan(0, HalfId), .. Encoding.UTF8.GetBytes(owner)]);
         return new([.. seed.AsSpan(0, HalfId), .. hash.AsSpan(0, HalfId)]);
     }

@@ -23,6 +23,9 @@ internal sealed class AmbientStoreTransaction(CommandScope commands) : IStoreTra
     /// <summary>The transaction of the running handler; null if there is none.</summary>
     internal StoreTransaction? Transaction => Reader as StoreTransaction;
 
+    /// <summary>The transaction of the running handler, or that of the sender of the running query.</summary>
+    internal StoreTransaction? Enclosing => Transaction ?? (Reader as StoreReader)?.Sender;
+
     private IStoreReader RequiredReader => Reader ?? throw new InvalidOperationException(
         "This handler cannot read from the store. Add [Transactional] to a command handler, or [LinearizableRead], "
         + "[LeaseRead] or [LocalRead] to a query handler. Other code must use IReplicatedStore.");
@@ -32,7 +35,7 @@ internal sealed class AmbientStoreTransaction(CommandScope commands) : IStoreTra
 
     public bool TryGet<T>(string key, [MaybeNullWhen(false)] out T value) => RequiredReader.TryGet(key, out value);
 
-    public IReadOnlyList<StoreEntry<T>> Scan<T>(string prefix, int max = 1_000, string? after = null) =>
+    public IReadOnlyList<StoreEntry<T>> Scan<T>(string prefix, int max = int.MaxValue, string? after = null) =>
         RequiredReader.Scan<T>(prefix, max, after);
 
     public void Put<T>(string key, T value) => RequiredTransaction.Put(key, value);

@@ -24,8 +24,8 @@ internal sealed class StoreInbox(
     public async ValueTask<InboxTurn<TResponse>> BeginAsync<TResponse>(
         InboxKey key, CancellationToken cancellationToken = default)
     {
-        if (!await _locks.TakeAsync(key, cancellationToken).ConfigureAwait(false))
-            return InboxTurn<TResponse>.Repeat(ClusterErrors.IdReused(key.MessageName));
+        if (await _locks.TakeAsync(key, cancellationToken).ConfigureAwait(false) is { } reused)
+            return InboxTurn<TResponse>.Repeat(reused);
 
         bool isFirst = false;
         try
@@ -90,9 +90,9 @@ internal sealed class StoreInbox(
         if (ReplyTable.FindHandled(ReplyFormat.KeyOf(key), log.State, log.Time) is not { } reply)
             return InboxTurn<TResponse>.First;
 
-        return InboxTurn<TResponse>.Repeat(ReplyFormat.IsDigestOf(key, reply.Digest.Span, serializer)
-            ? ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer)
-            : ClusterErrors.IdReused(key.MessageName));
+        return InboxTurn<TResponse>.Repeat(ReplyFormat.CheckDigest(key, reply.Digest.Span, serializer) is { } reused
+            ? reused
+            : ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer));
     }
 }
 
@@ -103,11 +103,11 @@ internal sealed class StoreInboxKeys(IStoreSerializer serializer, CommandCallerR
     public bool IsDelivery => caller.IsDelivery;
 
     public InboxKey Complete<TRequest>(InboxKey key, TRequest request) =>
-        (key with { Caller = caller.NameFor(key.MessageId) }).WithContent(
+        caller.Complete(key.WithContent(
             typeof(TRequest),
             serializer is JsonStoreSerializer json
                 ? json.SerializeWithoutNotes(request)
-                : serializer.Serialize(request));
+                : serializer.Serialize(request)));
 
     public ValueTask<InboxTurn<TResponse>> FindAsync<TResponse>(InboxKey key, CancellationToken cancellationToken) =>
         new(StoreInbox.Find<TResponse>(key, log, serializer));

@@ -1,6 +1,5 @@
 using Catga.Cluster;
 using Catga.Outbox;
-using Catga.Startup;
 using Catga.Store.Machine;
 using Catga.Store.Outboxes;
 using Catga.Store.State;
@@ -19,8 +18,7 @@ internal sealed class StoreOutbox(
     MissingOutboxRelayDetector detector,
     CustomRelayMonitor customRelay,
     IOptions<StoreOptions> options,
-    TimeProvider clock,
-    RuntimeWarnings? runtimeWarnings = null)
+    TimeProvider clock)
     : IOutboxStore, IOutboxOperations, IOutboxStatistics, IFairOutbox, IListedOutbox, IDisposable
 {
     // Timers support at most 49 days, but a message can have a longer delay, so limit each wait.
@@ -29,7 +27,7 @@ internal sealed class StoreOutbox(
     /// <summary>Held while messages are claimed, or while a dead letter is discarded.</summary>
     private readonly SemaphoreSlim _claim = new(1);
 
-    IOutboxList IListedOutbox.List => new StoreOutboxList(log, options.Value.DeadLetterCapacity);
+    IOutboxList IListedOutbox.List => new StoreOutboxList(log);
 
     public void Dispose() => _claim.Dispose();
 
@@ -112,20 +110,11 @@ internal sealed class StoreOutbox(
     public ValueTask<CatgaResult<Unit>> FailAsync(
         FencingToken token, IReadOnlyList<OutboxFailure> failures, CancellationToken cancellationToken = default)
     {
-        int most = options.Value.DeadLetterCapacity;
-        if (log.State[StoreTable.Dead].Count + failures.Count(failure => failure.RetryAfter is null) > most)
-        {
-            runtimeWarnings?.Warn(
-                WarningCode.DeadLettersFull,
-                "The outbox has too many dead letters, so each new one deletes the oldest. Retry or discard them, or "
-                + "increase Catga:Store:DeadLetterCapacity.");
-        }
-
         // A stack trace is often larger than the message. In a long backlog, traces would leave no room for commands.
         if (log.State[StoreTable.Messages].Cost + log.State[StoreTable.Dead].Cost > options.Value.MaxStoreBytes / 32)
             failures = [.. failures.Select(RemoveDetails)];
 
-        return ReportAsync(new OutboxFail(token.Value, failures, most), cancellationToken);
+        return ReportAsync(new OutboxFail(token.Value, failures), cancellationToken);
     }
 
     public async ValueTask<CatgaResult<Unit>> WaitForPendingAsync(

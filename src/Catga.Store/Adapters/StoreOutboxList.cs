@@ -7,7 +7,7 @@ namespace Catga.Store.Adapters;
 
 /// <summary>Lists the messages of the replicated store, as this node knows them.</summary>
 /// <remarks>It uses the commands of the relay for its changes, because the log has no others for messages.</remarks>
-internal sealed class StoreOutboxList(StoreLogClient log, int deadLetterCapacity) : IOutboxList
+internal sealed class StoreOutboxList(StoreLogClient log) : IOutboxList
 {
     public ValueTask<IReadOnlyList<ListedMessage>> ReadAsync(
         MessageState state, long after, int max, CancellationToken cancellationToken) =>
@@ -23,7 +23,7 @@ internal sealed class StoreOutboxList(StoreLogClient log, int deadLetterCapacity
     public ValueTask<CatgaResult<Unit>> RetryNowAsync(Guid messageId, CancellationToken cancellationToken) =>
         Find(messageId) is { State: MessageState.Retried, Message.StoredError: var error }
             ? log.ProposeAsync<Unit>(
-                new OutboxFail(Token: long.MaxValue, [new(messageId, error ?? "", TimeSpan.Zero)], deadLetterCapacity),
+                new OutboxFail(Token: long.MaxValue, [new(messageId, error ?? "", TimeSpan.Zero)]),
                 cancellationToken)
             : new(ListedMessage.NotRetried(messageId));
 

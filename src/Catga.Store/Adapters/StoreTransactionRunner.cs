@@ -55,7 +55,9 @@ internal sealed class StoreTransactionRunner(
                 bool hasSucceeded = request is null ? result.IsSuccess : result.FindError(request) is null;
                 if (!hasSucceeded)
                     transaction.Undo();
-                else if (request is not null)
+                else
+                    transaction.RunChecks();
+                if (hasSucceeded && request is not null)
                     CancellationRule.Check(catalog, request, cancellationToken);
                 using CommitGracePeriod grace =
                     new(!hasSucceeded || request is null, commands.Leadership?.Lost, cancellationToken);
@@ -92,6 +94,7 @@ internal sealed class StoreTransactionRunner(
         bool isInOuterTurn = current.Transaction is { IsInTurn: true };
         return new(log.State, serializer, options.Value, lostMembers)
         {
+            Sender = current.Enclosing,
             SkipsTurns = isInOuterTurn,
             IsInTurn = isInOuterTurn || turn.IsQueued,
         };
@@ -106,7 +109,7 @@ internal sealed class StoreTransactionRunner(
             WarningCode.TooManyConflicts,
             $"The handler of {request.Name} conflicted with other transactions in all its attempts. Set "
             + "Catga:Store:MaxTurnDuration to more than the handler takes, such as 00:00:01, or add [OneAtATime]. "
-            + "Otherwise, use more keys, and do not let a nested command change what the handler has read.");
+            + "Otherwise, use more keys, and let no nested command with an ID change what the handler has read.");
     }
 
     // This is a separate method because the value of AmbientStoreTransaction ends with the method that sets it.

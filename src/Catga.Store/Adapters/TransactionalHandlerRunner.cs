@@ -1,7 +1,7 @@
 using Catga.Cluster;
+using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Outbox;
-using Catga.Startup;
 using Catga.Store.Inboxes;
 using Catga.Store.Machine;
 using Catga.Store.State;
@@ -22,7 +22,7 @@ internal sealed class TransactionalHandlerRunner(
     StoreLogClient log,
     IStoreSerializer serializer,
     IOptions<StoreOptions> options,
-    RuntimeWarnings? runtimeWarnings = null)
+    RouteCatalog catalog)
     : ITransactionRunner, IAttemptRunner, IRecordsReplies
 {
     public ValueTask<CatgaResult<TResponse>> RunAsync<TState, TResponse>(
@@ -31,13 +31,9 @@ internal sealed class TransactionalHandlerRunner(
         TState state,
         CancellationToken cancellationToken)
     {
-        if (current.Transaction is not null && !requestType.IsAssignableTo(typeof(IIdentified)))
-        {
-            runtimeWarnings?.Warn(
-                WarningCode.NestedCommandCommits,
-                $"A handler sends {requestType.Name}, which commits on its own in the replicated store, so a retry of "
-                + "that handler runs the command again. Implement IIdentified on it with a stable ID, or enqueue it.");
-        }
+        // A command with an ID commits separately, because a commit can record only one reply.
+        if (current.Transaction is { } outer && !requestType.IsAssignableTo(typeof(IIdentified)))
+            return JoinAsync(outer, requestType, token => handler(state, token), cancellationToken);
 
         return commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
             ? RunCommandAsync(command, handler, state, cancellationToken)
@@ -62,6 +58,26 @@ internal sealed class TransactionalHandlerRunner(
             if (!attempt.HasOverlapped)
                 undo?.Invoke();
         }
+    }
+
+    private async ValueTask<CatgaResult<TResponse>> JoinAsync<TResponse>(
+        StoreTransaction outer,
+        Type requestType,
+        Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
+        CancellationToken cancellationToken)
+    {
+        async ValueTask<CatgaResult<TResponse>> HandleAsync()
+        {
+            CatgaResult<TResponse> result = await handler(cancellationToken).ConfigureAwait(false);
+            if (result.FindError(requestType) is null)
+                CancellationRule.Check(catalog, requestType, cancellationToken);
+            return result;
+        }
+
+        // A command that outlives the handler of its sender gets its own transaction.
+        return await outer.Nested.RunAsync(requestType, HandleAsync, cancellationToken).ConfigureAwait(false)
+            ?? await runner.RunAsync(requestType, (_, token) => handler(token), cancellationToken)
+                .ConfigureAwait(false);
     }
 
     private async ValueTask<CatgaResult<TResponse>> RunCommandAsync<TState, TResponse>(
@@ -173,8 +189,8 @@ internal sealed class TransactionalHandlerRunner(
 
     private CatgaResult<TResponse> Read<TResponse>(DeduplicationContext deduplication, StoredReply reply)
     {
-        if (!ReplyFormat.IsDigestOf(deduplication.Key, reply.Digest.Span, serializer))
-            return ClusterErrors.IdReused(deduplication.Key.MessageName);
+        if (ReplyFormat.CheckDigest(deduplication.Key, reply.Digest.Span, serializer) is { } reused)
+            return reused;
         return reply.Reply.IsEmpty
             ? ClusterErrors.OutcomeUnknown(
                 deduplication.Key.MessageId,

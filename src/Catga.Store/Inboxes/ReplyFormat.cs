@@ -32,11 +32,9 @@ internal static class ReplyFormat
         : serializer is JsonStoreSerializer json ? json.Values.ReadReply<TResponse>(reply[1..])
         : CatgaResult<TResponse>.Success(serializer.Deserialize<TResponse>(reply[1..]));
 
-    /// <summary>Whether a recorded digest belongs to a message. An empty digest is not compared.</summary>
-    internal static bool IsDigestOf(InboxKey key, ReadOnlySpan<byte> digest, IStoreSerializer serializer) =>
-        serializer is JsonStoreSerializer json
-            ? key.HasDigest(digest, json.Values)
-            : InboxKeyLocks.HaveSameContent(digest, key.Digest.Span);
+    /// <summary>Returns an error unless a recorded digest belongs to a message.</summary>
+    internal static CatgaError? CheckDigest(InboxKey key, ReadOnlySpan<byte> digest, IStoreSerializer serializer) =>
+        key.CheckDigest(digest, (serializer as JsonStoreSerializer)?.Values);
 }
 
 /// <summary>Errors as JSON. The serializer of the application may not know their type.</summary>

@@ -75,7 +75,9 @@ internal sealed record OutboxComplete(long Token, IReadOnlyList<Guid> MessageIds
 }
 
 /// <summary>Records that messages could not be published.</summary>
-internal sealed record OutboxFail(long Token, IReadOnlyList<OutboxFailure> Failures, int DeadLetterCapacity)
+/// <remarks>Only entries of Preview 9 and earlier limit the dead letters. All nodes must apply them alike.</remarks>
+internal sealed record OutboxFail(
+    long Token, IReadOnlyList<OutboxFailure> Failures, int DeadLetterCapacity = int.MaxValue)
     : RelayCommand(Token)
 {
     internal override StoreCommandKind Kind => StoreCommandKind.OutboxFail;

@@ -138,9 +138,7 @@ internal sealed record CommitCommand : StoreCommand
             return conflict;
         if (Messages.Count > 0 && FindOutboxError(update) is { } outboxError)
             return outboxError;
-        return HasSpace(update)
-            ? null
-            : StoreErrors.StoreFull(update.Cost, ReplyTable.CostOfClients(update.ToState()), MaxCost);
+        return HasSpace(update) ? null : StoreErrors.StoreFull(update.ToState(), MaxCost);
     }
 
     private CatgaError? FindOutboxError(StoreStateBuilder update)

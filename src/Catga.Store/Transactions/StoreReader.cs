@@ -8,6 +8,9 @@ internal class StoreReader(StoreState state, IStoreSerializer serializer, StoreO
 {
     internal StoreState State => state;
 
+    /// <summary>The transaction of the handler that has sent the request; null if there is none.</summary>
+    internal StoreTransaction? Sender { get; set; }
+
     private protected IStoreSerializer Serializer => serializer;
 
     private protected StoreOptions Options => options;
@@ -19,7 +22,7 @@ internal class StoreReader(StoreState state, IStoreSerializer serializer, StoreO
         return isFound;
     }
 
-    public IReadOnlyList<StoreEntry<T>> Scan<T>(string prefix, int max = 1_000, string? after = null)
+    public IReadOnlyList<StoreEntry<T>> Scan<T>(string prefix, int max = int.MaxValue, string? after = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
         (byte[] from, byte[]? before) = StoreKeys.RangeOf(prefix, after);

@@ -1,3 +1,4 @@
+using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Store.Inboxes;
@@ -11,19 +12,21 @@ namespace Catga.Store.Transactions;
 /// </summary>
 internal sealed class StoreTransaction(
     StoreState state, IStoreSerializer serializer, StoreOptions options, LostMemberCheck? lostMembers = null)
-    : StoreReader(state, serializer, options), IStoreTransaction
+    : StoreReader(state, serializer, options), IStoreTransaction, IEnqueueObserver, IChecksBeforeCommit
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<byte[], long> _reads = new(ByteKeyComparer.Instance);
     private readonly List<ScannedRange> _ranges = [];
     private readonly SortedDictionary<byte[], byte[]?> _writes = new(ByteKeyComparer.Instance);
-    private readonly List<EnqueuedMessage> _messages = [];
+    private readonly TransactionMessages _messages = new();
 
     // The committed entries with the changes of this transaction.
     private OrderedMap _entries = state[StoreTable.Entries];
     private RecordedReply? _reply;
     private RecordedReply? _commandReply;
     private bool _mustRecordCommandReply;
+    private NestedCommands? _nested;
+    private Action? _checks;
     private Action? _onEnded;
     private int _scannedEntries;
     private long _writtenBytes;
@@ -38,9 +41,54 @@ internal sealed class StoreTransaction(
     /// <summary>Whether the attempt is running in its own turn, or in that of an enclosing transaction.</summary>
     internal bool IsInTurn { get; set; }
 
+    internal NestedCommands Nested
+    {
+        get
+        {
+            lock (_lock)
+            {
+                _nested ??= new(_lock);
+                if (_isClosed)
+                    _nested.Close();
+                return _nested;
+            }
+        }
+    }
+
     public void Put<T>(string key, T value) => Put(key, value, maxTransactionShare: null);
 
     public void Delete(string key) => Write(StoreKeys.Of(key, Options), value: null);
+
+    public void Enqueued(MessageEnvelope message)
+    {
+        lock (_lock)
+            _messages.RecordEnqueue(message.Id);
+    }
+
+    public void CheckBeforeCommit(Action check)
+    {
+        lock (_lock)
+            _checks += check;
+    }
+
+    internal void RunChecks() => _checks?.Invoke();
+
+    /// <summary>Returns a reader that also sees the changes of this transaction, unless it has ended.</summary>
+    internal StoreReader AddChangesTo(StoreReader reader)
+    {
+        lock (_lock)
+        {
+            if (_isClosed)
+                return reader;
+
+            OrderedMap[] tables = [.. reader.State.Tables];
+            OrderedMap latest = reader.State[StoreTable.Entries];
+            tables[(int)StoreTable.Entries] = ReferenceEquals(latest, State[StoreTable.Entries])
+                ? _entries
+                : _writes.Aggregate(latest, static (entries, write) => Apply(entries, write.Key, write.Value));
+            return new(reader.State with { Tables = tables }, Serializer, Options) { Sender = this };
+        }
+    }
 
     /// <summary>Adds an entry, optionally limited to a fraction of the maximum transaction size.</summary>
     internal void Put<T>(string key, T value, double? maxTransactionShare)
@@ -87,10 +135,18 @@ internal sealed class StoreTransaction(
     /// <summary>Adds messages to the outbox when the transaction commits.</summary>
     internal void Add(IReadOnlyList<EnqueuedMessage> messages)
     {
+        // This transaction commits before that of its sender, to which a nested command can have added a message.
+        foreach (EnqueuedMessage message in messages)
+        {
+            if (message is { Delay.Ticks: 0, Envelope.Key: { } key } && Sender?.FindMessage(key) is { } earlier)
+                throw OutboxBuffer.Overtakes(message.Envelope.Name, earlier);
+        }
+
         lock (_lock)
         {
             RequireOpen();
-            _messages.AddRange(messages);
+            _messages.Add(messages);
+            _nested?.OnUndo(() => _messages.Remove(messages));
         }
     }
 
@@ -98,7 +154,7 @@ internal sealed class StoreTransaction(
     internal bool Contains(Guid messageId)
     {
         lock (_lock)
-            return _messages.Exists(message => message.Envelope.Id == messageId);
+            return _messages.Contains(messageId);
     }
 
     /// <summary>Records the inbox reply at the commit. The callback runs at the end, even without a commit.</summary>
@@ -141,7 +197,7 @@ internal sealed class StoreTransaction(
                         return;
 
                     (_entries, _writtenBytes) = (entries, bytes);
-                    _messages.RemoveRange(messages, _messages.Count - messages);
+                    _messages.KeepFirst(messages);
                     _writes.Clear();
                     Array.ForEach(writes, write => _writes.Add(write.Key, write.Value));
                 }
@@ -154,9 +210,10 @@ internal sealed class StoreTransaction(
     {
         lock (_lock)
         {
+            _nested?.Close();
             _entries = State[StoreTable.Entries];
             _writes.Clear();
-            _messages.Clear();
+            _messages.KeepFirst(0);
         }
     }
 
@@ -166,6 +223,7 @@ internal sealed class StoreTransaction(
         lock (_lock)
         {
             _isClosed = true;
+            _nested?.Close();
 
             // If the inbox records a reply to the same message with the same retention, one record is enough.
             bool isRecorded = _reply is { Kind: ReplyKind.Client } reply
@@ -178,7 +236,7 @@ internal sealed class StoreTransaction(
                 Reads = [.. _reads.Select(read => (read.Key, read.Value))],
                 Ranges = [.. _ranges],
                 Writes = [.. _writes.Select(write => (write.Key, write.Value))],
-                Messages = [.. _messages],
+                Messages = _messages.Sort(),
                 Reply = _reply,
                 CommandReply = recordsCommand ? _commandReply : null,
                 MaxCost = capacity.GetLimit(
@@ -192,8 +250,12 @@ internal sealed class StoreTransaction(
     internal void End()
     {
         lock (_lock)
+        {
             _isClosed = true;
-        IsInTurn = false;
+            _nested?.Close();
+        }
+
+        (IsInTurn, Sender) = (false, null);
         _onEnded?.Invoke();
     }
 
@@ -237,11 +299,8 @@ internal sealed class StoreTransaction(
         lock (_lock)
         {
             RequireOpen();
-            if (_writes.TryGetValue(key, out byte[]? before))
-                _writtenBytes -= key.Length + (before?.Length ?? 0);
-            _writes[key] = value;
-            _entries = value is null ? _entries.Remove(key) : _entries.Put(new StoredRecord(key, value, version: 0));
-            _writtenBytes += key.Length + (value?.Length ?? 0);
+            _nested?.OnUndo(CreateUndo(key, value));
+            Set(key, value);
             if (_writtenBytes > Options.MaxTransactionBytes)
             {
                 throw new StoreException(StoreErrors.TooLarge(
@@ -249,6 +308,44 @@ internal sealed class StoreTransaction(
                     nameof(StoreOptions.MaxTransactionBytes)));
             }
         }
+    }
+
+    private static OrderedMap Apply(OrderedMap entries, byte[] key, byte[]? value) =>
+        value is null ? entries.Remove(key) : entries.Put(new StoredRecord(key, value, version: 0));
+
+    private void Set(byte[] key, byte[]? value)
+    {
+        if (_writes.TryGetValue(key, out byte[]? before))
+            _writtenBytes -= key.Length + (before?.Length ?? 0);
+        _writes[key] = value;
+        _entries = Apply(_entries, key, value);
+        _writtenBytes += key.Length + (value?.Length ?? 0);
+    }
+
+    private Action CreateUndo(byte[] key, byte[]? value)
+    {
+        bool wasWritten = _writes.TryGetValue(key, out byte[]? before);
+        return () =>
+        {
+            // The sender can have replaced the value in the meantime.
+            if (!_writes.TryGetValue(key, out byte[]? current) || current != value)
+                return;
+
+            Set(key, before);
+            if (wasWritten)
+                return;
+
+            _writes.Remove(key);
+            _writtenBytes -= key.Length;
+            if (State[StoreTable.Entries].TryGet(key, out StoredRecord committed))
+                _entries = _entries.Put(committed);
+        };
+    }
+
+    private string? FindMessage(string key)
+    {
+        lock (_lock)
+            return _isClosed ? null : _messages.FindName(key) ?? Sender?.FindMessage(key);
     }
 
     private void RequireOpen()

@@ -74,8 +74,8 @@ internal sealed class KeyAssignmentWaiter(TestCluster cluster, Type type)
                 KeyListFormatter.Join([.. task.Runs.Where(each => each.WaitsForFence).Select(each => each.Key)]);
             if (keys.Length > 0)
                 yield return $"The store has not accepted the fencing tokens of these keys: {keys}.";
-            foreach (string problem in task.Problems)
-                yield return problem;
+            foreach (KeyProblem problem in task.Problems)
+                yield return problem.Text;
         }
     }
 }

@@ -34,6 +34,9 @@ public sealed record CommandContext
     /// <value>Default: null, which means the headers that the calling code is already propagating.</value>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
+    /// <inheritdoc cref="Inbox.Requester.User"/>
+    internal ulong? User { get; init; }
+
     /// <summary>Whether the ID is new, so that there is no earlier reply to look up.</summary>
     internal bool IsFirst { get; init; }
 
@@ -66,6 +69,7 @@ public sealed record CommandContext
             CommandId = messageId is { } id && id != Guid.Empty ? id : Guid.CreateVersion7(clock.GetUtcNow()),
             Timeout = timeout,
             Caller = messageId is null ? caller.Name : caller.NameFor(messageId.Value),
+            User = caller.User,
         };
     }
 }

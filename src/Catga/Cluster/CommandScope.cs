@@ -50,6 +50,13 @@ public sealed class CommandScope
         ? new(admitted, $"the handler of {request.Name}")
         : Context.LeaderWork;
 
+    /// <summary>The work whose commands must run in its own term; null if they can go to any leader.</summary>
+    /// <remarks>What follows a commit is valid in any term.</remarks>
+    internal LeaderWork? ActiveLeaderWork =>
+        Running is not { Leadership: not null, HasCertainResult: true } && LeaderWork is { HasEnded: false } work
+            ? work
+            : null;
+
     /// <inheritdoc cref="HandlerContext.ServesOutbox"/>
     internal bool ServesOutbox
     {

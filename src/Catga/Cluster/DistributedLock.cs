@@ -82,7 +82,10 @@ public sealed class DistributedLock : IAsyncDisposable
         }
     }
 
-    /// <summary>Tries to acquire a lock. You can call this method on any node.</summary>
+    /// <summary>Tries to acquire a lock that only the leader can hold. It is lost when leadership ends.</summary>
+    /// <remarks>
+    /// To acquire a lock on any node, use <see cref="IClusterCoordinator.Locks"/>. Both kinds exclude each other.
+    /// </remarks>
     /// <param name="coordinator">The cluster.</param>
     /// <param name="resource">The resource to lock. Any name is allowed, and names are compared ordinally.</param>
     /// <param name="timeout">
@@ -90,27 +93,10 @@ public sealed class DistributedLock : IAsyncDisposable
     /// </param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// The lock, which the caller must dispose; null if it did not become available in time. If no leader could grant
-    /// the lock, the result is also null and Catga logs the reason.
-    /// </returns>
-    public static ValueTask<DistributedLock?> TryAcquireAsync(
-        IClusterCoordinator coordinator,
-        string resource,
-        TimeSpan timeout,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(coordinator);
-        return coordinator.Locks.TryAcquireAsync(resource, timeout, cancellationToken);
-    }
-
-    /// <summary>Tries to acquire a lock that only the leader can hold. It is lost when leadership ends.</summary>
-    /// <remarks>It also excludes callers of <see cref="TryAcquireAsync"/> that use the same resource.</remarks>
-    /// <inheritdoc cref="TryAcquireAsync" path="/param"/>
-    /// <returns>
     /// The lock, which the caller must dispose; null if it did not become available in time, or if this node is not
-    /// the leader. A follower does not wait.
+    /// the leader. A follower does not wait, but a node without a leader waits for the election.
     /// </returns>
-    public static async ValueTask<DistributedLock?> TryAcquireIfLeaderAsync(
+    public static async ValueTask<DistributedLock?> TryAcquireAsync(
         IClusterCoordinator coordinator,
         string resource,
         TimeSpan timeout,
@@ -119,15 +105,21 @@ public sealed class DistributedLock : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(coordinator);
         ArgumentException.ThrowIfNullOrEmpty(resource);
         cancellationToken.ThrowIfCancellationRequested();
-        CancellationToken leadership = coordinator.LeadershipToken;
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
+        ClusterStatus status = coordinator.Status;
+        if (status is { LeadershipTerm: null, LeaderEndpoint: not null })
+        {
+            (coordinator.Locks as IReportsLeaderLocks)?.ReportCallOnFollower(resource);
+            return null;
+        }
+
+        CancellationToken lost = status.LeadershipTerm?.Lost ?? CancellationToken.None;
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lost);
         DistributedLock? held;
         try
         {
             held = await coordinator.Locks.TryAcquireAsync(resource, timeout, either.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (leadership.IsCancellationRequested)
+        catch (OperationCanceledException) when (lost.IsCancellationRequested)
         {
             cancellationToken.ThrowIfCancellationRequested();
             return null;
@@ -135,6 +127,7 @@ public sealed class DistributedLock : IAsyncDisposable
 
         if (held is null)
             return null;
+        CancellationToken leadership = status.LeadershipTerm?.Lost ?? coordinator.LeadershipToken;
         if (!leadership.IsCancellationRequested)
         {
             held._leadership = leadership.UnsafeRegister(static held => ((DistributedLock)held!).Lose(), held);
@@ -234,6 +227,12 @@ public sealed class DistributedLock : IAsyncDisposable
         else
             _grant.Lose(_lostSource);
     }
+}
+
+/// <summary>Explains why a follower does not get the lock of <see cref="DistributedLock.TryAcquireAsync"/>.</summary>
+internal interface IReportsLeaderLocks
+{
+    void ReportCallOnFollower(string resource);
 }
 
 /// <summary>Connects a <see cref="DistributedLock"/> to the cluster that has granted it.</summary>

@@ -25,10 +25,10 @@ internal sealed class LeaderWork(LeadershipTerm term, string name)
     /// <summary>Recognizes the error of <see cref="Refuse"/>.</summary>
     public static bool IsRefusal(CatgaError error) => error.Details?.ContainsKey(FormerLeader) == true;
 
-    /// <summary>Creates the error that rejects a transaction of a former leader.</summary>
+    /// <summary>Creates the error that rejects a transaction or a command of a former leader.</summary>
     public CatgaError Refuse() => new(
         CatgaErrorCodes.Fenced,
-        $"Nothing was saved, because {name} began in term {term.Term}, and another node has become the leader.")
+        $"Nothing was saved, because {name} began in term {term.Term}, and that leadership has ended.")
     {
         Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
         {
@@ -36,6 +36,10 @@ internal sealed class LeaderWork(LeadershipTerm term, string name)
             [Redelivery.TerminalErrors.FormerHolder] = [],
         },
     };
+
+    /// <summary>Returns the refusal if the term has ended; otherwise, null.</summary>
+    public async ValueTask<CatgaError?> CheckAsync() =>
+        await term.IsHeldAsync().ConfigureAwait(false) ? null : Refuse();
 
     public void End() => _hasEnded = true;
 }

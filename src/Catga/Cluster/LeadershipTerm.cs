@@ -49,6 +49,12 @@ public sealed class LeadershipTerm
     /// <summary>Confirms that this node still leads; null if <see cref="Lost"/> is the only information.</summary>
     internal Func<LeadershipTerm, ValueTask<bool>>? Confirm { get; init; }
 
+    /// <summary>Confirms the same without relying on clocks; null in tests.</summary>
+    internal Func<LeadershipTerm, ValueTask<bool>>? Prove { get; init; }
+
+    /// <summary>Ends the work of this term. If the node still leads, new work gets a new object.</summary>
+    internal Action<LeadershipTerm>? Restart { get; init; }
+
     /// <summary>Exposes this term to the code of singleton tasks; null in tests.</summary>
     internal LeadershipScope? Scope { get; init; }
 
@@ -73,6 +79,9 @@ public sealed class LeadershipTerm
 
     /// <summary>Whether this node still leads at a moment after the call began.</summary>
     internal ValueTask<bool> IsHeldAsync() => Confirm?.Invoke(this) ?? new(!Lost.IsCancellationRequested);
+
+    /// <summary>Whether no other node had been elected when the call began.</summary>
+    internal ValueTask<bool> ProveAsync() => Prove?.Invoke(this) ?? IsHeldAsync();
 
     /// <inheritdoc/>
     public override string ToString() => $"term {Term}{(Lost.IsCancellationRequested ? ", over" : "")}";

@@ -34,6 +34,22 @@ public static class ContextRegistrationExtensions
         return services;
     }
 
+    /// <summary>Lets the repeat of a command get its reply even if these context headers have other values.</summary>
+    /// <remarks>
+    /// Other headers count as content, so that one tenant never gets the reply of another. The correlation ID, the
+    /// conversation ID and the trace can always change.
+    /// </remarks>
+    /// <param name="services">The service collection.</param>
+    /// <param name="names">The case-insensitive header names, such as <c>x-request-id</c>.</param>
+    /// <returns>The same service collection.</returns>
+    public static IServiceCollection AllowHeadersToChange(this IServiceCollection services, params string[] names)
+    {
+        ArgumentNullException.ThrowIfNull(names);
+        foreach (string name in names)
+            services.AddSingleton(new ChangingHeaderName(name));
+        return services;
+    }
+
     /// <summary>Registers a hook that writes scoped values to headers and restores them for handlers.</summary>
     /// <typeparam name="THook">The type of the hook. Each scope has its own instance.</typeparam>
     /// <param name="services">The service collection.</param>

@@ -27,7 +27,6 @@ internal sealed class HandlerRequirementCheck(
             CheckIds(report);
             CheckUnusedIds(report);
             new MissingValidationCheck(catalog).Run(report);
-            CheckTenants(report);
             CheckUsers(report);
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
@@ -147,6 +146,10 @@ internal sealed class HandlerRequirementCheck(
     {
         string[] commands = [.. FindWithoutInbox()
             .Where(route => route.IsCommand && route.MessageType.IsAssignableTo(typeof(IIdentified)))
+
+            // The leader or the owner recognizes the duplicates of these commands.
+            .Where(route => !catalog.HasBehavior(route, typeof(Cluster.ForwardToLeaderBehavior<,>))
+                && !catalog.HasBehavior(route, typeof(Cluster.ForwardToOwnerBehavior<,>)))
             .Select(route => TypeNames.Of(route.MessageType))];
         if (commands.Length == 0)
             return;
@@ -178,22 +181,6 @@ internal sealed class HandlerRequirementCheck(
                 "These commands have a MessageId, but a duplicate runs their handler again: "
                 + $"{StartupReport.List(commands)}. Implement IIdentified on them, or add [NotHandledOnce] to their "
                 + "handlers if the ID has another purpose.");
-        }
-    }
-
-    // Catga cannot know whether a header is a tenant, so this is advice.
-    private void CheckTenants(StartupReport report)
-    {
-        if ((IsRegistered("Catga.Messaging.ContextHeaderName") || IsRegistered("Catga.Messaging.IContextHook"))
-            && !IsRegistered("Catga.Inbox.IInboxCaller")
-            && catalog.Routes.OfType<HandlerRoute>().Any(route => !route.IsInternal && IsHandledOnce(route)))
-        {
-            report.Add(
-                WarningCode.IdsSharedByTenants,
-                "Context headers do not separate message IDs. If a header identifies a tenant, and two tenants send "
-                + "the same ID and content, the second gets the reply of the first. Register an IInboxCaller whose "
-                + "name contains the tenant and the user. If no header is a tenant, or clients cannot choose IDs, add "
-                + "CATGA7120 to Catga:NoWarn.");
         }
     }
 

@@ -11,6 +11,7 @@ namespace Catga.Execution;
 /// <summary>Runs commands of any origin in this process, and determines their outcome.</summary>
 internal sealed class CommandExecutor(
     CommandScope commands,
+    CommandCallerResolver caller,
     IServiceScopeFactory scopes,
     TimeProvider clock,
     HungHandlers? hung = null)
@@ -25,7 +26,11 @@ internal sealed class CommandExecutor(
         CancellationToken cancellationToken)
     {
         CommandContext context = received.Context;
-        RunningCommand command = CreateCommand(received);
+        RunningCommand command = new(context, received.Target.Type, received.Leadership)
+        {
+            EndRun = received.EndRun,
+            Owner = received.Owner,
+        };
 
         // The command does not belong to the transaction of the code that has submitted it.
         commands.Context = new()
@@ -54,6 +59,7 @@ internal sealed class CommandExecutor(
 
                 if (!received.Target.IsInternal)
                     commands.Headers = ContextHeaders.Restore(services, commands.Headers, context.Envelope);
+                command.Deduplication = FindDeduplication(received);
 
                 return await RunAsync(command, send, services, limit.Token).ConfigureAwait(false);
             }
@@ -71,20 +77,12 @@ internal sealed class CommandExecutor(
         }
     }
 
-    private static RunningCommand CreateCommand(ReceivedCommand received)
-    {
-        DeduplicationContext? deduplication = received.History is { } history
-            ? new(received.Key, received.Policy, history, received.MayHaveRun, received.Context.IsFirst)
-            {
-                IsOfEvent = received.Target.IsEvent,
-            }
-            : null;
-        return new(received.Context, received.Target.Type, received.Leadership, deduplication)
+    private DeduplicationContext? FindDeduplication(ReceivedCommand received) => received.History is { } history
+        ? new(caller.KeyOf(received), received.Policy, history, received.MayHaveRun, received.Context.IsFirst)
         {
-            EndRun = received.EndRun,
-            Owner = received.Owner,
-        };
-    }
+            IsOfEvent = received.Target.IsEvent,
+        }
+        : null;
 
     /// <summary>
     /// Runs a command whose sender has a scope already, and gets the exceptions of the handler. The handler is canceled
@@ -162,7 +160,9 @@ internal sealed class CommandExecutor(
     // While leadership is handed over, no new command is admitted. But a command that a running handler sends belongs
     // to that handler, which has to finish.
     private IDisposable? Admit(LeadershipTerm leadership) =>
-        ReferenceEquals(leadership, commands.Leadership) ? leadership.DelayHandOver() : leadership.Work.TryEnter();
+        leadership == commands.Leadership || leadership == commands.ActiveLeaderWork?.Term
+            ? leadership.DelayHandOver()
+            : leadership.Work.TryEnter();
 
     // Any other result of a former owner remains valid, because its in-memory state is discarded anyway.
     private static bool IsFencedOut(RunningCommand command, CatgaError? error) =>

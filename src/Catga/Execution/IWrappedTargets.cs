@@ -5,17 +5,14 @@ internal interface IWrappedTargets
 {
     IReadOnlyList<CommandTarget> All { get; }
 
-    /// <summary>
-    /// Whether these messages are treated like Catga's commands, with their IDs, context hooks, refusals and error
-    /// codes. Otherwise, the wrapper's own handler reads the message, and the checks only warn.
-    /// </summary>
-    bool ForwardsAsCommands { get; }
-
     /// <summary>Whether a type is a message of that library, or its wrapper.</summary>
     bool IsWrapped(Type message);
 
     /// <summary>Finds a message by its name, or by a former one.</summary>
     CommandTarget? Find(string name);
+
+    /// <summary>Sends a message through that library, with the services of a scope.</summary>
+    ValueTask<object?> SendAsync(IServiceProvider scope, object message, CancellationToken cancellationToken);
 
     /// <summary>Returns the message in a received command; null if the command is not a valid wrapper.</summary>
     (string Name, byte[] Body)? Unwrap(string command, ReadOnlySpan<byte> body);

@@ -9,9 +9,8 @@ namespace Catga.Execution;
 /// The type of the message, whose transaction records the reply; null for leader work that is not a command.
 /// </param>
 /// <param name="leadership">The leadership under which the command runs; null when every node can handle it.</param>
-/// <param name="deduplication">What the transaction must record; null if the reply is never needed again.</param>
 internal sealed class RunningCommand(
-    CommandContext context, Type? messageType, LeadershipTerm? leadership, DeduplicationContext? deduplication = null)
+    CommandContext context, Type? messageType, LeadershipTerm? leadership)
 {
     private int _progress;
     private volatile bool _hasEnded;
@@ -31,7 +30,8 @@ internal sealed class RunningCommand(
     /// <summary>The ownership under which the command runs; null if it is not for the owner of a key.</summary>
     public KeyOwnershipSession? Owner { get; init; }
 
-    public DeduplicationContext? Deduplication => deduplication;
+    /// <summary>What the transaction must record; null if the reply is never needed again.</summary>
+    public DeduplicationContext? Deduplication { get; set; }
 
     /// <summary>
     /// Ends the command's run in the transaction of its handler, which then needs no recorded reply. It takes the
@@ -66,11 +66,11 @@ internal sealed class RunningCommand(
     /// <summary>Returns what the transaction must record; null if it records no reply.</summary>
     /// <param name="endsRun">Whether the transaction calls <see cref="EndRun"/>.</param>
     public DeduplicationContext? FindRecording(bool endsRun) =>
-        deduplication?.Policy.RecordsSuccess(endsRun) == true ? deduplication : null;
+        Deduplication?.Policy.RecordsSuccess(endsRun) == true ? Deduplication : null;
 
     /// <summary>Whether the transaction must record an error as the reply.</summary>
     public bool RecordsError(CatgaError error) => RedeliveryPolicy.TransactionRecords(
-        error, deduplication?.MayHaveRun == true, isDelivery: context.IsDelivery || context.Envelope is not null);
+        error, Deduplication?.MayHaveRun == true, isDelivery: context.IsDelivery || context.Envelope is not null);
 
     public void Reach(CommandProgress progress)
     {

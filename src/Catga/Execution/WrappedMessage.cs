@@ -18,9 +18,6 @@ internal sealed class WrappedMessage
 
     internal bool IsQuery { get; init; }
 
-    /// <inheritdoc cref="IWrappedTargets.ForwardsAsCommands"/>
-    internal bool IsLikeCommand { get; init; }
-
     /// <summary>Whether <see cref="Response"/> is set. Otherwise, the sender reads the returned JSON.</summary>
     internal bool HasResponse { get; private set; }
 
@@ -36,7 +33,7 @@ internal sealed class WrappedMessage
 
     /// <summary>Returns the message that provides the command ID of a request; null if there is none.</summary>
     internal static IIdentified? FindIdentified(object? request) =>
-        (In(request) is { IsLikeCommand: true } wrapped ? wrapped.Message : request) as IIdentified;
+        (In(request)?.Message ?? request) as IIdentified;
 }
 
 /// <summary>A request that takes a message of another library to the leader.</summary>
@@ -44,7 +41,4 @@ internal interface IMessageWrapper : Messaging.IContainsValidatedJson
 {
     /// <summary>The message on the sending node; null if the request was deserialized.</summary>
     WrappedMessage? Wrapped { get; }
-
-    /// <summary>Replaces the received JSON of the message with the form that this release reads.</summary>
-    void Replace(byte[] json);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Catga.Cluster;
 
 namespace Catga.Inbox;
 
@@ -16,7 +17,8 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     public string? Caller { get; init; }
 
     /// <summary>
-    /// A digest of the message content, which lets a store reject a message that reuses an ID with different content.
+    /// A digest of the message content, its context headers and its user. It lets a store reject a message that reuses
+    /// an ID.
     /// </summary>
     /// <value>Empty when the store does not compare contents. Default: empty.</value>
     public ReadOnlyMemory<byte> Digest { get; init; }
@@ -25,6 +27,8 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     /// The type and the JSON that <see cref="Digest"/> is calculated from; null if they are not known.
     /// </summary>
     internal (Type Type, ReadOnlyMemory<byte> Json)? Content { get; init; }
+
+    private Requester Requester { get; init; }
 
     /// <inheritdoc/>
     public bool Equals(InboxKey other) =>
@@ -36,10 +40,34 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     /// <inheritdoc/>
     public override string ToString() => $"{MessageName} {MessageId}";
 
-    /// <summary>Whether a recorded digest belongs to the message, as this or an earlier release writes it.</summary>
-    internal bool HasDigest(ReadOnlySpan<byte> digest, Messaging.Values.ValueSerializer values) =>
-        InboxKeyLocks.HaveSameContent(digest, Digest.Span)
-        || (Content is var (type, json) && values.IsEarlierDigest(digest, type, json.Span));
+    /// <summary>Returns an error unless a recorded digest belongs to this message. An empty one always does.</summary>
+    /// <param name="recorded">The digest of the first message with this key.</param>
+    /// <param name="values">Recognizes the digests of earlier versions of the message; null if there are none.</param>
+    internal CatgaError? CheckDigest(ReadOnlySpan<byte> recorded, Messaging.Values.ValueSerializer? values = null)
+    {
+        if (recorded.IsEmpty || Digest.IsEmpty || recorded.SequenceEqual(Digest.Span))
+            return null;
+        if (recorded.Length != SHA256.HashSizeInBytes || Digest.Length != recorded.Length)
+            return ClusterErrors.IdReused(MessageName);
+
+        ReadOnlySpan<byte> start = recorded[..Requester.ContentLength];
+        byte[]? content = Digest.Span.StartsWith(start) ? Requester.Toggle(Digest.Span)
+            : Content is var (type, json) ? values?.FindEarlierDigest(start, type, json.Span)
+            : null;
+        return content is null ? ClusterErrors.IdReused(MessageName) : Requester.Check(recorded, content, MessageName);
+    }
+
+    /// <summary>Adds the context headers and the user to the digest of the content.</summary>
+    internal InboxKey From(Requester requester)
+    {
+        // The user of an idempotency key is a part of the key.
+        requester = IdempotencyKeyOwner.IsOwner(Caller) ? requester with { User = null } : requester;
+        return this with
+        {
+            Requester = requester,
+            Digest = requester is { Headers: null or 0, User: null or 0 } ? Digest : requester.Toggle(Digest.Span),
+        };
+    }
 
     /// <summary>Adds the JSON of the message, and its digest.</summary>
     internal InboxKey WithContent(Type type, ReadOnlyMemory<byte> json) =>

@@ -9,21 +9,22 @@ internal sealed class InboxKeyLocks
 
     /// <summary>Acquires the lock for a message, and waits while another caller holds it.</summary>
     /// <returns>
-    /// True if the caller holds the lock, and must release it. False if a message with the same key and different
+    /// Null if the caller holds the lock, and must release it. An error if a message with the same key and different
     /// content is being handled.
     /// </returns>
-    internal async ValueTask<bool> TakeAsync(InboxKey key, CancellationToken cancellationToken)
+    internal async ValueTask<CatgaError?> TakeAsync(InboxKey key, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         KeyedAsyncLock<InboxKey>.Ticket ticket = _locks.Enqueue(key);
         bool isHeld = false;
         try
         {
-            if (!HaveSameContent(_locks.FindHolder(key)!.Key.Digest.Span, key.Digest.Span))
-                return false;
+            if (key.CheckDigest(_locks.FindHolder(key)!.Key.Digest.Span) is { } reused)
+                return reused;
 
             await ticket.Acquired.WaitAsync(cancellationToken).ConfigureAwait(false);
-            return isHeld = true;
+            isHeld = true;
+            return null;
         }
         finally
         {
@@ -41,8 +42,4 @@ internal sealed class InboxKeyLocks
         if (_locks.FindHolder(key) is null)
             throw new InvalidOperationException($"{key} is not being handled. Call BeginAsync first.");
     }
-
-    /// <summary>Whether two messages with the same key can be the same. An empty digest is not compared.</summary>
-    internal static bool HaveSameContent(ReadOnlySpan<byte> digest, ReadOnlySpan<byte> other) =>
-        digest.IsEmpty || other.IsEmpty || digest.SequenceEqual(other);
 }

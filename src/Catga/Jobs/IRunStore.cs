@@ -15,10 +15,12 @@ internal interface IRunStore : IJobStore
     /// <summary>
     /// Makes a call of the scheduler in the transaction that the application has begun, if any.
     /// <paramref name="scope"/> has the caller's services, or is null if the caller has no scope.
-    /// <paramref name="call"/> uses this store.
+    /// <paramref name="call"/> uses this store. With <paramref name="isFenced"/>, its changes must pass the fence of
+    /// the leader's work or the keyed task that makes the call.
     /// </summary>
     ValueTask<T> RunForCallerAsync<T>(
-        IServiceProvider? scope, Func<ValueTask<T>> call, CancellationToken cancellationToken) => call();
+        IServiceProvider? scope, Func<ValueTask<T>> call, bool isFenced, CancellationToken cancellationToken) =>
+        call();
 
     /// <summary>Adds a run. Returns false if one has its ID.</summary>
     ValueTask<bool> TryAddAsync(JobRun run, CancellationToken cancellationToken) =>

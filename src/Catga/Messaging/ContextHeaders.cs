@@ -5,7 +5,12 @@ namespace Catga.Messaging;
 
 /// <summary>Decides which headers are propagated, and calls the context hooks of a scope.</summary>
 /// <param name="named">The header names that the application has registered.</param>
-internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
+/// <param name="changing">The names of the headers that can differ between the attempts of a command.</param>
+/// <param name="registered">Finds the application's hooks.</param>
+internal sealed class ContextHeaders(
+    IEnumerable<ContextHeaderName> named,
+    IEnumerable<ChangingHeaderName> changing,
+    IServiceProviderIsService? registered = null)
 {
     internal const int MaxCount = 32;
     internal const int MaxBytes = 8 * 1024;
@@ -17,6 +22,10 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
     private static readonly string[] ReservedPrefixes = ["catga-", "MT-", "x-first-death", "x-last-death"];
     private static readonly string[] ReservedNames =
         ["CC", "BCC", "traceparent", "tracestate", "x-death", "x-delivery-count"];
+
+    private readonly bool _hasHooks = registered?.IsService(typeof(IContextHook)) == true;
+    private readonly HashSet<string> _changing =
+        new(Ids.Concat(changing.Select(each => each.Name)), StringComparer.OrdinalIgnoreCase);
 
     internal IReadOnlyList<string> Names { get; } =
         [.. named.Select(each => each.Name).Distinct(StringComparer.OrdinalIgnoreCase)];
@@ -110,6 +119,17 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
         return chosen;
     }
 
+    /// <summary>Lists the headers that count as content; null if the application has none.</summary>
+    /// <remarks>Stores keep a hash of this text, so its format must not change.</remarks>
+    internal string? Describe(IReadOnlyDictionary<string, string> headers)
+    {
+        string text = headers.Count == 0 ? "" : string.Join('\n', headers
+            .Where(header => !_changing.Contains(header.Key) && !IsReserved(header.Key))
+            .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value.Length} {header.Value}")
+            .Order(StringComparer.Ordinal));
+        return text.Length > 0 || _hasHooks || Names.Count > 0 ? text : null;
+    }
+
     private static int SizeOf(KeyValuePair<string, string> header) =>
         header.Key.Length + Encoding.UTF8.GetByteCount(header.Value);
 
@@ -121,3 +141,6 @@ internal sealed class ContextHeaders(IEnumerable<ContextHeaderName> named)
 
 /// <summary>A header that the application has registered with <c>AddContextHeaders</c>.</summary>
 internal sealed record ContextHeaderName(string Name);
+
+/// <summary>A header that the application has passed to <c>AllowHeadersToChange</c>.</summary>
+internal sealed record ChangingHeaderName(string Name);

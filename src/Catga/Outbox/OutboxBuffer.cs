@@ -80,21 +80,21 @@ public sealed class OutboxBuffer : IOutbox
         return session;
     }
 
-    // A database transaction sorts its messages. Anywhere else, a nested command stores them before its sender does.
+    internal static InvalidOperationException Overtakes(string message, string earlier) => new(WarningFilter.Format(
+        WarningCode.NestedMessageOvertakes,
+        $"{message} would be published before {earlier}, which was enqueued earlier with the same key, because the "
+        + "nested command stores its messages before its sender does. Enqueue both in one handler, or each in its own "
+        + "nested command."));
+
+    // A transaction sorts its messages. Anywhere else, a nested command stores them before its sender does.
     private void RequireOrder(OutboxSession sender, string message, string key)
     {
         if (sender.FindPending(key, except: _commands.Context.Transaction as IEnqueueObserver) is { } earlier)
-        {
-            throw new InvalidOperationException(WarningFilter.Format(
-                WarningCode.NestedMessageOvertakes,
-                $"{message} would be published before {earlier}, which was enqueued earlier with the same key, because "
-                + "the nested command stores its messages before its sender does. Enqueue both in one handler, or each "
-                + "in its own nested command."));
-        }
+            throw Overtakes(message, earlier);
     }
 }
 
-/// <summary>A transaction that must know when each message was enqueued, because it has savepoints.</summary>
+/// <summary>A transaction that must know when each message was enqueued, because nested commands join it.</summary>
 internal interface IEnqueueObserver
 {
     void Enqueued(MessageEnvelope message);

@@ -21,7 +21,7 @@ public sealed class TracingBehavior<TRequest, TResponse> : IPipelineBehavior<TRe
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        if (!CatgaInstruments.HasRequestListeners)
+        if (!CatgaInstruments.HasRequestListeners || ResentRequest.TakeMark(typeof(TRequest)))
             return next.InvokeAsync(request, cancellationToken);
 
         return ObserveAsync(request, next, cancellationToken);

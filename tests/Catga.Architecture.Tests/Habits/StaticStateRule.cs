@@ -9,7 +9,8 @@ namespace Catga.Architecture.Tests.Habits;
 internal static class StaticStateRule
 {
     // This counter assigns the slot numbers of chains. The chains themselves belong to containers and scopes.
-    private static readonly string[] Allowed = ["ChainTypeIndexAllocator._takenCount"];
+    // The mark belongs to one thread, and ends with a synchronous call.
+    private static readonly string[] Allowed = ["ChainTypeIndexAllocator._takenCount", "ResentRequest._starting"];
 
     private static readonly string[] Changing =
     [

@@ -97,7 +97,7 @@ public sealed class EtcdProductionSetupTests
     {
         OptionsValidationException refusal = await Assert.ThrowsAsync<OptionsValidationException>(async () =>
         {
-            await using SingleNodeTestHost node = new(services => services.AddEtcdEngine($"{scheme}://127.0.0.1:1"), setting);
+            await using SingleNodeTestHost node = new(services => services.AddEtcdEngine($"{scheme}://127.0.0.1:1", "shop"), setting);
             await node.StartAsync();
         });
 

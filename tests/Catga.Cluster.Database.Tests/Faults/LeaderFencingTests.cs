@@ -106,27 +106,23 @@ public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDispos
         Assert.Equal(0, await CountAsync(DatabaseKind.Sqlite, connection));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_service_that_outlasts_a_hand_over_saves_unless_the_warning_is_an_error(bool isError)
+    [Fact]
+    public async Task A_service_that_outlasts_a_hand_over_cannot_save()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using InProcessReplicaCluster replicas = await StartAsync(
-            DatabaseKind.Postgres, connection, Form.HostedService, errors: isError ? "CATGA7912" : null);
+        await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
         (await former.Cluster.HandOverAsync(cancellationToken: TestToken)).GetValueOrThrow();
         await replicas.UntilAsync("the successor runs", () => Task.FromResult(workers.Started.Count > 1));
 
-        Exception? refusal = await Record.ExceptionAsync(() => former.RunAsync(SaveAsync));
+        await AssertFencedAsync(former, SaveAsync);
 
-        Assert.Equal(isError ? 0 : 1, await CountAsync(DatabaseKind.Postgres, connection));
-        Assert.Contains(isError ? [refusal!.Message] : replicas.Log.ToArray(), IsLateCommit);
+        Assert.Equal(0, await CountAsync(DatabaseKind.Postgres, connection));
     }
 
     [Fact]
-    public async Task A_service_saves_its_state_at_shutdown_without_a_warning()
+    public async Task A_service_saves_its_state_at_shutdown()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
         InProcessReplicaCluster replicas = await InProcessReplicaCluster.StartAsync(
@@ -141,7 +137,6 @@ public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDispos
         await using NoteContext database = NoteContext.Open(DatabaseKind.Postgres, connection);
         string[] notes = await database.Notes.Select(note => note.Text).ToArrayAsync(TestToken);
         Assert.Equal(notes.Count(text => text is "started"), notes.Count(text => text is "stopped"));
-        Assert.DoesNotContain(replicas.Log, IsLateCommit);
     }
 
     [Fact]
@@ -159,11 +154,10 @@ public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDispos
         await former.RunAsync(SaveAsync);
 
         Assert.Equal(1, await CountAsync(DatabaseKind.Postgres, connection));
-        Assert.DoesNotContain(replicas.Log, IsLateCommit);
     }
 
     [Fact]
-    public async Task Work_that_a_delegate_has_left_running_saves_with_a_warning()
+    public async Task Work_that_a_delegate_has_left_running_belongs_to_no_term_in_a_new_scope()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
         await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Sqlite, connection, Form.ExecuteIfLeader);
@@ -176,7 +170,6 @@ public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDispos
         await former.RunAsync(SaveAsync);
 
         Assert.Equal(1, await CountAsync(DatabaseKind.Sqlite, connection));
-        Assert.Contains(replicas.Log, IsLateCommit);
     }
 
     [Theory]
@@ -236,38 +229,28 @@ public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDispos
         Assert.Null(failure);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_command_from_a_former_leader_runs_with_a_warning_or_is_refused_if_CATGA7913_is_an_error(bool isError)
+    [Fact]
+    public async Task A_former_leader_cannot_forward_a_command_or_run_a_statement()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Postgres);
-        await using InProcessReplicaCluster replicas = await StartAsync(
-            DatabaseKind.Postgres, connection, Form.HostedService, errors: isError ? "CATGA7913" : null);
+        await using InProcessReplicaCluster replicas = await StartAsync(DatabaseKind.Postgres, connection, Form.HostedService);
         using Workers workers = _workers;
         Worker former = await BeginAsync(replicas, Form.HostedService);
         await former.RunAsync(scope => SendAsync(scope, new WriteNote("in time")));
-        Assert.DoesNotContain(replicas.Log, IsLateCommand);
         await TakeOverAsync(replicas, former);
 
-        Exception? refusal = await Record.ExceptionAsync(() => former.RunAsync(scope => SendAsync(scope, new WriteNote("late"))));
+        await AssertFencedAsync(former, scope => SendAsync(scope, new WriteNote("late")));
+        await AssertFencedAsync(former, scope => scope.GetRequiredService<NoteContext>().Notes.ExecuteDeleteAsync(TestToken));
 
-        Assert.Equal(isError ? 1 : 2, await CountAsync(DatabaseKind.Postgres, connection));
-        Assert.Contains(isError ? [refusal!.Message] : replicas.Log.ToArray(), IsLateCommand);
-
-        static bool IsLateCommand(string line) => line.Contains("CATGA7913", StringComparison.Ordinal);
+        Assert.Equal(1, await CountAsync(DatabaseKind.Postgres, connection));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task With_another_engine_a_former_leader_commits_unless_the_warning_is_an_error(bool isError)
+    [Fact]
+    public async Task With_another_engine_the_database_refuses_each_kind_of_commit_too()
     {
         string connection = await NoteContext.CreateAsync(servers, DatabaseKind.Sqlite);
-        ConcurrentQueue<string> log = [];
         await using TestCluster cluster = await TestCluster.StartAsync(
-            services => Add(services, Form.HostedService, isError ? "CATGA7912" : null)
-                .AddLogging(logging => logging.AddProvider(new RecordingLogger(log)))
+            services => Add(services, Form.HostedService)
                 .AddDbContext<NoteContext>(options => NoteContext.Connect(options, DatabaseKind.Sqlite, connection))
                 .AddCatga()
                 .AddCatgaEntityFramework<NoteContext>(),
@@ -276,16 +259,18 @@ public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDispos
         await cluster.RunUntilAsync(() => !workers.Started.IsEmpty);
         Worker former = workers.Started.First();
         await former.RunAsync(SaveAsync);
+
         cluster.Elect(cluster.Followers[0]);
+        await cluster.RunUntilAsync(() => workers.Started.Count > 1);
+        await workers.Started.Last().RunAsync(SaveAsync);
 
         foreach (Func<IServiceProvider, Task> commit in WaysToCommit)
-            Assert.Equal(isError, await Record.ExceptionAsync(() => former.RunAsync(commit)) is InvalidOperationException);
-
-        Assert.Equal(isError ? 1 : 1 + WaysToCommit.Length, await CountAsync(DatabaseKind.Sqlite, connection));
-        Assert.True(isError || log.Any(IsLateCommit));
+            await AssertFencedAsync(former, commit);
+        Assert.Equal(2, await CountAsync(DatabaseKind.Sqlite, connection));
     }
 
-    private static bool IsLateCommit(string line) => line.Contains("CATGA7912", StringComparison.Ordinal);
+    private static async Task AssertFencedAsync(Worker former, Func<IServiceProvider, Task> work) =>
+        Assert.Equal(CatgaErrorCodes.Fenced, (await Assert.ThrowsAsync<CatgaException>(() => former.RunAsync(work))).Error.Code);
 
     private static NoteContext AddNote(IServiceProvider scope, string text = "milk")
     {
@@ -325,17 +310,15 @@ public sealed class LeaderFencingTests(DatabaseServersFixture servers) : IDispos
         await replicas.LeaderAsync();
     }
 
-    private Task<InProcessReplicaCluster> StartAsync(DatabaseKind kind, string connection, Form form, string? errors = null, int count = 2) =>
-        InProcessReplicaCluster.StartAsync(kind, connection, count, services => Add(services, form, errors)
+    private Task<InProcessReplicaCluster> StartAsync(DatabaseKind kind, string connection, Form form, int count = 2) =>
+        InProcessReplicaCluster.StartAsync(kind, connection, count, services => Add(services, form)
             .Configure<RaftClusterConfiguration>(cluster => cluster.HandOverTimeout = TimeSpan.FromMilliseconds(1))
             .AddSingleton(provider => new DatabaseLeaseStore(provider.GetRequiredService<ApplicationDatabase>()))
             .AddSingleton<ILeaseStore>(provider => new FaultInjectingLeaseStore(provider.GetRequiredService<DatabaseLeaseStore>())));
 
-    private IServiceCollection Add(IServiceCollection services, Form form, string? errors)
+    private IServiceCollection Add(IServiceCollection services, Form form)
     {
         services.AddSingleton(_workers);
-        if (errors is not null)
-            services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add(errors));
         return form switch
         {
             Form.HostedService => services.AddHostedServiceOnLeader<Service>(),

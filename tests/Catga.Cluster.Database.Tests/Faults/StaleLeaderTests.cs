@@ -57,7 +57,8 @@ public sealed class StaleLeaderTests(DatabaseServersFixture servers)
         ServiceProvider services, Voter leader, string text, Pause? pause = null)
     {
         LeadershipTerm leadershipTerm = new(leader.Leadership!.Value.Term, CancellationToken.None);
-        using IDisposable leading = services.GetRequiredService<LeadershipScope>().Enter(leadershipTerm);
+        CommandContext context = new() { CommandId = Guid.NewGuid(), Timeout = Timeout.InfiniteTimeSpan };
+        services.GetRequiredService<CommandScope>().Running = new(context, typeof(WriteNote), leadershipTerm);
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         NoteContext database = scope.ServiceProvider.GetRequiredService<NoteContext>();
         return await scope.ServiceProvider.GetRequiredService<ITransactionRunner>().RunAsync(
@@ -75,7 +76,7 @@ public sealed class StaleLeaderTests(DatabaseServersFixture servers)
             NoteContext.Connect(options.AddInterceptors(interceptor is null ? [] : [interceptor]), kind, connection, retries: interceptor is null))
         .AddCatgaEntityFramework<NoteContext>(options => options.RelayLease = lease ?? options.RelayLease)
         .AddSingleton(provider => new LeadershipScope(provider.GetRequiredService<CommandScope>()))
-        .AddSingleton<ITransactionFence, LeaderFence>()
+        .AddSingleton(provider => (IDatabaseElection)provider.GetRequiredService<IClusterEngine>())
         .AddSingleton<ILeaseStore, DatabaseLeaseStore>()
         .AddSingleton<IHostApplicationLifetime, Lifetime>()
         .AddSingleton(new LeaseAcquisitionPolicy(

@@ -34,7 +34,7 @@ internal sealed class ReplicaProcessCluster : IAsyncDisposable
         string[] endpoints = [.. FreePorts.Choose(count).Select(port => $"http://127.0.0.1:{port}")];
         Dictionary<string, string> settings = new() { ["Setup"] = $"{setup}", ["Database"] = direct, ["Shifts"] = _folder };
         settings["Cluster__Secret"] = "a secret that all nodes share";
-        foreach ((int index, string endpoint) in (setup == Setup.Raft ? endpoints : []).Index())
+        foreach ((int index, string endpoint) in (setup is Setup.Raft or Setup.DotNext ? endpoints : []).Index())
             (settings[$"Cluster__Members__{index}"], settings["Cluster__PersistentStatePath"]) = (endpoint, _folder);
         foreach ((string name, string value) in more ?? [])
             settings[name] = value;
@@ -59,11 +59,11 @@ internal sealed class ReplicaProcessCluster : IAsyncDisposable
         $"{(route == DatabaseConnectionKind.MariaDb ? servers.MariaDb : servers.Postgres)};Database=sales_{Guid.NewGuid():N}";
 
     /// <summary>Creates the database, and starts the replicas and their clients.</summary>
-    public async Task StartAsync()
+    public async Task StartAsync(bool hasClients = true)
     {
         await ReadAsync(database => database.Database.EnsureCreatedAsync(TestToken));
         await Task.WhenAll(Nodes.Select(ReturnAsync));
-        _clients = [.. Nodes.Concat(Nodes).Select(SellAsync)];
+        _clients = hasClients ? [.. Nodes.Concat(Nodes).Select(SellAsync)] : [];
     }
 
     /// <summary>Starts a replica, and waits until it responds.</summary>
@@ -159,6 +159,9 @@ internal sealed class ReplicaProcessCluster : IAsyncDisposable
         _finished.Dispose();
         LedgerProcessCluster.KeepLogs(_folder);
     }
+
+    /// <summary>Counts the moments in which a singleton task has worked.</summary>
+    public int CountShifts() => Directory.GetFiles(_folder, "*.shifts").Sum(file => File.ReadLines(file).Count());
 
     private string LogOf(string endpoint) => Path.Combine(_folder, $"{new Uri(endpoint).Port}.log");
 

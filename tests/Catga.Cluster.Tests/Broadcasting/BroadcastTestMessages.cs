@@ -3,6 +3,7 @@ namespace Catga.Cluster.Tests.Broadcasting;
 /// <summary>A request that returns the name of the node that handles it.</summary>
 internal sealed record Knock(Guid MessageId) : ICommand<string>, IIdentified;
 
+[NotHandledOnce]
 internal sealed class KnockHandler(Fakes.CallLog callLog, IClusterCoordinator cluster) : IRequestHandler<Knock, string>
 {
     public ValueTask<CatgaResult<string>> HandleAsync(Knock request, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Raft.Hosting;
 using Catga.TestKit.Logs;
+using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -15,6 +16,7 @@ namespace Catga.Cluster.Tests.Clusters;
 internal sealed class InProcessRaftCluster : IAsyncDisposable
 {
     private readonly List<WebApplication> _nodes = [];
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("catga-nodes-");
 
     internal IReadOnlyList<WebApplication> Nodes => _nodes;
 
@@ -92,6 +94,7 @@ internal sealed class InProcessRaftCluster : IAsyncDisposable
     {
         foreach (WebApplication node in _nodes)
             await node.DisposeAsync();
+        TemporaryFolder.Delete(_folder.FullName);
     }
 
     private WebApplication Build(
@@ -104,7 +107,9 @@ internal sealed class InProcessRaftCluster : IAsyncDisposable
         if (endpoints.Length > 1 || endpoints[0] != endpoint)
             TestKit.Waiting.TestKind.Require("Elections");
 
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        // Each node begins without data, even at the address of an earlier one.
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
+            new WebApplicationOptions { ContentRootPath = _folder.CreateSubdirectory($"{Guid.NewGuid():N}").FullName });
         builder.Logging.ClearProviders().AddProvider(Log);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {

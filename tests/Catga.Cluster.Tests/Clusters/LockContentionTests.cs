@@ -27,7 +27,7 @@ public sealed class LockContentionTests(ITestOutputHelper output)
         IClusterCoordinator[] nodes = [.. cluster.Nodes.Select(InProcessRaftCluster.CoordinatorOf)];
 
         // A new leader delays its first grant. That delay is not measured.
-        await using (await DistributedLock.TryAcquireAsync(nodes[0], "door", TimeSpan.FromMinutes(1)))
+        await using (await nodes[0].Locks.TryAcquireAsync("door", TimeSpan.FromMinutes(1)))
         {
         }
 
@@ -37,7 +37,7 @@ public sealed class LockContentionTests(ITestOutputHelper output)
         await Task.WhenAll(Enumerable.Range(0, callers).Select(async caller =>
         {
             await using DistributedLock? held =
-                await DistributedLock.TryAcquireAsync(nodes[caller % nodes.Length], "door", TimeSpan.FromMinutes(5));
+                await nodes[caller % nodes.Length].Locks.TryAcquireAsync("door", TimeSpan.FromMinutes(5));
             Assert.Equal(1, Interlocked.Increment(ref inside));
             tokens.Add(held!.FencingToken);
             Interlocked.Decrement(ref inside);

@@ -47,21 +47,21 @@ public sealed class ThreeNodeQuickStartTests
             [.. cluster.Nodes.Where(node => node != leader).Select(InProcessRaftCluster.CoordinatorOf)];
 
         await using DistributedLock? first =
-            await DistributedLock.TryAcquireAsync(followers[0], "door", Deadline.Default);
+            await followers[0].Locks.TryAcquireAsync("door", Deadline.Default);
         Assert.True(first!.IsValid);
-        Assert.Null(await DistributedLock.TryAcquireAsync(followers[1], "door", TimeSpan.Zero));
+        Assert.Null(await followers[1].Locks.TryAcquireAsync("door", TimeSpan.Zero));
         await cluster.StopAsync(leader);
 
         // The new leader grants another lock only after its grace period, which the first lock has then outlasted.
         await using DistributedLock? other =
-            await DistributedLock.TryAcquireAsync(followers[1], "window", Deadline.Default);
+            await followers[1].Locks.TryAcquireAsync("window", Deadline.Default);
         Assert.True(other!.IsValid);
         Assert.True(first.IsValid);
-        Assert.Null(await DistributedLock.TryAcquireAsync(followers[1], "door", TimeSpan.Zero));
+        Assert.Null(await followers[1].Locks.TryAcquireAsync("door", TimeSpan.Zero));
 
         await first.DisposeAsync();
         await using DistributedLock? second =
-            await DistributedLock.TryAcquireAsync(followers[1], "door", Deadline.Default);
+            await followers[1].Locks.TryAcquireAsync("door", Deadline.Default);
         Assert.True(second!.FencingToken > first.FencingToken);
     }
 

@@ -1,6 +1,7 @@
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Store;
+using Catga.TestKit.Processes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -29,13 +30,15 @@ public sealed class MissingRegistrationTests
     [Fact]
     public async Task The_cluster_can_be_registered_after_the_parts_that_need_it()
     {
-        using IHost host = Build(
-            Environments.Development, services => services.AddReplicatedStore().AddOutboxProcessor().AddCatgaCluster());
+        string folder = Directory.CreateTempSubdirectory("catga-order-").FullName;
+        using IHost host = Build(Environments.Development, services => services
+            .AddReplicatedStore().AddOutboxProcessor().AddCatgaCluster(node => node.PersistentStatePath = folder));
 
         await host.StartAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal("localhost", host.Services.GetRequiredService<IClusterCoordinator>().NodeId);
         await host.StopAsync(TestContext.Current.CancellationToken);
+        TemporaryFolder.Delete(folder);
     }
 
     [Fact]

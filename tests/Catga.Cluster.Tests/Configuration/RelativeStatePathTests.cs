@@ -1,11 +1,10 @@
 using Catga.Cluster.DependencyInjection;
-using Catga.TestKit.Logs;
 using Catga.TestKit.Processes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Cluster.Tests.Configuration;
 
@@ -15,29 +14,43 @@ public sealed class RelativeStatePathTests : IDisposable
     private readonly string _folder =
         Path.GetRelativePath(".", Path.Combine(AppContext.BaseDirectory, $"state-{Guid.NewGuid():N}"));
 
-    [Theory]
-    [InlineData(true, false, true)]
-    [InlineData(true, true, false)]
-    [InlineData(false, false, false)]
-    public async Task A_relative_state_path_is_reported_if_the_process_starts_outside_the_content_root(
-        bool isRelative, bool startsInContentRoot, bool isReported)
+    private readonly string _root = Directory.CreateTempSubdirectory("catga-root-").FullName;
+
+    [Fact]
+    public async Task A_relative_state_path_starts_at_the_content_root()
     {
-        using LogLineRecorder log = new();
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new()
-        {
-            ContentRootPath = startsInContentRoot ? Directory.GetCurrentDirectory() : Path.Combine(ReadmeCodeBlocks.Repository, "docs"),
-        });
-        builder.Configuration["Cluster:PersistentStatePath"] = isRelative ? _folder : Path.GetFullPath(_folder);
+        string path = $"state-{Guid.NewGuid():N}";
+
+        await RunAsync(path);
+
+        Assert.True(File.Exists(Path.Combine(_root, path, "localhost", "identity")));
+        Assert.False(Directory.Exists(path));
+    }
+
+    [Fact]
+    public async Task Data_below_the_working_directory_stays_in_use()
+    {
+        await RunAsync(Path.GetFullPath(_folder));
+
+        Assert.Equal(Path.GetFullPath(_folder), await RunAsync(_folder));
+    }
+
+    public void Dispose()
+    {
+        if (Directory.Exists(_folder))
+            TemporaryFolder.Delete(_folder);
+        TemporaryFolder.Delete(_root);
+    }
+
+    private async Task<string?> RunAsync(string path)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = _root });
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        builder.Logging.AddProvider(log);
-        builder.Services.AddRouting().AddCatgaCluster();
+        builder.Services.AddRouting().AddCatgaCluster(node => node.PersistentStatePath = path);
         using IHost host = builder.Build();
 
         await host.StartAsync(TestContext.Current.CancellationToken);
         await host.StopAsync(TestContext.Current.CancellationToken);
-
-        Assert.Equal(isReported, log.Lines.Any(line => line.StartsWith("Warning: CATGA7914", StringComparison.Ordinal)));
+        return host.Services.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value.PersistentStatePath;
     }
-
-    public void Dispose() => TemporaryFolder.Delete(_folder);
 }

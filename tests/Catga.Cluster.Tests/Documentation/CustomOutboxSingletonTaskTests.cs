@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
 using Catga.Outbox;
@@ -8,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Tests.Documentation;
 
-/// <summary>Applications that were written for the first release have such a task for an outbox of their own.</summary>
+/// <summary>An application can replace the built-in relay with such a task.</summary>
 public sealed class CustomOutboxSingletonTaskTests
 {
     [Fact]
@@ -17,7 +18,8 @@ public sealed class CustomOutboxSingletonTaskTests
         Bus bus = new();
         await using NodeWithFakeRaft node = new(services => services
             .AddSingleton<IMessageBus>(bus)
-            .AddInMemoryOutbox());
+            .AddInMemoryOutbox()
+            .AddOutboxProcessor<OrderOutboxProcessor>());
         IOutboxStore outbox = node.Services.GetRequiredService<IOutboxStore>();
         using OrderOutboxProcessor task = ActivatorUtilities.CreateInstance<OrderOutboxProcessor>(node.Services);
         await task.StartAsync(CancellationToken.None);

@@ -65,7 +65,7 @@ public sealed class EnvelopeReaderTests
         Dictionary<string, string> headers = new(StringComparer.Ordinal) { [text] = text };
         object[] values =
         [
-            text, true, _random.Next(), _random.NextInt64(), new Guid(_random.Next(), 1, 2, new byte[8]), headers, new List<string> { text },
+            text, true, _random.Next(), _random.NextInt64(), ~(ulong)_random.NextInt64(), new Guid(_random.Next(), 1, 2, new byte[8]), headers, new List<string> { text },
             TimeSpan.FromTicks(_random.NextInt64(-TimeSpan.TicksPerDay, 3 * TimeSpan.TicksPerDay)), (ForwardedOutcome)_random.Next(5),
             new ReadOnlyMemory<byte>(Encoding.UTF8.GetBytes(Payloads[_random.Next(Payloads.Length)])), CatgaError.Invalid(text),
             new ForwardedUser(text, "name", "role", [new("name", text)]), new ForwardedDelivery(Guid.Empty, text, text, 2, headers),

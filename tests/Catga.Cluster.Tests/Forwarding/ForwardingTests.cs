@@ -72,23 +72,19 @@ public sealed class ForwardingTests
     }
 
     [Theory]
-    [InlineData("bomb", 1)]
-    [InlineData("nothing", 0)]
-    [InlineData("tea", 0)]
-    public async Task The_leader_warns_when_it_returns_a_recorded_exception_for_a_resend(string item, int warnings)
+    [InlineData("bomb", 3)]
+    [InlineData("nothing", 1)]
+    [InlineData("tea", 1)]
+    public async Task A_resend_runs_the_handler_again_only_after_an_exception(string item, int calls)
     {
         await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         PlaceOrder order = new(item, Guid.NewGuid());
         CatgaResult<string> first = await nodes.Follower.Mediator.SendAsync(order);
-        Assert.DoesNotContain(nodes.Leader.Log.Lines, IsWarning);
 
         for (int resend = 0; resend < 2; resend++)
             Assert.Equal(first, await nodes.Follower.Mediator.SendAsync(order));
 
-        Assert.Single(nodes.Leader.CallLog.Lines);
-        Assert.Equal(warnings, nodes.Leader.Log.Lines.Count(IsWarning));
-
-        static bool IsWarning(string line) => line.Contains("CATGA7906: PlaceOrder", StringComparison.Ordinal);
+        Assert.Equal(calls, nodes.Leader.CallLog.Lines.Length);
     }
 
     [Fact]

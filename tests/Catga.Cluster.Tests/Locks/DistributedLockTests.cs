@@ -203,7 +203,7 @@ public sealed class DistributedLockTests : IAsyncDisposable
     }
 
     private Task<DistributedLock?> TryAcquire(string resource, TimeSpan timeout) =>
-        DistributedLock.TryAcquireAsync(_node.Coordinator, resource, timeout).InTimeAsync();
+        _node.Coordinator.Locks.TryAcquireAsync(resource, timeout).InTimeAsync();
 
     // Makes the node lead for so long that no lock of an earlier leader can be in use.
     private void LeadForLong(long term)

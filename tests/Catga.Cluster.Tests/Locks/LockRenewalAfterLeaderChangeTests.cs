@@ -72,7 +72,7 @@ public sealed class LockRenewalAfterLeaderChangeTests : IAsyncDisposable
     [Fact]
     public async Task The_log_says_why_a_free_lock_is_not_granted_during_the_grace_period()
     {
-        Assert.Null(await DistributedLock.TryAcquireAsync(_node.Coordinator, "door", TimeSpan.Zero).InTimeAsync());
+        Assert.Null(await _node.Coordinator.Locks.TryAcquireAsync("door", TimeSpan.Zero).InTimeAsync());
 
         Assert.Contains(_node.Log.Lines, line => line.StartsWith("Warning: The lock door", StringComparison.Ordinal)
             && line.Contains("A new leader grants no locks for 00:00:05", StringComparison.Ordinal));
@@ -85,7 +85,7 @@ public sealed class LockRenewalAfterLeaderChangeTests : IAsyncDisposable
         Assert.True(await IsHeldAsync(_renewal));
         _node.Clock.Advance(TimeToLive / 2);
 
-        Assert.Null(await DistributedLock.TryAcquireAsync(_node.Coordinator, "door", TimeSpan.Zero).InTimeAsync());
+        Assert.Null(await _node.Coordinator.Locks.TryAcquireAsync("door", TimeSpan.Zero).InTimeAsync());
 
         Assert.DoesNotContain(_node.Log.Lines, line => line.Contains("door", StringComparison.Ordinal));
     }

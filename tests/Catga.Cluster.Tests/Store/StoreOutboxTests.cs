@@ -1,5 +1,7 @@
 using Catga.Outbox;
 using Catga.Store.Adapters;
+using Catga.Store.Machine;
+using Catga.Store.Outboxes;
 using Catga.TestKit.Clocks;
 using Catga.Tests.Outbox;
 
@@ -42,17 +44,43 @@ public sealed class StoreOutboxTests() : OutboxStoreContractTests(clock => new T
     }
 
     [Fact]
-    public async Task The_oldest_dead_letters_are_removed_when_there_are_too_many()
+    public async Task All_dead_letters_are_kept()
     {
-        using TestStore store = new(configure: options => options.DeadLetterCapacity = 2);
+        using TestStore store = new();
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        await outbox.AppendAsync([.. Enumerable.Range(0, 1_100).Select(_ => OutboxTestMessageFactory.New("a"))], TestToken);
+
+        Assert.Null((await outbox.FailAsync(Token, await ClaimAndFailAsync(outbox), TestToken)).Error);
+
+        Assert.Equal(1_100, (await outbox.GetDeadAsync(2_000, TestToken)).Count);
+    }
+
+    [Fact]
+    public async Task A_log_entry_of_an_earlier_release_still_removes_the_oldest_dead_letters()
+    {
+        using TestStore store = new();
         StoreOutbox outbox = store.Get<StoreOutbox>();
         await outbox.AppendAsync([OutboxTestMessageFactory.New("a"), OutboxTestMessageFactory.New("b"), OutboxTestMessageFactory.New("c")], TestToken);
-        IReadOnlyList<OutboxMessage> claimed = (await outbox.ClaimAsync(Token, 10, TestToken)).Value;
 
-        await outbox.FailAsync(
-            Token, [.. claimed.Select(message => new OutboxFailure(message.Id, "No.", RetryAfter: null))], TestToken);
+        await store.Get<StoreLogClient>().ProposeAsync<Unit>(new OutboxFail(Token.Value, await ClaimAndFailAsync(outbox), DeadLetterCapacity: 2), TestToken);
 
         Assert.Equal(["b", "c"], (await outbox.GetDeadAsync(10, TestToken)).Select(message => message.Name));
+    }
+
+    [Fact]
+    public async Task A_store_that_is_full_of_dead_letters_names_them_and_its_relay_continues()
+    {
+        using TestStore store = new(configure: options => options.MaxStoreBytes = 1024 * 1024);
+        StoreOutbox outbox = store.Get<StoreOutbox>();
+        CatgaError? refusal;
+        while ((refusal = (await outbox.AppendAsync([OutboxTestMessageFactory.New(new('a', 20_000))], TestToken)).Error) is null)
+            Assert.Null((await outbox.FailAsync(Token, await ClaimAndFailAsync(outbox), TestToken)).Error);
+
+        Assert.Contains("Dead letters use more of it than entries. Retry or discard them", refusal.Message);
+        Assert.Null((await outbox.ReplayAsync((await outbox.GetDeadAsync(1, TestToken))[0].Id, TestToken)).Error);
+        Assert.Null((await outbox.CompleteAsync(Token, [Assert.Single(await ClaimAndFailAsync(outbox)).MessageId], TestToken)).Error);
+        Assert.Null((await outbox.DiscardAsync((await outbox.GetDeadAsync(1, TestToken))[0].Id, TestToken)).Error);
+        Assert.Null((await outbox.AppendAsync([OutboxTestMessageFactory.New(new('a', 20_000))], TestToken)).Error);
     }
 
     [Fact]
@@ -139,4 +167,7 @@ public sealed class StoreOutboxTests() : OutboxStoreContractTests(clock => new T
         IReadOnlyList<OutboxMessage> pending = await outbox.GetPendingAsync(300, TestToken);
         Assert.Equal((stored, "It broke."), (pending[0].StoredError, pending[^1].StoredError));
     }
+
+    private static async Task<OutboxFailure[]> ClaimAndFailAsync(StoreOutbox outbox) =>
+        [.. (await outbox.ClaimAsync(Token, 2_000, TestToken)).Value.Select(message => new OutboxFailure(message.Id, "No.", RetryAfter: null))];
 }

@@ -242,7 +242,7 @@ public sealed class StoredCommandReplyTests : IDisposable
         TestStore store, Sell command, DeduplicationContext recording)
     {
         CommandContext context = new() { CommandId = recording.Key.MessageId, Timeout = TimeSpan.FromSeconds(10) };
-        RunningCommand running = new(context, typeof(Sell), leadership: null, recording);
+        RunningCommand running = new(context, typeof(Sell), leadership: null) { Deduplication = recording };
         CommandOutcome<string> outcome = await store.Get<CommandExecutor>().RunAsync(
             running, (request, token) => store.Get<IMediator>().SendAsync(request, token), command, TestToken);
         return (outcome.Result, running);

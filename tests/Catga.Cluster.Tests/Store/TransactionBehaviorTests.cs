@@ -200,7 +200,7 @@ public sealed class TransactionBehaviorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_handler_that_is_cancelled_before_the_commit_changes_nothing()
+    public async Task A_cancellation_after_the_handler_has_succeeded_does_not_stop_the_commit()
     {
         using CancellationTokenSource stop = new();
         _store.Log.Before = async cancellationToken =>
@@ -210,11 +210,10 @@ public sealed class TransactionBehaviorTests : IDisposable
             return null;
         };
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea"), stop.Token));
+        CatgaResult<string> sold = await StoreTestApplication.Buy(_store, new Buy(Guid.NewGuid(), "tea"), stop.Token);
 
-        Assert.Empty(_store.Log.Commands);
-        Assert.Empty(await StoreTestApplication.Told(_store));
+        Assert.Equal("sold 1", sold.Value);
+        Assert.Single(await StoreTestApplication.Told(_store));
     }
 
     [Fact]

@@ -65,23 +65,6 @@ public sealed class TransactionRollbackTests : IDisposable
     }
 
     [Fact]
-    public async Task The_deadline_expires_before_the_transaction_is_in_the_log()
-    {
-        using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(5), _store.Clock);
-        _store.Log.Before = cancellationToken =>
-        {
-            _store.Clock.Advance(TimeSpan.FromSeconds(6));
-            cancellationToken.ThrowIfCancellationRequested();
-            return ValueTask.FromResult<Refusal?>(null);
-        };
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => BuyAsync(_ => Task.FromResult<CatgaResult<string>>("sold"), deadline.Token));
-
-        await NothingIsLeftAsync();
-    }
-
-    [Fact]
     public async Task The_transaction_has_too_many_conflicts()
     {
         int other = 0;

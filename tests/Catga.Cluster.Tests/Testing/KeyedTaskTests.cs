@@ -116,7 +116,8 @@ public sealed class KeyedTaskTests : IDisposable
             + "'xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx…' has 201 characters, but the limit is 200, a key is empty.";
         Assert.Equal(["a/b\0<ü>", new('k', 200)], _feeds.Running.Select(run => run.Key).Order(StringComparer.Ordinal));
         Assert.Equal(2, keys.Count);
-        Assert.Equal((HealthStatus.Degraded, Expected), await CheckAsync(cluster.Leader));
+        Assert.Equal(
+            (HealthStatus.Degraded, "Reader rejected some keys and runs the others: 3 in total; see the log."), await CheckAsync(cluster.Leader));
         Assert.Equal(3, _log.Lines.Count(line => line == $"Error: {Expected}"));
     }
 
@@ -135,7 +136,7 @@ public sealed class KeyedTaskTests : IDisposable
 
         Assert.Equal(["b", "c", "d"], full.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(
-            (HealthStatus.Degraded, "Reader has 4 keys, but Cluster:Tasks:MaxKeys allows 3. It runs that many and rejects these: 'a'."),
+            (HealthStatus.Degraded, "Reader has 4 keys, but Cluster:Tasks:MaxKeys allows 3. It runs that many and rejects these: 1 in total; see the log."),
             health);
         Assert.Equal(["a", "b", "c"], later.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(cluster.Leader)).Status);
@@ -159,7 +160,7 @@ public sealed class KeyedTaskTests : IDisposable
     [InlineData("throws", "failed with IOException")]
     [InlineData("returns", "returned without being canceled")]
     [InlineData("times-out", "failed with TaskCanceledException")]
-    public async Task A_task_that_ends_restarts_with_a_backoff_and_the_health_check_reports_its_key(string key, string reason)
+    public async Task A_task_that_ends_restarts_with_a_backoff_and_the_health_check_counts_its_key_without_naming_it(string key, string reason)
     {
         await using TestCluster cluster = await StartAsync(key, "nyse");
         await cluster.SpreadKeysAsync<Reader>();
@@ -170,7 +171,7 @@ public sealed class KeyedTaskTests : IDisposable
         Assert.Equal(
             [Failure("00:00:01"), Failure("00:00:02"), Failure("00:00:04")],
             _log.Lines.Where(line => line.StartsWith("Error", StringComparison.Ordinal)).Take(3));
-        Assert.Equal($"No node is running these keys of Reader because the task {reason}: '{key}'.", (await CheckAsync(node)).Text);
+        Assert.Equal($"No node is running these keys of Reader because the task {reason}: 1 in total; see the log.", (await CheckAsync(node)).Text);
         Assert.Single(_feeds.Starts, run => run.Key == "nyse");
 
         string Failure(string pause) => $"Error: The task Reader for the key {key} {reason}. It restarts in {pause}";

@@ -45,6 +45,6 @@ public sealed class LeaderLockTests
     private static Task<TestCluster> StartAsync() =>
         TestCluster.StartAsync(services => services.AddCatga(), cancellationToken: TestToken);
 
-    private static Task<DistributedLock?> AcquireIfLeaderAsync(TestNode node) => DistributedLock.TryAcquireIfLeaderAsync(
+    private static Task<DistributedLock?> AcquireIfLeaderAsync(TestNode node) => DistributedLock.TryAcquireAsync(
         node.Services.GetRequiredService<IClusterCoordinator>(), "invoices", Timeout.InfiniteTimeSpan, TestToken).AsTask();
 }

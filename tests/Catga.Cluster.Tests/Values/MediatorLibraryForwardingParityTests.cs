@@ -43,7 +43,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_response_that_cannot_be_sent_leaves_the_outcome_unknown(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Answered>(services, library).AsCommands(library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Answered>(services, library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Answered(HasCycle: true));
 
@@ -70,7 +70,7 @@ public sealed class MediatorLibraryForwardingParityTests
     {
         int number = 0;
         await using LeaderFollowerFixture nodes = await StartAsync(
-            services => (number++ == 0 ? Add<Retyped>(services, library) : Add<Named>(services, library)).AsCommands(library));
+            services => _ = number++ == 0 ? Add<Retyped>(services, library) : Add<Named>(services, library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(library, new Named(1));
 
@@ -78,23 +78,15 @@ public sealed class MediatorLibraryForwardingParityTests
         Assert.Contains("'number' has another type", result.Error!.Message);
     }
 
-    [Fact]
-    public async Task Startup_refuses_a_command_whose_user_would_be_lost()
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task Startup_refuses_a_command_whose_user_would_be_lost(MediatorLibrary library)
     {
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => HttpNodeWithFakeRaft.StartAsync(
-            FreePortFinder.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, MediatorLibrary.Catga)));
+            FreePortFinder.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, library)));
 
         Assert.Contains("WithUsers.Ignored", refusal.Message);
-    }
-
-    [Fact]
-    public async Task Startup_reports_members_of_Mediators_messages_with_the_user()
-    {
-        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
-            FreePortFinder.Endpoints(1)[0], builder => Add<WithUsers>(builder.Services, MediatorLibrary.Mediator));
-
-        Assert.Single(node.Log.Lines, line => line.Contains("CATGA7964") && line.Contains("WithUsers.Ignored"));
-        Assert.Single(node.Log.Lines, line => line.Contains("CATGA7964") && line.Contains("WithUsers.Sent"));
     }
 
     [Theory]
@@ -102,7 +94,7 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_repeated_id_runs_once_for_each_type_and_reaches_the_handler(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Ship>(Add<Pay>(services, library), library).AsCommands(library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Ship>(Add<Pay>(services, library), library));
 
         await nodes.Follower.Services.SendAsync(library, new Pay(Id));
         CatgaResult<Reply> repeated = await nodes.Follower.Services.SendAsync(library, new Pay(Id));
@@ -117,64 +109,21 @@ public sealed class MediatorLibraryForwardingParityTests
     [InlineData(MediatorLibrary.Mediator)]
     public async Task A_context_hook_takes_a_scoped_value_to_the_leader(MediatorLibrary library)
     {
-        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services.AddContextHook<TenantHook>(), library).AsCommands(library));
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services.AddContextHook<TenantHook>(), library));
 
         CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(
             library, new Named(1), scope => scope.GetRequiredService<Tenant>().Name = "north");
 
         Assert.Equal("north", result.Value?.Tenant);
-        Assert.DoesNotContain(nodes.Follower.Log.Lines, line => line.Contains("CATGA7962"));
     }
 
     [Fact]
-    public async Task Startup_refuses_messages_of_Mediator_whose_ids_and_hooks_would_be_ignored()
+    public async Task Startup_refuses_a_name_that_two_of_Mediators_messages_share()
     {
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => HttpNodeWithFakeRaft.StartAsync(
-            FreePortFinder.Endpoints(1)[0], builder => Add<Pay>(builder.Services.AddContextHook<TenantHook>(), MediatorLibrary.Mediator)));
+            FreePortFinder.Endpoints(1)[0], builder => Add<Retyped>(Add<Named>(builder.Services, MediatorLibrary.Mediator), MediatorLibrary.Mediator)));
 
-        Assert.Contains("CATGA7962", refusal.Message);
-        Assert.Contains(nameof(Pay), refusal.Message);
-    }
-
-    [Fact]
-    public async Task Without_the_opt_in_an_unreadable_message_or_unwritable_response_is_a_failure_of_the_handler()
-    {
-        const MediatorLibrary Library = MediatorLibrary.Mediator;
-        int number = 0;
-        await using LeaderFollowerFixture nodes = await StartAsync(
-            services => Add<Answered>(number++ == 0 ? Add<Retyped>(services, Library) : Add<Named>(services, Library), Library));
-
-        CatgaResult<Reply> unreadable = await nodes.Follower.Services.SendAsync(Library, new Named(1));
-        CatgaResult<Reply> unwritable = await nodes.Follower.Services.SendAsync(Library, new Answered(HasCycle: true));
-
-        Assert.All([unreadable, unwritable], result => Assert.Equal(CatgaErrorCodes.HandlerFailed, result.Error?.Code));
-    }
-
-    [Fact]
-    public async Task Without_the_opt_in_an_error_that_is_thrown_while_the_leader_reads_a_message_keeps_its_code()
-    {
-        const MediatorLibrary Library = MediatorLibrary.Mediator;
-        int number = 0;
-        await using LeaderFollowerFixture nodes = await StartAsync(
-            services => _ = number++ == 0 ? Add<Guarded>(services, Library) : Add<Named>(services, Library));
-
-        CatgaResult<Reply> result = await nodes.Follower.Services.SendAsync(Library, new Named(0));
-
-        Assert.Equal(CatgaErrorCodes.NotFound, result.Error?.Code);
-    }
-
-    [Fact]
-    public async Task A_name_that_two_of_Mediators_messages_share_is_reported_and_stops_no_other_message()
-    {
-        await using LeaderFollowerFixture nodes = await StartAsync(
-            services => Add<Lossy>(Add<Retyped>(Add<Named>(services, MediatorLibrary.Mediator), MediatorLibrary.Mediator), MediatorLibrary.Mediator));
-
-        CatgaResult<Reply> shared = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Named(1));
-        CatgaResult<Reply> other = await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new Lossy());
-
-        Assert.Equal(ClusterErrorCodes.UnknownMessage, shared.Error?.Code);
-        Assert.Null(other.Error);
-        Assert.Single(nodes.Leader.Log.Lines, line => line.Contains("CATGA7963") && line.Contains("shop.named"));
+        Assert.Contains("CATGA7963: The message name 'shop.named'", refusal.Message);
     }
 
     [Fact]
@@ -188,13 +137,44 @@ public sealed class MediatorLibraryForwardingParityTests
     }
 
     [Fact]
-    public async Task Startup_reports_a_message_with_its_own_handler_whose_base_type_has_the_attribute()
+    public async Task A_message_with_its_own_handler_inherits_the_attribute()
     {
-        await using HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
-            FreePortFinder.Endpoints(1)[0], builder => Add<CardRefund>(Add<Refund>(builder.Services, MediatorLibrary.Mediator), MediatorLibrary.Mediator));
+        await using LeaderFollowerFixture nodes = await StartAsync(
+            services => Add<CardRefund>(Add<Refund>(services, MediatorLibrary.Mediator), MediatorLibrary.Mediator));
 
-        Assert.Contains("CardRefund runs on any node", Assert.Single(node.Log.Lines, line => line.Contains("CATGA7966")));
+        await nodes.Follower.Services.SendAsync(MediatorLibrary.Mediator, new CardRefund("1234"));
+
+        Assert.Equal((1, 0), (RunsOn(nodes.Leader), RunsOn(nodes.Follower)));
     }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task The_handler_has_its_own_scope_on_every_node(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services, library));
+
+        foreach (HttpNodeWithFakeRaft node in (HttpNodeWithFakeRaft[])[nodes.Leader, nodes.Follower])
+            Assert.Null((await node.Services.SendAsync(library, new Named(1), Enter("north"))).GetValueOrThrow().Tenant);
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task An_id_runs_once_through_all_nodes_and_another_tenant_never_gets_its_reply(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Ship>(services.AddContextHook<TenantHook>(), library));
+
+        foreach (HttpNodeWithFakeRaft node in (HttpNodeWithFakeRaft[])[nodes.Leader, nodes.Follower, nodes.Leader])
+        {
+            Assert.Equal("north", (await node.Services.SendAsync(library, new Ship(Id), Enter("north"))).GetValueOrThrow().Tenant);
+            Assert.Equal(ClusterErrorCodes.IdReused, (await node.Services.SendAsync(library, new Ship(Id), Enter("south"))).Error?.Code);
+        }
+
+        Assert.Equal(1, RunsOn(nodes.Leader));
+    }
+
+    private static Action<IServiceProvider> Enter(string tenant) => scope => scope.GetRequiredService<Tenant>().Name = tenant;
 
     private static int RunsOn(HttpNodeWithFakeRaft node) => node.Services.GetRequiredService<List<object>>().Count;
 
@@ -222,13 +202,6 @@ public sealed class MediatorLibraryForwardingParityTests
     [ForwardToLeader]
     [MessageName("shop.named")]
     internal sealed record Retyped(bool Number) : IMessageOfBoth<Reply>;
-
-    [ForwardToLeader]
-    [MessageName("shop.named")]
-    internal sealed record Guarded(int Number) : IMessageOfBoth<Reply>
-    {
-        public int Number { get; } = Number > 0 ? Number : throw new CatgaException(CatgaError.NotFound("order 0"));
-    }
 
     [ForwardToLeader]
     [MessageName("shop.renamed", FormerNames = ["shop.named"])]

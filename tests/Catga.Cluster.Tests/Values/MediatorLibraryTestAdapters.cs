@@ -39,10 +39,6 @@ internal static class LibraryExtensions
             .AddKeyedSingleton<Pipeline>(typeof(TMessage), RunAsync<TMessage, TResponse>);
     }
 
-    /// <summary>Makes the opt-in with which Mediator's messages get the IDs, hooks and refusals of Catga's commands.</summary>
-    internal static IServiceCollection AsCommands(this IServiceCollection services, MediatorLibrary library) =>
-        library == MediatorLibrary.Mediator ? services.AddMediatorCommandForwarding() : services;
-
     internal static async Task<CatgaResult<TResponse>> SendAsync<TResponse>(
         this IServiceProvider node, MediatorLibrary library, IMessageOfBoth<TResponse> message, Action<IServiceProvider>? prepare = null)
     {

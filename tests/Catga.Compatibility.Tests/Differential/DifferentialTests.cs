@@ -21,12 +21,17 @@ public sealed class DifferentialTests(SharedServersFixture servers) : IClassFixt
 
     private static async Task<ScenarioCheckResult> CompareAsync(Scenario scenario, ScenarioRunner release, ScenarioRunner today)
     {
-        Outcome actual = await today.RunAsync(scenario);
-        Outcome predicted = await release.RunAsync(scenario with { EmulatesChanges = true });
+        // The release shared the sender's context on the leader. Today, every node behaves as its followers did.
+        Placement placement = scenario.AllCommands.Any(command => command.IsForwarded) ? Placement.Follower : Placement.SingleNode;
+        Outcome actual = await today.RunAsync(scenario, placement);
+        if (actual.Warnings.Contains("CATGA7910", StringComparer.Ordinal))
+            return new("A forwarded command with a tracked entity is refused");
+
+        Outcome predicted = await release.RunAsync(scenario with { EmulatesChanges = true }, placement);
         if (predicted.Matches(actual))
             return new($"Equal to the release, with these changes: {predicted.EmulatedChanges}");
 
-        Outcome released = await release.RunAsync(scenario);
+        Outcome released = await release.RunAsync(scenario, placement);
         return new("Unintended difference", string.Join(
             '\n',
             ScenarioFormatter.Of($"Release with these changes: {predicted.EmulatedChanges}", predicted, actual),

@@ -15,4 +15,7 @@ public enum IntendedChanges
     /// loaded before. The release took that entity for a detached one, and failed the next save with CATGA4807.
     /// </summary>
     CallerKeepsItsEntities = 1,
+
+    /// <summary>A success after cancellation throws, even if the handler never reads its token.</summary>
+    CanceledSuccessThrows = 2,
 }

@@ -20,7 +20,7 @@ public sealed class InvariantTests(SharedServersFixture servers) : IClassFixture
     [Theory]
     [InlineData(ScenarioRunner.Sqlite, Traits = ["Suite", "Combinations"])]
     [InlineData(ScenarioRunner.Postgres)]
-    public async Task Replicas_agree_unless_a_single_node_warns(string provider)
+    public async Task A_single_node_the_leader_and_a_follower_agree(string provider)
     {
         await using ScenarioRunner today = new(CatgaAssemblies.Today, servers, provider);
 

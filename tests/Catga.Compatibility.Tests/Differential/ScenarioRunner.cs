@@ -19,7 +19,6 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFix
     private static readonly ConcurrentDictionary<CatgaAssemblies, Type> Compiled = new();
 
     private readonly Dictionary<Placement, IInterpreter> _interpreters = [];
-    private string? _databaseOfNewNodes;
 
     public async ValueTask DisposeAsync()
     {
@@ -29,13 +28,6 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFix
 
     internal async Task<Outcome> RunAsync(Scenario scenario, Placement placement = Placement.SingleNode)
     {
-        if (placement == Placement.NewSingleNode)
-        {
-            await using IInterpreter unused =
-                await StartAsync(_databaseOfNewNodes ??= await NameDatabaseAsync(), placement);
-            return await RunAsync(unused, scenario, placement);
-        }
-
         Placement key = placement == Placement.Follower ? Placement.Leader : placement;
         if (!_interpreters.TryGetValue(key, out IInterpreter? interpreter))
         {
@@ -95,9 +87,6 @@ internal sealed class ScenarioRunner(CatgaAssemblies libraries, SharedServersFix
 internal enum Placement
 {
     SingleNode,
-
-    /// <summary>A single node that runs only this scenario, so it hasn't logged any warning before.</summary>
-    NewSingleNode,
 
     /// <summary>The leader of two replicas.</summary>
     Leader,

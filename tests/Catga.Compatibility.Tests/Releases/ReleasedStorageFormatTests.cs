@@ -273,7 +273,6 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     public Task The_replicated_store_keeps_its_stop_events_and_recognizes_its_application(Release release)
     {
         _settings["HasRefunds"] = "true";
-        _settings["Catga__WarningsAsErrors"] = "CATGA7422";
 
         return RepeatHalfAnHourLaterAsync(release, "stops-in-store");
     }
@@ -283,7 +282,6 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     public async Task Another_application_finds_the_name_that_a_release_wrote_into_its_folder(Release release)
     {
         await release.UnpackAsync("stops-in-store", _folder);
-        _settings["Catga__WarningsAsErrors"] = "CATGA7422";
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync("OrderSystem"));
 

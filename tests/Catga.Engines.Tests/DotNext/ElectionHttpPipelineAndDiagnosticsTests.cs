@@ -72,7 +72,7 @@ public sealed class ElectionHttpPipelineAndDiagnosticsTests(EngineServersFixture
 
         void RegisterEngine() => (name == DotNextClient
             ? builder.Services.AddDotNextEngine()
-            : builder.Services.AddEtcdEngine("http://127.0.0.1:2379")).AddCatgaCluster();
+            : builder.Services.AddEtcdEngine("http://127.0.0.1:2379", "shop")).AddCatgaCluster();
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class ElectionHttpPipelineAndDiagnosticsTests(EngineServersFixture
     }
 
     [Fact]
-    public async Task A_node_whose_elections_have_stopped_says_so_in_its_health()
+    public async Task A_node_whose_elections_have_stopped_stops_its_host()
     {
         await using ManuallyStartedTestCluster nodes = new();
 
@@ -100,7 +100,8 @@ public sealed class ElectionHttpPipelineAndDiagnosticsTests(EngineServersFixture
         WebApplication node = await nodes.StartAsync(0, members: 2, Intercept(
             static () => new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent("<html>") }));
 
-        await WaitForHealthAsync(node, "cannot lead or follow until you restart it");
+        await Poll.UntilAsync("the host stops", () => node.Lifetime.ApplicationStopping.IsCancellationRequested);
+        Assert.Contains(nodes.Log.Lines, line => line.Contains("DotNext has stopped"));
     }
 
     [Fact]

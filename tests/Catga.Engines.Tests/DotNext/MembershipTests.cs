@@ -74,7 +74,7 @@ public sealed class MembershipTests
         await ManuallyStartedTestCluster.CoordinatorOf(returned).WaitForLeaderAsync(TestToken).AsTask().InTimeAsync();
     }
 
-    private static void Register(WebApplicationBuilder builder) => builder.Services.AddDotNextEngine(applyNodeSettings: true).AddCatgaCluster();
+    private static void Register(WebApplicationBuilder builder) => builder.Services.AddDotNextEngine().AddCatgaCluster();
 
     private static void Join(WebApplicationBuilder builder)
     {

@@ -92,7 +92,7 @@ public sealed class ApplicationStateLockIsolationTests
     private static async Task<FencingToken> LockAsync(IServiceProvider node)
     {
         await using DistributedLock? held =
-            await DistributedLock.TryAcquireAsync(node.GetRequiredService<IClusterCoordinator>(), "printer", Deadline.Default);
+            await node.GetRequiredService<IClusterCoordinator>().Locks.TryAcquireAsync("printer", Deadline.Default);
         return held!.FencingToken;
     }
 

@@ -123,10 +123,13 @@ public sealed partial class DocumentedEngineFeatureTableTests(EngineServersFixtu
 
     private async Task<string[]> StartAsync(ElectionEngineKind engine, bool hasLog, params (string Name, string Value)[] more)
     {
-        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 1, configure: Configure);
+        await using ShopTestCluster shop = await ShopTestCluster.BuildAsync(servers, engine, 1, configure: Configure);
+        Exception? refusal = await Record.ExceptionAsync(shop.Nodes[0].StartAsync);
+        Assert.True(
+            (refusal is not null) == (engine is ElectionEngineKind.ExistingDotNext or ElectionEngineKind.DotNextOverTcp), $"{refusal}");
         return
         [
-            .. shop.Nodes[0].Log.Lines.Select(line => Report().Match(line)).Where(report => report.Success)
+            .. shop.Nodes[0].Log.Lines.Append(refusal?.Message ?? "").SelectMany(line => Report().Matches(line))
                 .SelectMany(report => report.Groups["names"].Value.Split(", ")),
         ];
 

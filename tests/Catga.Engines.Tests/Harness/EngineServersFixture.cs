@@ -60,7 +60,7 @@ public sealed class EngineServersFixture : IAsyncDisposable
                 ApplicationOwnedDotNextTcpCluster cluster = new(Path.Combine(_folder, name));
                 return WithoutStore(cluster.Register);
             default:
-                return WithoutStore(services => services.AddDotNextEngine(applyNodeSettings: true));
+                return WithoutStore(services => services.AddDotNextEngine());
         }
     }
 

@@ -43,8 +43,17 @@ internal sealed class ManuallyStartedTestCluster : IAsyncDisposable
         configure(builder);
         WebApplication node = builder.Build();
         _nodes.Add(node);
-        await node.StartAsync(TestContext.Current.CancellationToken);
-        return node;
+        try
+        {
+            await node.StartAsync(TestContext.Current.CancellationToken);
+            return node;
+        }
+        catch
+        {
+            _nodes.Remove(node);
+            await node.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Starts a cluster, and waits for its leader.</summary>
@@ -72,15 +81,9 @@ internal sealed class ManuallyStartedTestCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // The leader stops last. Otherwise, it would wait for a successor that stops too. A node can have failed to start.
-        foreach (WebApplication node in _nodes.Where(node => node.Lifetime.ApplicationStarted.IsCancellationRequested)
-            .OrderBy(node => CoordinatorOf(node).IsLeader).ToArray())
-        {
+        // The leader stops last. Otherwise, it would wait for a successor that stops too.
+        foreach (WebApplication node in _nodes.OrderBy(node => CoordinatorOf(node).IsLeader).ToArray())
             await StopAsync(node);
-        }
-
-        foreach (WebApplication node in _nodes)
-            await node.DisposeAsync();
         _folder.Delete(recursive: true);
     }
 }

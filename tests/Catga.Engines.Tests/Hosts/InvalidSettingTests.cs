@@ -18,7 +18,7 @@ public sealed class InvalidSettingTests(EngineServersFixture servers)
     {
         string[] flags =
         [
-            "Catga:CreatesLogScopes", "Catga:Database:SavesNestedCommands", "Cluster:AcceptsShortSecondarySecret",
+            "Catga:CreatesLogScopes", "Catga:Database:SavesNestedCommands", "Cluster:MapHealth",
         ];
         foreach (string flag in flags)
         {

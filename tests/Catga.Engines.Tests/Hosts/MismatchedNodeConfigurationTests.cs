@@ -18,7 +18,7 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
     private const string Missing = "CATGA3280: No node runs the singleton task NightlyExport";
 
     [Fact]
-    public async Task A_worker_reports_a_task_that_the_leader_lacks()
+    public async Task A_worker_is_unhealthy_if_the_leader_lacks_its_task()
     {
         Action<IServiceCollection> register = await servers.PrepareAsync(ElectionEngineKind.Database);
         await using ManuallyStartedTestCluster nodes = new();
@@ -27,20 +27,25 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
         builder.Logging.AddProvider(nodes.Log);
         builder.Configuration["Cluster:Secret"] = "a secret of many letters";
         register(builder.Services.AddCatga().AddHostedServiceOnLeader<NightlyExport>());
+        builder.Services.AddHealthChecks().AddClusterHealthCheck();
         using IHost worker = builder.Build();
 
         await worker.StartAsync(TestContext.Current.CancellationToken);
 
-        Assert.StartsWith("Warning", await nodes.WaitForLogAsync(Missing));
+        Assert.StartsWith("Error", await nodes.WaitForLogAsync(Missing));
+        HealthReport health = await worker.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.EndsWith("does not have its singleton tasks: NightlyExport", health.Entries["cluster"].Description);
         await worker.StopAsync(TestContext.Current.CancellationToken);
     }
 
     [Theory]
     [InlineData(ElectionEngineKind.Raft)]
+    [InlineData(ElectionEngineKind.Database)]
     [InlineData(ElectionEngineKind.Etcd)]
     [InlineData(ElectionEngineKind.DotNext, Explicit = true)]
     [InlineData(ElectionEngineKind.Kubernetes, Explicit = true)]
-    public async Task The_report_ends_when_a_rolling_deployment_has_added_the_task_to_the_leader(ElectionEngineKind engine)
+    public async Task The_first_node_of_a_rolling_deployment_that_adds_a_task_becomes_the_leader(ElectionEngineKind engine)
     {
         bool isUpdated = false;
         await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) =>
@@ -49,20 +54,27 @@ public sealed class MismatchedNodeConfigurationTests(EngineServersFixture server
                 builder.Services.AddHostedServiceOnLeader<NightlyExport>();
         });
         (ShopNode leader, _) = await shop.ElectAsync();
-        int[] order = [.. Enumerable.Range(0, 3).OrderBy(number => shop.Nodes[number] == leader)];
+        int number = Enumerable.Range(0, 3).First(each => shop.Nodes[each] != leader);
         isUpdated = true;
 
-        await shop.RestartAsync(order[0]);
-        ShopNode first = shop.Nodes[order[0]];
-        await Poll.UntilAsync(() => first.Warnings.Any(line => line.Contains(Missing)));
-        HealthReportEntry during = await first.CheckHealthAsync();
-        await shop.RestartAsync(order[1]);
-        await shop.RestartAsync(order[2]);
+        await shop.RestartAsync(number);
 
-        Assert.Equal((HealthStatus.Degraded, "NightlyExport"), (during.Status, during.Data["TasksNotRunning"]));
-        await Poll.UntilAsync("the report ends", async () =>
-            await first.CheckHealthAsync() is { Status: HealthStatus.Healthy } after && !after.Data.ContainsKey("TasksNotRunning"));
-        Assert.Single(first.Warnings, line => line.Contains("CATGA3280"));
+        ShopNode updated = shop.Nodes[number];
+        await Poll.UntilAsync("the updated node leads", () => updated.Coordinator.IsLeader);
+        Assert.DoesNotContain(updated.Warnings, line => line.Contains("CATGA3280"));
+    }
+
+    [Fact]
+    public async Task The_leader_stays_if_each_node_lacks_a_task_of_the_other()
+    {
+        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Database, 2, configure: (number, builder) =>
+            builder.Services.AddHostedServiceOnLeader($"{number}", provider => ActivatorUtilities.CreateInstance<NightlyExport>(provider)));
+        (ShopNode leader, ShopNode follower) = await shop.ElectAsync();
+
+        await Poll.UntilAsync(() => follower.Warnings.Any(line => line.Contains(Missing)));
+
+        Assert.Equal(HealthStatus.Degraded, (await follower.CheckHealthAsync()).Status);
+        Assert.True(leader.Coordinator.IsLeader);
     }
 
     [Theory]

@@ -29,13 +29,13 @@ internal static class ShopEndpoints
     private static async Task<string> LockAsync(string customer, IClusterCoordinator coordinator)
     {
         TimeSpan patience = TimeSpan.FromSeconds(20);
-        DistributedLock? first = await DistributedLock.TryAcquireAsync(coordinator, customer, patience);
+        DistributedLock? first = await coordinator.Locks.TryAcquireAsync(customer, patience);
         if (first is null)
             return "no lock";
 
-        await using DistributedLock? rival = await DistributedLock.TryAcquireAsync(coordinator, customer, TimeSpan.Zero);
+        await using DistributedLock? rival = await coordinator.Locks.TryAcquireAsync(customer, TimeSpan.Zero);
         await first.DisposeAsync();
-        await using DistributedLock? second = await DistributedLock.TryAcquireAsync(coordinator, customer, patience);
+        await using DistributedLock? second = await coordinator.Locks.TryAcquireAsync(customer, patience);
         return $"rival refused: {rival is null}, token rises: {second?.FencingToken.Value > first.FencingToken.Value}";
     }
 }

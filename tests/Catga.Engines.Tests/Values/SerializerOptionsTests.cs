@@ -52,7 +52,7 @@ public sealed class SerializerOptionsTests
         Action<JsonSerializerOptions>[] chosen = [.. Choices.Where(_ => seed < 2 || (seed >= 4 && random.Next(2) == 0))];
         await using ManuallyStartedTestCluster nodes = new();
         WebApplication[] all = await nodes.StartAllAsync(2, builder => builder.Services.AddCatgaCluster()
-            .AddForwarded<EchoDocument, Document, EchoDocumentHandler>(library).AsCommands(library)
+            .AddForwarded<EchoDocument, Document, EchoDocumentHandler>(library)
             .Configure<MessageSerializerOptions>(options => Array.ForEach(chosen, choose => choose(options.Json))));
         WebApplication leader = await nodes.WaitForLeaderAsync();
         WebApplication follower = all.Single(node => node != leader);
@@ -91,8 +91,8 @@ public sealed class SerializerOptionsTests
     {
         CancellationToken cancellationToken = TestContext.Current.CancellationToken;
         IClusterOperations operations = follower.Services.GetRequiredService<IClusterOperations>();
-        await using DistributedLock? held = await DistributedLock.TryAcquireAsync(
-            ManuallyStartedTestCluster.CoordinatorOf(follower), "printer", TimeSpan.FromSeconds(20), cancellationToken);
+        await using DistributedLock? held = await ManuallyStartedTestCluster.CoordinatorOf(follower).Locks.TryAcquireAsync(
+            "printer", TimeSpan.FromSeconds(20), cancellationToken);
 
         Assert.NotNull(held);
         Assert.Equal(ClusterRole.Leader, (await operations.GetStatusAsync(leader, cancellationToken)).GetValueOrThrow().Role);

@@ -86,7 +86,7 @@ internal sealed class DatabaseTestApplication : IAsyncDisposable
         IRequest<T> request, DeduplicationContext recording)
     {
         CommandContext context = new() { CommandId = recording.Key.MessageId, Timeout = TimeSpan.FromMinutes(1) };
-        RunningCommand command = new(context, request.GetType(), leadership: null, recording);
+        RunningCommand command = new(context, request.GetType(), leadership: null) { Deduplication = recording };
         CommandOutcome<T> outcome = await Get<CommandExecutor>().RunAsync(
             command,
             (sent, _) => new ValueTask<CatgaResult<T>>(SendAsync(sent)),

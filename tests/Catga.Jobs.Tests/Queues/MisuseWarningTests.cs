@@ -89,28 +89,6 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
         Assert.Equal(Cluster.ClusterErrorCodes.UnreadableReply, (await jobs.GetResultAsync<Ship>(id, TestToken)).Error?.Code);
     }
 
-    [Fact]
-    public async Task The_store_refuses_a_nested_message_only_if_it_would_overtake_one_with_its_key()
-    {
-        await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Replicated, static services => services.AddNotificationHandler<Notice, Listener>());
-        site.Act = static async call =>
-        {
-            foreach (string step in call.Text.Split(' '))
-            {
-                if (step[0] == '>')
-                    (await call.Services.GetRequiredService<ISender>().SendAsync(new Book(step[1..]), call.Cancelled)).GetValueOrThrow();
-                else
-                    call.Services.GetRequiredService<IOutbox>().Enqueue(new Notice(step), key: step);
-            }
-        };
-        (await EnqueueManyContractTests.SendAsync(site, new Book(">ann >ann ann ann >bob"))).GetValueOrThrow();
-
-        Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(async () =>
-            await site.Replicas[0].CreateScope().ServiceProvider.GetRequiredService<ISender>().SendAsync(new Book(">bob ann >>ann"), TestToken));
-
-        Assert.StartsWith("CATGA7215", refusal.Message, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -137,25 +115,26 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
         Assert.False((await EnqueueManyContractTests.SendAsync(site, new Book("secret"))).IsSuccess);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Two_leader_services_of_one_type_warn_unless_they_have_names(bool hasNames)
+    [Fact]
+    public async Task Two_leader_services_of_one_type_are_refused_without_names()
+    {
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(StoreKind.Replicated, services => services
+            .AddHostedServiceOnLeader(_ => new Poller(new())).AddHostedServiceOnLeader(_ => new Poller(new()))));
+
+        Assert.Contains("CATGA7915", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Two_leader_services_of_one_type_run_if_they_have_names()
     {
         Dictionary<string, TaskCompletionSource> started = new(StringComparer.Ordinal) { ["east"] = new(), ["west"] = new() };
         await using TwoReplicaTestApplication site = await StartAsync(StoreKind.Replicated, services =>
         {
             foreach ((string name, TaskCompletionSource signal) in started)
-            {
-                _ = hasNames
-                    ? services.AddHostedServiceOnLeader(name, _ => new Poller(signal))
-                    : services.AddHostedServiceOnLeader(_ => new Poller(signal));
-            }
+                services.AddHostedServiceOnLeader(name, _ => new Poller(signal));
         });
 
-        await site.Cluster.RunUntilAsync(() => started["east"].Task.IsCompleted && started["west"].Task.IsCompleted == hasNames);
-
-        Assert.Equal(!hasNames, site.Log.Contains("CATGA7915", StringComparison.Ordinal));
+        await site.Cluster.RunUntilAsync(() => started["east"].Task.IsCompleted && started["west"].Task.IsCompleted);
     }
 
     private Task<TwoReplicaTestApplication> StartAsync(StoreKind store, Action<IServiceCollection>? more = null) =>

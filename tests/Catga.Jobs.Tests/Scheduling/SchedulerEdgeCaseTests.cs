@@ -3,6 +3,7 @@ using Catga.Cluster.DependencyInjection;
 using Catga.Store;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
 using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Jobs.Tests.Scheduling;
@@ -191,8 +192,9 @@ public sealed class SchedulerEdgeCaseTests(DatabaseServersFixture servers)
     public async Task A_job_can_be_saved_before_the_application_starts()
     {
         string address = $"http://localhost:{FreePorts.Choose(1)[0]}";
+        string folder = Directory.CreateTempSubdirectory("catga-early-").FullName;
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
-            [$"--urls={address}", $"--Cluster:LocalNodeEndpoint={address}", "--Logging:LogLevel:Default=None"]);
+            [$"--urls={address}", $"--Cluster:LocalNodeEndpoint={address}", "--Logging:LogLevel:Default=None", $"--contentRoot={folder}"]);
         await using SchedulerTestApplication office = new(null);
         builder.Services.AddSingleton(office).AddRequestHandler<Note, Unit, OfficeHandler>().AddCatgaCluster()
             .AddReplicatedStore().AddJobs();
@@ -205,6 +207,7 @@ public sealed class SchedulerEdgeCaseTests(DatabaseServersFixture servers)
         Assert.Null(saved.Error);
         await office.WaitForAsync("early");
         await app.StopAsync(TestToken);
+        TemporaryFolder.Delete(folder);
     }
 
     private static Task OutsideAsync(Func<Task> work)

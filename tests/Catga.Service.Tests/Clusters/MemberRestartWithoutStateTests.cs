@@ -3,7 +3,7 @@ using Catga.Service.Tests.OneCall;
 using Catga.Service.Tests.Shop;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 
 namespace Catga.Service.Tests.Clusters;
 
@@ -14,7 +14,7 @@ public sealed class MemberRestartWithoutStateTests(TestDatabaseFixture databases
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_reports_that_its_former_cluster_calls_it()
+    public async Task It_stops_when_its_former_cluster_calls_it()
     {
         IReadOnlyList<int> ports = FreePorts.Choose(2);
         await using TestService other = Create(ports[0], ports);
@@ -24,13 +24,15 @@ public sealed class MemberRestartWithoutStateTests(TestDatabaseFixture databases
             await other.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
         }
 
-        await using TestService lone = await Create(ports[1], members: []).StartAsync();
+        TestService lone = Create(ports[1], members: []);
 
-        await Poll.UntilAsync("the warning", () => lone.CountWarnings("CATGA2025") > 0);
-        HealthCheckService checks = lone.Services.Get<HealthCheckService>();
-        await Poll.UntilAsync("the degraded status", async () => (await checks.CheckHealthAsync(TestToken)).Status == HealthStatus.Degraded);
-        Assert.Equal(1, lone.CountWarnings("CATGA2025"));
-        Assert.Equal(0, other.CountWarnings("CATGA2025"));
+        // The call can arrive before the startup has ended.
+        await Record.ExceptionAsync(lone.StartAsync);
+        await Poll.UntilAsync("the stop", () => lone.Services.Get<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
+        Assert.False(lone.Services.Get<IClusterCoordinator>().IsLeader);
+        Assert.Equal(1, lone.CountWarnings("This node runs alone, but"));
+        Assert.Equal(0, other.CountWarnings("This node runs alone, but"));
+        await Record.ExceptionAsync(() => lone.DisposeAsync().AsTask());
     }
 
     private TestService Create(int port, IReadOnlyList<int> members)

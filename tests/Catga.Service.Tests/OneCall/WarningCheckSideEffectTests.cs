@@ -12,7 +12,7 @@ public sealed class WarningCheckSideEffectTests(TestDatabaseFixture databases)
     [Fact]
     public async Task An_entity_is_reported_once_when_its_message_is_stored_and_not_when_it_is_sent_directly()
     {
-        await using TestService web = await StartAsync("Catga:WarningsAsErrors=CATGA7910");
+        await using TestService web = await StartAsync();
         (await web.SendAsync(new Ship(new()))).GetValueOrThrow();
         Assert.Equal(0, web.CountWarnings("CATGA7918"));
 

@@ -1,6 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using Catga.AspNetCore;
-using Catga.Cluster;
 using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Kubernetes;
@@ -155,15 +154,14 @@ internal sealed class OrderBreadHandler(ShopContext shop) : IRequestHandler<Orde
     }
 }
 
-internal sealed record CloseBooks : ICommand;
+internal sealed record CloseBooks(long Token) : ICommand;
 
-[ForwardToLeader]
 [Transactional]
-internal sealed class CloseBooksHandler(ShopContext shop, LeadershipScope leadership) : IRequestHandler<CloseBooks>
+internal sealed class CloseBooksHandler(ShopContext shop) : IRequestHandler<CloseBooks>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(CloseBooks request, CancellationToken cancellationToken)
     {
-        CatgaResult<Unit> fence = await shop.CheckFenceAsync("accounting", leadership.FencingToken, cancellationToken);
+        CatgaResult<Unit> fence = await shop.CheckFenceAsync("accounting", new FencingToken(request.Token), cancellationToken);
         if (!fence.IsSuccess)
             return fence;
 

@@ -8,7 +8,7 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
 {
     private static readonly string[] Codes =
     [
-        "CATGA7103", "CATGA7104", "CATGA7105", "CATGA7106", "CATGA7117", "CATGA7910", "CATGA7922", "CATGA7955", "CATGA7964",
+        "CATGA7103", "CATGA7104", "CATGA7105", "CATGA7106", "CATGA7117", "CATGA7955",
     ];
 
     [Fact]
@@ -61,21 +61,6 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
         Assert.Equal(0, service.CountWarnings("CATGA7104"));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_context_header_causes_only_a_warning_until_callers_are_separated(bool hasCaller)
-    {
-        await using TestService service = await Create(services =>
-        {
-            services.WithSafetyLevel(1).AddRequestHandler<Charge, Unit, PaidHandler>().AddContextHeaders("x-tenant-id");
-            if (hasCaller)
-                services.AddSingleton<Inbox.IInboxCaller, Tenant>();
-        }).StartAsync();
-
-        Assert.Equal(!hasCaller, service.Warnings.Contains("CATGA7120", StringComparison.Ordinal));
-    }
-
     private static void AddUnusedId(IServiceCollection services) => services.AddRequestHandler<DeleteChatMessage, Unit, PaidHandler>();
 
     private TestService Create(Action<IServiceCollection> register, params string[] settings) => new(settings)
@@ -86,17 +71,8 @@ public sealed class SafetyLevelTests(TestDatabaseFixture databases)
 
     internal sealed record DeleteChatMessage(Guid MessageId) : ICommand;
 
-    internal sealed record Charge(Guid MessageId) : ICommand, IIdentified;
-
-    private sealed class PaidHandler : IRequestHandler<DeleteChatMessage>, IRequestHandler<Charge>
+    private sealed class PaidHandler : IRequestHandler<DeleteChatMessage>
     {
         public ValueTask<CatgaResult<Unit>> HandleAsync(DeleteChatMessage request, CancellationToken cancellationToken) => new(Unit.Value);
-
-        public ValueTask<CatgaResult<Unit>> HandleAsync(Charge request, CancellationToken cancellationToken) => new(Unit.Value);
-    }
-
-    private sealed class Tenant : Inbox.IInboxCaller
-    {
-        public string Name => "north/ann";
     }
 }

@@ -118,7 +118,7 @@ public sealed class SettingsDocumentationTests
     private static IEnumerable<SettingsSection> FindSections() =>
         new ServiceCollection().WithDatabase<ShopContext>().UseLeader().UseRabbitMq()
             .Concat(new ServiceCollection().WithReplicatedStore().AddMessageBroadcast().AddSingletonTasks<IKeyedTask>([]))
-            .Concat(new ServiceCollection().AddInMemoryInbox().AddInMemoryOutbox().AddEtcdEngine("http://127.0.0.1:2379"))
+            .Concat(new ServiceCollection().AddInMemoryInbox().AddInMemoryOutbox().AddEtcdEngine("http://127.0.0.1:2379", "shop"))
             .Where(service => service.ServiceType == typeof(SettingsSection))
             .Select(service => (SettingsSection)service.ImplementationInstance!)
             .DistinctBy(section => section.Path, StringComparer.Ordinal);

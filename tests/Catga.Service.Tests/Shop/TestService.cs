@@ -1,5 +1,6 @@
 using Catga.TestKit.Logs;
 using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -10,6 +11,7 @@ namespace Catga.Service.Tests.Shop;
 internal sealed class TestService(params string[] settings) : IAsyncDisposable
 {
     private readonly LogLineRecorder _log = new();
+    private DirectoryInfo? _contentRoot;
     private IHost? _host;
 
     internal required Action<IServiceCollection> Register { get; init; }
@@ -36,7 +38,12 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
 
     internal async Task<TestService> StartAsync()
     {
-        string[] arguments = ["--environment=Production", $"--urls={Http.BaseAddress}", .. settings.Select(each => $"--{each}")];
+        _contentRoot ??= Directory.CreateTempSubdirectory("catga-service-");
+        string[] arguments =
+        [
+            "--environment=Production", $"--urls={Http.BaseAddress}", $"--contentRoot={_contentRoot.FullName}",
+            .. settings.Select(each => $"--{each}"),
+        ];
         _host = IsWorker
             ? Build(Host.CreateApplicationBuilder(arguments), static builder => builder.Build())
             : Build(WebApplication.CreateBuilder(arguments), static builder => builder.Build());
@@ -80,6 +87,7 @@ internal sealed class TestService(params string[] settings) : IAsyncDisposable
 
         await ((IAsyncDisposable)host).DisposeAsync();
         _log.Dispose();
+        TemporaryFolder.Delete(_contentRoot!.FullName);
     }
 
     private IHost Build<TBuilder>(TBuilder builder, Func<TBuilder, IHost> build)

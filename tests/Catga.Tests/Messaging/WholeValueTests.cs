@@ -198,9 +198,9 @@ public sealed partial class WholeValueTests
     {
         byte[] recorded = SHA256.HashData("""{"total":70}"""u8);
 
-        Assert.True(KeyOf(new WithOptions(70)).HasDigest(recorded, _options.Values));
-        Assert.False(KeyOf(new WithOptions(70, Refund: 0)).HasDigest(recorded, _options.Values));
-        Assert.False(KeyOf(new WithOptions(71)).HasDigest(recorded, _options.Values));
+        Assert.Null(KeyOf(new WithOptions(70)).CheckDigest(recorded, _options.Values));
+        Assert.NotNull(KeyOf(new WithOptions(70, Refund: 0)).CheckDigest(recorded, _options.Values));
+        Assert.NotNull(KeyOf(new WithOptions(71)).CheckDigest(recorded, _options.Values));
 
         InboxKey KeyOf(WithOptions request) =>
             new InboxKey("pay", Guid.Empty).WithContent(typeof(WithOptions), JsonSerializer.SerializeToUtf8Bytes(request, _options.Json));

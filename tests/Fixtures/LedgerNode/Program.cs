@@ -26,7 +26,7 @@ string engine = builder.Configuration["Engine"]!;
 builder.Services.AddCatga();
 builder.Services.AddCatgaCluster();
 if (engine == "dotnext")
-    builder.Services.AddDotNextEngine(applyNodeSettings: true);
+    builder.Services.AddDotNextEngine();
 else if (engine == "database")
     builder.Services.AddDatabaseEngine(options => options.Lease = TimeSpan.FromSeconds(3));
 

@@ -13,7 +13,6 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Critical);
 builder.Services.AddMediator();
 builder.Services.AddMediatorCluster();
-builder.Services.AddMediatorCommandForwarding();
 
 WebApplication app = builder.Build();
 app.UseExceptionHandler(new ExceptionHandlerOptions { ExceptionHandler = AnswerAsync });

@@ -2,8 +2,10 @@ using Catga;
 using Catga.Cluster;
 using Catga.Cluster.Database;
 using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.DotNext;
 using Catga.Cluster.Kubernetes;
 using Catga.EntityFrameworkCore;
+using Catga.Jobs;
 using Catga.Messaging;
 using Catga.Service;
 using Microsoft.AspNetCore.Builder;
@@ -33,8 +35,15 @@ _ = setup switch
     Setup.Database => services.AddDatabaseEngine(),
     Setup.Etcd => services.AddEtcdEngine(builder.Configuration["EtcdAddress"]!, builder.Configuration["ClusterName"]!),
     Setup.Kubernetes => services.AddKubernetesEngine("shop"),
+    Setup.DotNext => services.AddDotNextEngine(),
     _ => services,
 };
+if (builder.Configuration.GetValue<bool>("Invoices"))
+{
+    services.AddJobs().AddForwardToLeaderBehavior<IssueInvoice, Unit>();
+    services.AddSingletonTask<SavingClerk>().AddSingletonTask<SendingClerk>().AddSingletonTask<EnqueuingClerk>();
+}
+
 if (setup is not (Setup.Relay or Setup.ServiceWithoutLeader))
     services.AddForwardToLeaderBehavior<Sell, Unit>().AddSingletonTask<Watchman>();
 if (setup is Setup.Kubernetes)

@@ -10,6 +10,8 @@ public sealed class SaleContext(DbContextOptions<SaleContext> options) : DbConte
 
     public DbSet<Till> Tills => Set<Till>();
 
+    public DbSet<Invoice> Invoices => Set<Invoice>();
+
     public static SaleContext Open(string connection)
     {
         DbContextOptionsBuilder<SaleContext> options = new();

@@ -23,4 +23,7 @@ public enum Setup
 
     /// <summary>The individual calls, with <c>AddKubernetesEngine</c>.</summary>
     Kubernetes,
+
+    /// <summary>The individual calls, with <c>AddDotNextEngine</c>.</summary>
+    DotNext,
 }

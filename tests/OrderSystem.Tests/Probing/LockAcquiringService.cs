@@ -33,7 +33,7 @@ internal sealed class LockAcquiringService(IClusterCoordinator coordinator, Prob
         while (await pause.WaitForNextTickAsync(stoppingToken))
         {
             await using DistributedLock? held =
-                await DistributedLock.TryAcquireAsync(coordinator, "the lock", Patience, stoppingToken);
+                await coordinator.Locks.TryAcquireAsync("the lock", Patience, stoppingToken);
             if (held is not null)
                 await UseAsync(held, stoppingToken);
         }

@@ -36,17 +36,13 @@ internal sealed class ForwardedCommandReader(
     {
         try
         {
-            object message = Deserialize(command, target);
-            if (message is IMessageWrapper wrapper && FindWrapped(command) is var (inner, body))
-                wrapper.Replace(_messages.Values.Adapt(body, command.Notes, _messages.Json.GetTypeInfo(inner.Type)));
-            return CatgaResult<object>.Success(message);
+            return CatgaResult<object>.Success(Deserialize(command, target));
         }
         catch (UnreadableValueException failure)
         {
-            string name = FindWrapped(command)?.Target.Name ?? command.Message;
             return new CatgaError(
                 ClusterErrorCodes.UnknownMessage,
-                $"The {command.Receiver} has another release of {name}. "
+                $"The {command.Receiver} has another release of {command.Message}. "
                 + $"Nothing was done; retry after all nodes are updated. {failure.Message}");
         }
         catch (JsonException failure)
@@ -62,19 +58,12 @@ internal sealed class ForwardedCommandReader(
 
     private CommandTarget? Unwrap(ref ForwardedCommand command)
     {
-        if (wrapped?.ForwardsAsCommands != true || wrapped.Unwrap(command.Message, command.Body.Span) is not { } inner)
+        if (wrapped?.Unwrap(command.Message, command.Body.Span) is not { } inner)
             return targets.FindForwarded(command.Message);
 
         command = command with { Message = inner.Name, Body = inner.Body };
         return wrapped.Find(inner.Name);
     }
-
-    // Without a contract, the wrapper's handler reports the failure.
-    private (CommandTarget Target, byte[] Body)? FindWrapped(ForwardedCommand command) =>
-        wrapped?.Unwrap(command.Message, command.Body.Span) is { } inner && wrapped.Find(inner.Name) is { } target
-        && _messages.Json.TryGetTypeInfo(target.Type, out _)
-            ? (target, inner.Body)
-            : null;
 
     private object Deserialize(ForwardedCommand command, CommandTarget target)
     {

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Catga.Execution;
+using Catga.Inbox;
 using Catga.Messaging;
 using Catga.Redelivery;
-using Catga.Startup;
 
 namespace Catga.Cluster.Forwarding.Receiving;
 
@@ -17,11 +17,11 @@ internal sealed class ForwardedCommandRunner(
     OwnedKeys owned,
     RecordedReplyPolicy recordedReplies,
     CommandExecutor executor,
+    CommandCallerResolver caller,
     IHttpContextAccessor http,
     ForwardedResponseFactory responses,
     IOptions<RaftClusterConfiguration> cluster,
-    TimeProvider clock,
-    RuntimeWarnings? warnings = null)
+    TimeProvider clock)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly Lock _lock = new();
@@ -70,7 +70,7 @@ internal sealed class ForwardedCommandRunner(
         // Without a transaction, no other node has the reply.
         if (kind is { MayHaveRun: true, Reply: not ReplyStorage.Transaction, Role: not ReceiverRole.Node }
             && (kind.Role == ReceiverRole.Owner ? _ownerCache : Volatile.Read(ref _leaderCache))
-                ?.Find(command, new ReceivedCommand(target, command.ToContext(), command.Body).Key) is { } started)
+                ?.Find(command, caller.KeyAsSent(new(target, command.ToContext(), command.Body))) is { } started)
         {
             return await started.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -108,16 +108,25 @@ internal sealed class ForwardedCommandRunner(
             MayHaveRun = kind.MayHaveRun,
         };
         ResponseCache cache = GetCache(kind.Role, status.Term);
-        if (cache.TryBegin(command, received.Key with { Content = null }, out CachedResponse? cached))
+        InboxKey key = caller.KeyAsSent(received);
+        if (cache.TryBegin(command, key, out CachedResponse? cached))
             _ = ExecuteAsync(command, kind, received, message, cached!, cache);
-        else if (cached is null) // No transaction, and an earlier attempt was in another term or may be forgotten.
+        return await AnswerAsync(command, key, cached, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for the response of the cached command with the same ID, if it has the same content.</summary>
+    public static async ValueTask<ForwardedCommandResponse> AnswerAsync(
+        ForwardedCommand command, InboxKey key, CachedResponse? cached, CancellationToken cancellationToken)
+    {
+        if (cached is null) // No transaction, and an earlier attempt was in another term or may be forgotten.
+        {
             return ForwardedCommandResponse.Unknown(
                 command, "An earlier attempt may have run; this node has no record of it.");
-        else if (!cached.Key.Digest.Span.SequenceEqual(received.Key.Digest.Span))
-            return ForwardedCommandResponse.NotExecuted(ClusterErrors.IdReused(command.Message));
-        else if (cached is { Answer.IsCompleted: true, IsFinal: false })
-            WarnOfRepeatedFailure(command, kind, target);
-        return await cached!.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return key.CheckDigest(cached.Key.Digest.Span) is { } reused
+            ? ForwardedCommandResponse.NotExecuted(reused)
+            : await cached.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     // Not canceled with the request: the sender may have lost the connection, and may retry to get the response.
@@ -144,7 +153,7 @@ internal sealed class ForwardedCommandRunner(
             responses.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
         if (message is IIdempotentRequest || (kind.RetriesFailure && response.Outcome == ForwardedOutcome.Failed))
             cache.Withdraw(cached, response); // A duplicate may run the handler again.
-        else if (kind.Reply == ReplyStorage.CachePerSend && !cached.IsFinal)
+        else if (kind.Reply == ReplyStorage.CachePerSend && !cached.IsFinal && !StaysUnknown(command, response))
             cache.CompleteSends(cached, response);
         else if (kind.Reply != ReplyStorage.Transaction)
             cache.Complete(cached, response);
@@ -179,21 +188,12 @@ internal sealed class ForwardedCommandRunner(
         }
     }
 
-    // Only warn, because existing programs may rely on a leader or a single node returning the recorded failure.
-    private void WarnOfRepeatedFailure(ForwardedCommand command, ForwardedCommandKind kind, CommandTarget target)
-    {
-        if (kind is { Reply: ReplyStorage.Cache, MayHaveRun: false } && command.Delivery is null && !target.IsInternal)
-        {
-            warnings?.Warn(
-                WarningCode.FailureRepeated,
-                $"{target.Type.Name} was resent with the same ID after an exception or a transient error. Its handler "
-                + "has no transaction, so this node returns the recorded failure during Cluster:Forwarding:ReplyWindow "
-                + "and does not run the handler. To try again, use a new ID, or give the handler a transaction.");
-        }
-    }
+    // A client resends after an unknown outcome, and relies on its command running only once.
+    private static bool StaysUnknown(ForwardedCommand command, ForwardedCommandResponse response) =>
+        response.Outcome == ForwardedOutcome.Unknown && command.IsClientCommandForLeader;
 
     // Each term of a leader starts with an empty cache.
-    private ResponseCache GetCache(ReceiverRole role, long term)
+    public ResponseCache GetCache(ReceiverRole role, long term)
     {
         if (role != ReceiverRole.Leader)
             return role == ReceiverRole.Owner ? _ownerCache : _nodeCache;

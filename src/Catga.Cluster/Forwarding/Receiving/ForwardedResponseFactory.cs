@@ -7,12 +7,12 @@ namespace Catga.Cluster.Forwarding.Receiving;
 
 /// <summary>Converts the outcome of a forwarded command into the response for its sender.</summary>
 internal sealed class ForwardedResponseFactory(
-    IHostEnvironment environment,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messageOptions,
     ForwardedExceptionSerializer exceptions,
     SerializationLossCheck lossCheck,
-    ILogger<ForwardedCommandRunner> logger)
+    ILogger<ForwardedCommandRunner> logger,
+    IHostEnvironment? environment = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly MessageSerializerOptions _messages = messageOptions.Value;
@@ -103,7 +103,7 @@ internal sealed class ForwardedResponseFactory(
             Outcome = ForwardedOutcome.Failed,
             Exception = name,
             Value = isRegistered ? data : (ReadOnlyMemory<byte>?)null,
-            Error = command.Origin is not null ? error : new(error.Code, environment.IsDevelopment()
+            Error = command.Origin is not null ? error : new(error.Code, environment?.IsDevelopment() == true
                 ? failure.ToString()
                 : $"The handler failed. See the {command.Receiver}'s log for details."),
         };

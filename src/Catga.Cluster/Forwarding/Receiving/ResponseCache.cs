@@ -7,8 +7,8 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// response. Commands for a specific node have a separate cache, with term 0.
 /// </summary>
 /// <remarks>
-/// Every started command is cached, even if it failed, threw or was canceled, so that none runs twice. An owner caches
-/// a transient failure under the <see cref="ForwardedCommand.SendId"/> instead of the command's ID. The cache has a
+/// Every started command is cached, even if it failed, threw or was canceled, so that none runs twice. A transient
+/// failure is cached under the <see cref="ForwardedCommand.SendId"/> instead of the command's ID. The cache has a
 /// size limit. After an eviction, a resent command that may be as old as the evicted entry gets an unknown outcome.
 /// </remarks>
 internal sealed class ResponseCache(long term, ForwardingOptions options, TimeProvider clock)
@@ -68,7 +68,7 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
         lock (_lock)
         {
             CachedResponse? cached = Join(command, key);
-            return cached?.Key.Digest.Span.SequenceEqual(key.Digest.Span) == true ? cached : null;
+            return cached is not null && key.CheckDigest(cached.Key.Digest.Span) is null ? cached : null;
         }
     }
 

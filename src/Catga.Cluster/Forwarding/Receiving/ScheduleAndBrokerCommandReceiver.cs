@@ -23,8 +23,7 @@ internal sealed class ScheduleAndBrokerCommandReceiver(
             return refusal;
 
         CommandTarget? target = targets.Find(written!.Message);
-        if (target is { NeedsOwner: true })
-            written.SendId = Guid.NewGuid();
+        written.SendId ??= Guid.NewGuid();
         ForwardedCommandResponse response = target is { NeedsLeader: false }
             ? await loopback.SendAsync(
                 recordedReplies.Apply(written, coordinator.Status.CommitIndex) with { IsForThisNode = true },

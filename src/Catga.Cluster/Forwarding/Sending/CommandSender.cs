@@ -12,6 +12,7 @@ internal sealed class CommandSender(
     ICommandTransport transport,
     LoopbackSender loopback,
     RecordedReplyPolicy recordedReplies,
+    UnknownOutcomes unknown,
     HandlingNodes nodes,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock,
@@ -32,9 +33,29 @@ internal sealed class CommandSender(
         {
             Route = destination.Owner,
         };
+        if (unknown.Find(attempts.Command) is { } earlier)
+            attempts.Continue(earlier);
 
+        try
+        {
+            ForwardedCommandResponse response = await SendAsync(attempts, cancellationToken).ConfigureAwait(false);
+            if (response.Outcome == ForwardedOutcome.Unknown)
+                unknown.Add(attempts.Command, attempts.OpenAttempt);
+            return response;
+        }
+        catch (OperationCanceledException) when (attempts.IsRetry)
+        {
+            // The command continues on the leader.
+            unknown.Add(attempts.Command, attempts.OpenAttempt);
+            throw;
+        }
+    }
+
+    private async ValueTask<ForwardedCommandResponse> SendAsync(
+        RetryState attempts, CancellationToken cancellationToken)
+    {
         // A bus can set a timeout that outlasts all retries. The sender then waits for as long as the command runs.
-        bool hasOwnTime = command.Timeout > _options.Timeout;
+        bool hasOwnTime = attempts.Command.Timeout > _options.Timeout;
 
         // Most commands need only one attempt, so the first one bypasses the retry pipeline.
         ForwardedCommandResponse response;

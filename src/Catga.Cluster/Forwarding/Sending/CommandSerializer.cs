@@ -63,16 +63,19 @@ internal sealed class CommandSerializer(
 
         Notify(wrapped?.Message ?? request);
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
+        IIdentified? identified = WrappedMessage.FindIdentified(request);
         ForwardedCommand written = new()
         {
             CommandId = context.CommandId,
-            HasNoMessageId = WrappedMessage.FindIdentified(request)?.MessageId == Guid.Empty,
+            SendId = identified is null && context is { Origin: null, IsDelivery: false } ? null : Guid.NewGuid(),
+            HasNoMessageId = identified?.MessageId == Guid.Empty,
             Message = name,
             Body = body,
             Notes = Annotate(name, request, body),
             IsRepeatable = request is IIdempotentRequest,
             Timeout = context.Timeout,
             Caller = context.Caller,
+            UserHash = context.User,
             Origin = context.Origin,
             Fence = commands.Context.Fence,
             IsDelivery = context.IsDelivery,
@@ -116,7 +119,7 @@ internal sealed class CommandSerializer(
         try
         {
             ReadOnlySpan<byte> value = answer.Value is { } json ? json.Span : "null"u8;
-            if (wrapped is { IsLikeCommand: true })
+            if (wrapped is not null)
                 wrapped.Response = _values.ReadResponse(value, wrapped.ResponseType);
             return CatgaResult<TResponse>.Success((TResponse)(IsInternal(command.Message)
                 ? JsonSerializer.Deserialize(value, JsonFor(command.Message).GetTypeInfo(typeof(TResponse)))
@@ -188,7 +191,7 @@ internal sealed class CommandSerializer(
         }
 
         return command.User is not { TextLength: > ForwardedUser.MaxTextLength } ? null : CatgaError.Invalid(
-            $"The user's name, roles and listed claims are longer than {ForwardedUser.MaxTextLength} characters, so "
-            + "the command was not sent. List fewer claims in Cluster:Forwarding:UserClaims.");
+            $"The user's claims are longer than {ForwardedUser.MaxTextLength} characters, so the command was not sent. "
+            + "List only the necessary claims in Cluster:Forwarding:UserClaims.");
     }
 }

@@ -22,7 +22,13 @@ internal sealed class RetryState(
     // The node that received that attempt, until it has been asked for the response.
     private string? _nodeOfOpenAttempt;
 
+    // When the first call with this ID began.
+    private long? _firstSentAt;
+
     public ForwardedCommand Command { get; private set; } = command;
+
+    /// <summary>The attempt that may have run.</summary>
+    public OpenAttempt OpenAttempt => new(Command.BegunTerm ?? _leaderTerm, _firstSentAt ?? _start, _nodeOfOpenAttempt);
 
     /// <summary>Canceled when this node learns of a leader other than the one that the attempts target.</summary>
     public CancellationToken NewLeader { get; set; }
@@ -52,6 +58,13 @@ internal sealed class RetryState(
 
     public TimeSpan TimeLeft => _timeout - clock.GetElapsedTime(_start);
 
+    /// <summary>Treats the attempts as retries of an earlier call, whose outcome is unknown.</summary>
+    public void Continue(OpenAttempt earlier)
+    {
+        Command = Command with { BegunTerm = earlier.Term };
+        (_firstSentAt, _nodeOfOpenAttempt) = (earlier.SentAt, earlier.Endpoint);
+    }
+
     public void UpdateLeader(ClusterStatus view)
     {
         if (Endpoint is not null && view.Term < _term)
@@ -78,7 +91,7 @@ internal sealed class RetryState(
         IsRetry = true;
         return Command = Command with
         {
-            Age = clock.GetElapsedTime(_start),
+            Age = clock.GetElapsedTime(_firstSentAt ?? _start),
             Timeout = TimeLeft,
             RecordedSince = isRecorded && Command.BegunTerm is null ? view.CommitIndex : Command.RecordedSince,
         };

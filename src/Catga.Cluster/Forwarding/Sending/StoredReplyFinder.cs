@@ -6,6 +6,7 @@ namespace Catga.Cluster.Forwarding.Sending;
 /// <summary>Reads the reply to a committed command from the database, while no owner can return it.</summary>
 internal sealed class StoredReplyFinder(
     CommandExecutor executor,
+    CommandCallerResolver caller,
     CommandTargets targets,
     RouteCatalog catalog,
     IHttpContextAccessor http,
@@ -51,7 +52,7 @@ internal sealed class StoredReplyFinder(
             {
                 http.HttpContext = command.ToHttpContext(services, token);
                 return CatgaResult<CatgaResult<TResponse>?>.Success(
-                    await replies!.FindAsync<TResponse>(services, received.Key, token).ConfigureAwait(false));
+                    await replies!.FindAsync<TResponse>(services, caller.KeyOf(received), token).ConfigureAwait(false));
             },
             cancellationToken).ConfigureAwait(false);
         return outcome.Result.IsSuccess ? outcome.Result.Value : null;

@@ -28,6 +28,8 @@ public sealed class ClusterGate
     private readonly CommandCallerResolver _caller;
     private readonly LeaderWaitQueue _queue;
     private readonly HandlingNodes _nodes;
+    private readonly LeaderCommandScopes _scopes;
+    private readonly ILocalReplyCache _replies;
     private readonly TimeSpan _timeout;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
@@ -40,19 +42,20 @@ public sealed class ClusterGate
         CommandCallerResolver caller,
         LeaderWaitQueue queue,
         HandlingNodes nodes,
+        LeaderCommandScopes scopes,
+        ILocalReplyCache replies,
         TimeSpan timeout,
         TimeProvider clock,
         ILogger logger)
     {
         (_coordinator, _forwarder, _executor, _commands) = (coordinator, forwarder, executor, commands);
         (_caller, _queue, _nodes, _timeout, _clock, _logger) = (caller, queue, nodes, timeout, clock, logger);
+        (_scopes, _replies) = (scopes, replies);
         Check = (forwarder as IHasForwardabilityValidator)?.Check;
     }
 
     /// <summary>The requests that run on the owner of a key, even if their assembly asks for the leader.</summary>
     internal IReadOnlySet<Type>? RequestsForOwners { get; init; }
-
-    internal FormerLeaderCommandCheck? FormerLeaderCommandCheck { get; init; }
 
     internal IForwardabilityValidator? Check { get; }
 
@@ -109,21 +112,54 @@ public sealed class ClusterGate
         return HandleOnLeaderAsync<TRequest, TResponse, TNext>(request, next, canForward, cancellationToken);
     }
 
-    private async ValueTask<CatgaResult<TResponse>> HandleOnLeaderAsync<TRequest, TResponse, TNext>(
+    private ValueTask<CatgaResult<TResponse>> HandleOnLeaderAsync<TRequest, TResponse, TNext>(
         TRequest request, TNext next, bool canForward, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse>
         where TNext : struct, INext<TRequest, TResponse>
     {
-        // Requests that leader-only work sends are never forwarded, regardless of the cluster size.
-        IForwardabilityValidator? check = canForward && _commands.Leadership is null ? Check : null;
         WrappedMessage? wrapped = WrappedMessage.In(request);
         Type type = wrapped?.MessageType ?? typeof(TRequest);
+        GatedSend<TRequest, TNext> send =
+            new(request, next, wrapped, type, CommandContext.Of(request, _timeout, _caller, _clock), canForward);
+
+        // A former leader must still be able to release its locks.
+        bool isInternal = _scopes.IsInternal(type);
+        LeaderWork? work = isInternal ? null : _commands.ActiveLeaderWork;
+        if (work is not null && !(wrapped?.IsQuery ?? request is IQuery<TResponse>))
+            return RunInTermAsync<TRequest, TResponse, TNext>(send, work, cancellationToken);
+        if (!canForward || isInternal || work is not null)
+            return RouteAsync<TRequest, TResponse, TNext>(send, check: null, cancellationToken);
+
+        // A command that a follower would forward shares nothing with its sender on the leader either.
+        bool isSeparate = _commands.Context.Transaction is null && !(_commands.Running is { } running
+            && running.MessageType == type && running.Is(wrapped?.Message ?? request));
+        return RouteAsync<TRequest, TResponse, TNext>(send with { IsSeparate = isSeparate }, Check, cancellationToken);
+    }
+
+    // The commands of leader-only work are never forwarded, because the next leader cannot tell that they are late.
+    private async ValueTask<CatgaResult<TResponse>> RunInTermAsync<TRequest, TResponse, TNext>(
+        GatedSend<TRequest, TNext> send, LeaderWork work, CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse>
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        if (await work.CheckAsync().ConfigureAwait(false) is { } fenced)
+            return fenced;
+
+        _nodes.Record(_coordinator.NodeId);
+        CommandOutcome<TResponse> outcome = await RunAsync<TRequest, TResponse, TNext>(
+            send, work.Term, record: null, cancellationToken).ConfigureAwait(false);
+        return outcome.End == CommandOutcomeKind.NothingDone ? work.Refuse() : outcome.Result;
+    }
+
+    private async ValueTask<CatgaResult<TResponse>> RouteAsync<TRequest, TResponse, TNext>(
+        GatedSend<TRequest, TNext> send, IForwardabilityValidator? check, CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse>
+        where TNext : struct, INext<TRequest, TResponse>
+    {
+        (TRequest request, _, WrappedMessage? wrapped, Type type, CommandContext context, bool canForward) = send;
         if (check?.CheckRequest(request) is { } refusal)
             return refusal;
-        if (canForward && FormerLeaderCommandCheck is { } former && !(wrapped?.IsQuery ?? request is IQuery<TResponse>))
-            await former.CheckAsync(type, isWrapped: wrapped is not null).ConfigureAwait(false);
 
-        CommandContext context = CommandContext.Of(request, _timeout, _caller, _clock);
         long start = _clock.GetTimestamp();
         for (TimeSpan left = _timeout; left > TimeSpan.Zero; left = _timeout - _clock.GetElapsedTime(start))
         {
@@ -132,10 +168,12 @@ public sealed class ClusterGate
             {
                 _nodes.Record(status.NodeId);
                 long begun = _clock.GetTimestamp();
-                CommandOutcome<TResponse> outcome = await _executor.RunAsync(
-                    new(context, type, leadership) { Request = wrapped?.Message ?? request },
-                    static (state, token) => state.next.InvokeAsync(state.request, token),
-                    (next, request), cancellationToken).ConfigureAwait(false);
+                bool hasId = send.IsSeparate && WrappedMessage.FindIdentified(request) is not null;
+                CommandOutcome<TResponse> outcome = hasId
+                    ? await RunOnceAsync<TRequest, TResponse, TNext>(send, leadership, cancellationToken)
+                        .ConfigureAwait(false)
+                    : await RunAsync<TRequest, TResponse, TNext>(send, leadership, record: null, cancellationToken)
+                        .ConfigureAwait(false);
                 check?.CheckLocalRun(type, wrapped, outcome.Result, _clock.GetElapsedTime(begun));
                 bool isRepeated =
                     outcome.End == CommandOutcomeKind.Unknown && canForward && request is IIdempotentRequest;
@@ -168,6 +206,34 @@ public sealed class ClusterGate
 
         return ClusterErrors.NoLeader("The leader changed repeatedly.");
     }
+
+    private ValueTask<CommandOutcome<TResponse>> RunOnceAsync<TRequest, TResponse, TNext>(
+        GatedSend<TRequest, TNext> send, LeadershipTerm term, CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse>
+        where TNext : struct, INext<TRequest, TResponse> => _replies.RunOnceAsync(
+            send.Request,
+            send.Context,
+            term.Term,
+            record => RunAsync<TRequest, TResponse, TNext>(send, term, record, cancellationToken),
+            cancellationToken);
+
+    private ValueTask<CommandOutcome<TResponse>> RunAsync<TRequest, TResponse, TNext>(
+        GatedSend<TRequest, TNext> send,
+        LeadershipTerm term,
+        DeduplicationContext? record,
+        CancellationToken cancellationToken)
+        where TRequest : IRequest<TResponse>
+        where TNext : struct, INext<TRequest, TResponse> => _executor.RunAsync(
+            new(send.Context, send.Type, term)
+            {
+                Request = send.Wrapped?.Message ?? send.Request,
+                Deduplication = record,
+            },
+            static (state, token) => state.Scopes?.SendAsync<TRequest, TResponse>(state.Request, token)
+                ?? state.Next.InvokeAsync(state.Request, token),
+            (send.Next, send.Request,
+                Scopes: send.IsSeparate && _scopes.IsNeeded(send.Type, send.Wrapped) ? _scopes : null),
+            cancellationToken);
 
     /// <summary>Whether the handler of an admitted command has sent a request that shares its admission.</summary>
     private bool BelongsTo(RunningCommand running, Type messageType, CancellationToken cancellationToken) =>

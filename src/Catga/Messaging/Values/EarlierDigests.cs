@@ -13,7 +13,7 @@ internal static class EarlierDigests
     private const int MaxMembers = 12;
     private const int MaxHashedBytes = 16 * 1024 * 1024;
 
-    internal static bool Contain(ReadOnlySpan<byte> digest, ReadOnlySpan<byte> json, JsonShape shape)
+    internal static byte[]? Find(ReadOnlySpan<byte> start, ReadOnlySpan<byte> json, JsonShape shape)
     {
         List<(JsonMember Member, Range Text)> defaults = [];
         _ = new JsonScan(json, shape, ValueRole.Message, defaults);
@@ -33,11 +33,12 @@ internal static class EarlierDigests
                     (length, read) = (Append(json[read..text.Start], buffer, length), text.End.Value);
             }
 
-            if (digest.SequenceEqual(SHA256.HashData(buffer.AsSpan(0, Append(json[read..], buffer, length)))))
-                return true;
+            byte[] digest = SHA256.HashData(buffer.AsSpan(0, Append(json[read..], buffer, length)));
+            if (digest.AsSpan().StartsWith(start))
+                return digest;
         }
 
-        return false;
+        return null;
     }
 
     // If the first member of an object is removed, so is the comma after it.

@@ -142,17 +142,17 @@ internal sealed class ValueSerializer(MessageSerializerOptions options)
         }
     }
 
-    /// <summary>Whether a recorded digest belongs to a message, as an earlier release has serialized it.</summary>
-    internal bool IsEarlierDigest(ReadOnlySpan<byte> digest, Type type, ReadOnlySpan<byte> json)
+    /// <summary>Finds the digest with a given start, as an earlier release has serialized a message; or null.</summary>
+    internal byte[]? FindEarlierDigest(ReadOnlySpan<byte> start, Type type, ReadOnlySpan<byte> json)
     {
         try
         {
             return options.Json.TryGetTypeInfo(type, out JsonTypeInfo? contract)
-                && JsonShape.Of(contract, _shapes) is { } shape && EarlierDigests.Contain(digest, json, shape);
+                && JsonShape.Of(contract, _shapes) is { } shape ? EarlierDigests.Find(start, json, shape) : null;
         }
         catch (JsonException)
         {
-            return false; // Another service can send content that only the tolerant reader accepts.
+            return null; // Another service can send content that only the tolerant reader accepts.
         }
     }
 

@@ -12,6 +12,16 @@ class Emulation(Journal journal)
 
     private bool IsEnabled => journal.Scenario.EmulatesChanges;
 
+    /// <summary>Ends an attempt that has succeeded after its token was canceled.</summary>
+    public CatgaResult<T> RejectCanceledSuccess<T>(CatgaResult<T> result, CancellationToken cancellationToken)
+    {
+        if (!IsEnabled || Results.IsFailure(result) || !cancellationToken.IsCancellationRequested)
+            return result;
+
+        Applied |= IntendedChanges.CanceledSuccessThrows;
+        throw new OperationCanceledException(cancellationToken);
+    }
+
     /// <summary>Makes the release stop watching the entities that a rollback has tracked again.</summary>
     public void KeepEntitiesOfCaller(Books books)
     {

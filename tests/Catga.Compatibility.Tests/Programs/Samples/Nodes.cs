@@ -7,7 +7,10 @@ using Catga.Store;
 static class Nodes
 {
     /// <summary>Starts a node. Without an address, it runs alone.</summary>
-    public static Task<WebApplication> LaunchAsync(string folder, string? address, string[] members, params string[] settings)
+    public static Task<WebApplication> LaunchAsync(string folder, string? address, string[] members, params string[] settings) =>
+        StartAsync(Build(folder, address, members, settings));
+
+    public static WebApplication Build(string folder, string? address, string[] members, params string[] settings)
     {
         // A busy machine must not cause elections.
         WebApplicationBuilder builder = CreateNodeBuilder(
@@ -19,7 +22,7 @@ static class Nodes
         if (address is not null)
             builder.Configuration["urls"] = address;
         builder.Services.AddCatga().WithReplicatedStore();
-        return StartAsync(builder.Build());
+        return builder.Build();
     }
 
     public static async Task StopAsync(params WebApplication[] nodes)

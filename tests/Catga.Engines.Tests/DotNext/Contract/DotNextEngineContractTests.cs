@@ -8,5 +8,5 @@ public sealed class DotNextEngineContractTests : EngineContract
 {
     protected override bool HasFencing => true;
 
-    protected override void Choose(WebApplicationBuilder builder) => builder.Services.AddDotNextEngine(applyNodeSettings: true);
+    protected override void Choose(WebApplicationBuilder builder) => builder.Services.AddDotNextEngine();
 }

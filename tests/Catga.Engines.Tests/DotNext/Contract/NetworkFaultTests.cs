@@ -95,16 +95,6 @@ public sealed class NetworkFaultTests : IAsyncDisposable
         Assert.Single(_log.Lines, line => line.Contains("Warning: ") && line.Contains("is unavailable"));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_joining_node_warns_if_it_lists_no_other_member(bool listsOthers)
-    {
-        await StartAsync(_endpoints[1], listsOthers ? _endpoints : [], joins: true);
-
-        Assert.Equal(!listsOthers, _log.Lines.Any(line => line.Contains("CATGA7941", StringComparison.Ordinal)));
-    }
-
     private async Task<IClusterEngine> StartAsync(
         string endpoint, string[] members, bool joins = false, Action<HttpClusterMemberConfiguration>? configure = null)
     {

@@ -60,36 +60,77 @@ public sealed class DotNextStartupTests
             Assert.Same(term, await coordinator.ConfirmLeadershipAsync(TestContext.Current.CancellationToken));
     }
 
-    [Theory]
-    [InlineData("Cluster:Standby")]
-    [InlineData("Cluster:Observer")]
-    public async Task Without_the_opt_in_a_node_setting_only_causes_a_warning(string setting)
+    [Fact]
+    public async Task A_node_whose_address_has_changed_is_refused_until_its_folder_is_renamed()
     {
         await using ManuallyStartedTestCluster nodes = new();
-
-        await nodes.StartAsync(0, members: 1, builder =>
+        WebApplication first = await nodes.StartAsync(0, members: 0, static builder =>
         {
-            builder.Configuration[setting] = "true";
-            builder.Services.AddDotNextEngine().AddCatgaCluster();
+            builder.Configuration["Cluster:LocalNodeEndpoint"] = null;
+            Register(builder);
         });
+        long term = ManuallyStartedTestCluster.CoordinatorOf(await nodes.WaitForLeaderAsync()).Status.Term;
+        await nodes.StopAsync(first);
+        string renamed = $"dotnext-127.0.0.1-{new Uri(nodes.Endpoints[0]).Port}";
 
-        await nodes.WaitForLeaderAsync();
-        Assert.Contains("applyNodeSettings: true", Assert.Single(nodes.Log.Lines, line => line.Contains("CATGA7944") && line.Contains(setting)));
+        Assert.Contains($"Rename that folder to '{renamed}'", await RefuseAsync(nodes, 0, Register));
+
+        Directory.Move(Path.Combine(nodes.Folder, "dotnext-localhost"), Path.Combine(nodes.Folder, renamed));
+        File.Delete(Path.Combine(nodes.Folder, renamed, "members"));
+        IClusterCoordinator moved = ManuallyStartedTestCluster.CoordinatorOf(await nodes.StartAsync(0, members: 0, Register));
+        await moved.WaitForLeadershipAsync(TestContext.Current.CancellationToken).InTimeAsync();
+        Assert.InRange(moved.Status.Term, term + 1, long.MaxValue);
     }
 
     [Fact]
-    public async Task A_DotNext_cluster_that_Catga_does_not_use_causes_a_warning()
+    public async Task A_joining_node_that_lists_no_other_member_is_refused()
     {
         await using ManuallyStartedTestCluster nodes = new();
 
-        await nodes.StartAsync(0, members: 0, builder =>
+        string refusal = await RefuseAsync(nodes, 0, static builder =>
+        {
+            builder.Configuration["Cluster:JoinsExisting"] = "true";
+            Register(builder);
+        });
+
+        Assert.Contains("CATGA7941", refusal);
+    }
+
+    [Theory]
+    [InlineData("Cluster:Standby")]
+    [InlineData("Cluster:Observer")]
+    public async Task An_existing_cluster_that_would_let_a_node_lead_against_its_settings_is_refused(string setting)
+    {
+        await using ManuallyStartedTestCluster nodes = new();
+
+        string refusal = await RefuseAsync(nodes, 0, builder => Configure(builder, isStandby: false));
+        await nodes.StartAsync(1, members: 0, builder => Configure(builder, isStandby: true));
+
+        Assert.Contains($"CATGA7944: The engine does not support {setting}. This node could lead", refusal);
+
+        void Configure(WebApplicationBuilder builder, bool isStandby)
+        {
+            builder.Configuration[setting] = "true";
+            builder.Configuration["publicEndPoint"] = builder.Configuration["urls"];
+            builder.Configuration["standby"] = $"{isStandby}";
+            JoinAsDotNextDoes(builder).UseDotNextCluster();
+        }
+    }
+
+    [Fact]
+    public async Task A_DotNext_cluster_that_Catga_does_not_use_is_refused()
+    {
+        await using ManuallyStartedTestCluster nodes = new();
+
+        string refusal = await RefuseAsync(nodes, 0, builder =>
         {
             builder.Configuration["Cluster:LocalNodeEndpoint"] = null;
             builder.Configuration["publicEndPoint"] = nodes.Endpoints[0];
             JoinAsDotNextDoes(builder);
         });
 
-        Assert.Single(nodes.Log.Lines, line => line.Contains("CATGA7943") && line.Contains("UseDotNextCluster()"));
+        Assert.Contains("CATGA7943", refusal);
+        Assert.Contains("UseDotNextCluster()", refusal);
     }
 
     [Theory]
@@ -97,36 +138,40 @@ public sealed class DotNextStartupTests
     [InlineData(ElectionEngineKind.DotNext, "")]
     [InlineData(ElectionEngineKind.DotNext, "node:")]
     [InlineData(ElectionEngineKind.ExistingDotNext, "")]
-    public async Task A_member_list_that_nothing_reads_causes_a_warning(ElectionEngineKind engine, string section)
+    public async Task A_member_list_that_nothing_reads_is_refused(ElectionEngineKind engine, string section)
+    {
+        await using ManuallyStartedTestCluster nodes = new();
+
+        string refusal = await RefuseAsync(nodes, 1, builder => ListMembers(builder, nodes, engine, section));
+
+        Assert.Contains("CATGA7943", refusal);
+        Assert.Contains($"'{section}members'", refusal);
+    }
+
+    [Fact]
+    public async Task The_first_listed_node_of_an_existing_cluster_can_start_alone()
+    {
+        await using ManuallyStartedTestCluster nodes = new();
+
+        await nodes.StartAsync(0, members: 0, builder => ListMembers(builder, nodes, ElectionEngineKind.ExistingDotNext, ""));
+
+        await nodes.WaitForLeaderAsync();
+    }
+
+    [Theory]
+    [InlineData("Members:0", "Members:1")]
+    [InlineData("PublicEndpoint", "Shop:PublicEndpoint")]
+    public async Task An_application_s_own_settings_can_have_the_names_of_DotNext_s(string first, string second)
     {
         await using ManuallyStartedTestCluster nodes = new();
 
         await nodes.StartAsync(0, members: 0, builder =>
         {
-            builder.Configuration[$"{section}publicEndPoint"] = nodes.Endpoints[0];
-            foreach ((int index, string member) in nodes.Endpoints.Index())
-                builder.Configuration[$"{section}members:{index}"] = member;
-            if (engine is ElectionEngineKind.ExistingDotNext)
-                JoinAsDotNextDoes(builder).UseDotNextCluster();
-            else
-                (engine is ElectionEngineKind.DotNext ? builder.Services.AddDotNextEngine() : builder.Services).AddCatgaCluster();
-        });
-
-        Assert.Single(nodes.Log.Lines, line => line.Contains("CATGA7943") && line.Contains($"'{section}members'"));
-    }
-
-    [Fact]
-    public async Task An_application_s_own_list_of_members_causes_no_warning()
-    {
-        await using ManuallyStartedTestCluster nodes = new();
-
-        await nodes.StartAsync(0, members: 0, static builder =>
-        {
-            (builder.Configuration["Members:0"], builder.Configuration["Members:1"]) = ("Ada", "Grace");
+            (builder.Configuration[first], builder.Configuration[second]) = (nodes.Endpoints[1], nodes.Endpoints[2]);
             builder.Services.AddCatgaCluster();
         });
 
-        Assert.DoesNotContain(nodes.Log.Lines, line => line.Contains("CATGA7943"));
+        await nodes.WaitForLeaderAsync();
     }
 
     [Fact]
@@ -149,6 +194,22 @@ public sealed class DotNextStartupTests
             () => nodes.StartAsync(0, members: 0, static builder => JoinAsDotNextDoes(builder).UseDotNextCluster()));
 
         Assert.Contains("publicEndPoint is missing", refusal.Message);
+    }
+
+    private static void Register(WebApplicationBuilder builder) => builder.Services.AddDotNextEngine().AddCatgaCluster();
+
+    private static async Task<string> RefuseAsync(ManuallyStartedTestCluster nodes, int number, Action<WebApplicationBuilder> configure) =>
+        (await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(number, members: 0, configure))).Message;
+
+    private static void ListMembers(WebApplicationBuilder builder, ManuallyStartedTestCluster nodes, ElectionEngineKind engine, string section)
+    {
+        builder.Configuration[$"{section}publicEndPoint"] = builder.Configuration["urls"];
+        foreach ((int index, string member) in nodes.Endpoints.Index())
+            builder.Configuration[$"{section}members:{index}"] = member;
+        if (engine is ElectionEngineKind.ExistingDotNext)
+            JoinAsDotNextDoes(builder).UseDotNextCluster();
+        else
+            (engine is ElectionEngineKind.DotNext ? builder.Services.AddDotNextEngine() : builder.Services).AddCatgaCluster();
     }
 
     private static IServiceCollection JoinAsDotNextDoes(WebApplicationBuilder builder)

@@ -15,7 +15,7 @@ internal static class EngineDocumentationSamples
 {
     internal static void CreateCluster(WebApplicationBuilder builder)
     {
-        builder.Services.AddDotNextEngine(applyNodeSettings: true);
+        builder.Services.AddDotNextEngine();
         builder.Services.AddCatgaCluster();
     }
 

@@ -46,6 +46,21 @@ public sealed class TcpTransportTests
     }
 
     [Fact]
+    public async Task Allowed_networks_are_refused_if_the_port_accepts_anyone()
+    {
+        await using ManuallyStartedTestCluster nodes = new();
+
+        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(
+            0, members: 0, static builder =>
+            {
+                builder.Configuration["Cluster:AllowedNetworks:0"] = "127.0.0.0/8";
+                Register(builder, IPAddress.Any, tls: null).UseDotNextCluster(allowUnauthenticatedTcp: true);
+            }));
+
+        Assert.Contains("CATGA7944: The engine does not support Cluster:AllowedNetworks", refusal.Message);
+    }
+
+    [Fact]
     public async Task Startup_names_the_metadata_for_the_HTTP_address()
     {
         await using ManuallyStartedTestCluster nodes = new();

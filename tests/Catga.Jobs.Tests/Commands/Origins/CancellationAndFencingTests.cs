@@ -57,15 +57,8 @@ public sealed class CancellationAndFencingTests(BankFixture banks)
         await cell.ClaimAsync(cluster.Nodes[1], key);
         FirstAttemptOutcome asFormerOwner = await cell.SendAsync(new() { Claim = claim, Amount = 7 });
 
-        // With the replicated store, a call of the scheduler is itself a transactional command.
-        bool isFenced = cell.Expected switch
-        {
-            CatgaErrorCodes.Fenced => true,
-            "Depends on the store" => setUp == SetUp.ReplicatedStore,
-            _ => throw cell.Unchecked(),
-        };
-        Assert.Equal((null, isFenced ? CatgaErrorCodes.Fenced : null), (asOwner.Failure, asFormerOwner.Code));
-        Assert.Equal(isFenced ? [5] : [5, 7], (await cell.ReadAmountsAsync()).Order());
+        Assert.Equal((null, cell.Expected), (asOwner.Failure, asFormerOwner.Code));
+        Assert.Equal(5, Assert.Single(await cell.ReadAmountsAsync()));
     }
 
     // SQLite has one writer, so the transaction of the waiting handler would block the call that stops its run.

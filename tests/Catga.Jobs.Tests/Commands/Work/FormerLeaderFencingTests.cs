@@ -11,27 +11,24 @@ public sealed class FormerLeaderFencingTests
     [Fact]
     public async Task Leader_work_that_stores_a_command_after_its_term_has_ended_is_rejected_before_the_command_is_stored()
     {
-        await using BankTestApplication bank = await BankTestApplication.StartAsync(
-            SetUp.DatabaseInCluster,
-            Registration.Service,
-            services => services.Configure<CatgaOptions>(options => options.WarningsAsErrors.Add("CATGA7913")));
+        await using BankTestApplication bank = await BankTestApplication.StartAsync(SetUp.DatabaseInCluster, Registration.Service);
         IJobScheduler jobs = bank.Leader.GetRequiredService<IJobScheduler>();
         PlainDeposit deposit = new() { Account = bank.Accounts.Open().Name, Amount = 5 };
         DateTimeOffset later = bank.Clock.GetUtcNow().AddDays(1);
-        List<Exception?> failures = [];
+        List<string?> failures = [];
 
         _ = await bank.Leader.GetRequiredService<IClusterCoordinator>().ExecuteIfLeaderAsync(
             async (_, _) =>
             {
                 (await jobs.SendAtAsync(deposit, later, null, TestToken)).GetValueOrThrow();
                 bank.Cluster.Elect(bank.Cluster.Followers[0]);
-                failures.Add(await Record.ExceptionAsync(() => jobs.EnqueueAsync(deposit, null, TestToken).AsTask()));
-                failures.Add(await Record.ExceptionAsync(() => jobs.SetTimerAsync("a", "b", deposit, later, TestToken).AsTask()));
+                failures.Add((await jobs.EnqueueAsync(deposit, null, TestToken)).Error?.Code);
+                failures.Add((await jobs.SetTimerAsync("a", "b", deposit, later, TestToken)).Error?.Code);
                 return CatgaResult.Success();
             },
             TestToken);
 
-        Assert.Equal([true, true], failures.Select(failure => failure?.Message.Contains("CATGA7913", StringComparison.Ordinal)));
+        Assert.Equal([CatgaErrorCodes.Fenced, CatgaErrorCodes.Fenced], failures);
         Assert.Single((await jobs.FindRunsAsync(new(), TestToken)).GetValueOrThrow());
     }
 }

@@ -65,7 +65,7 @@ internal sealed class KeyedTaskSimulatedNode : SimulatedClusterNode
 
     internal bool IsDrained { get; private set; }
 
-    internal IEnumerable<string> Problems => _host?.Tasks.SelectMany(task => task.Problems) ?? [];
+    internal IEnumerable<string> Problems => _host?.Tasks.SelectMany(task => task.Problems).Select(problem => problem.Text) ?? [];
 
     internal override void BeginLeadership(long term)
     {

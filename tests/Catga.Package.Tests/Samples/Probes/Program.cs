@@ -35,6 +35,7 @@ WebApplication CreateNode(string address, int number)
     builder.Services.AddCatga().JoinCluster(address, members).WithCluster(cluster =>
     {
         cluster.Secret = "the secret of two nodes";
+        cluster.PersistentStatePath = $"data-{Environment.ProcessId}";
         cluster.Standby = number > 0;
         cluster.ElectionTimeout = TimeSpan.FromSeconds(3);
         cluster.Forwarding.Timeout = TimeSpan.FromSeconds(60);

@@ -11,15 +11,15 @@ internal sealed class Holders(IClusterCoordinator cluster, Diary diary, IConfigu
 
     public async Task SeedAsync()
     {
-        await using DistributedLock? held = await DistributedLock.TryAcquireAsync(
-            cluster, "seed", TimeSpan.FromSeconds(configuration.GetValue("SeedSeconds", 30)));
+        await using DistributedLock? held = await cluster.Locks.TryAcquireAsync(
+            "seed", TimeSpan.FromSeconds(configuration.GetValue("SeedSeconds", 30)));
         diary.Write(held is { IsValid: true } ? "held" : "refused", "seed");
     }
 
     /// <summary>Takes a lock for ever, and runs a loop that blocks under it.</summary>
     public async Task HoldAsync(string name, TimeSpan busy)
     {
-        DistributedLock held = (await DistributedLock.TryAcquireAsync(cluster, name, Long))!;
+        DistributedLock held = (await cluster.Locks.TryAcquireAsync(name, Long))!;
         diary.Write("held", name, held.FencingToken.Value);
         held.Lost.Register(() => diary.Write("lost", name));
         if (busy > TimeSpan.Zero)
@@ -33,7 +33,7 @@ internal sealed class Holders(IClusterCoordinator cluster, Diary diary, IConfigu
     public async Task ContendAsync()
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (await DistributedLock.TryAcquireAsync(cluster, "shared", Long) is { } held)
+        while (await cluster.Locks.TryAcquireAsync("shared", Long) is { } held)
         {
             await using (held)
             {

@@ -5,17 +5,22 @@ WebApplication alone = await LaunchAsync(folders[0], address: null, []);
 Assert.Equal(1, await alone.VisitAsync());
 await StopAsync(alone);
 
-WebApplication[] nodes = await Task.WhenAll(addresses.Select((address, place) => LaunchAsync(folders[place], address, addresses)));
-await nodes[0].SaysAsync("Degraded", "(NodeId localhost)");
-Assert.Equal(1, Logged("Warning", folders[0], "'localhost'", "start with that NodeId"));
-await StopAsync(nodes);
+WebApplication[] peers = await Task.WhenAll(LaunchAsync(folders[1], addresses[1], addresses), LaunchAsync(folders[2], addresses[2], addresses));
+await using (WebApplication renamed = Build(folders[0], addresses[0], addresses))
+{
+    // The node can meet its peers before its startup has ended.
+    await Record.ExceptionAsync(() => renamed.StartAsync());
+    await UntilAsync("the stop", () => renamed.Lifetime.ApplicationStopping.IsCancellationRequested);
+    await Record.ExceptionAsync(() => renamed.StopAsync());
+}
 
-foreach (string folder in folders.SelectMany(Directory.GetDirectories).Where(each => Path.GetFileName(each) != "localhost"))
-    Directory.Delete(folder, recursive: true);
-nodes = await Task.WhenAll(addresses.Select((address, place) =>
+Assert.Equal(1, Logged("Critical", folders[0], "'localhost' (NodeId localhost)", "set Cluster:NodeId"));
+Assert.All(peers, peer => Assert.Null(peer.Cluster().Status.LeaderNodeId));
+
+await StopAsync(peers);
+WebApplication[] nodes = await Task.WhenAll(addresses.Select((address, place) =>
     LaunchAsync(folders[place], address, addresses, place == 0 ? ["Cluster:NodeId=localhost"] : [])));
 await nodes[2].HasVotersAsync(addresses);
 
 Assert.Equal(2, await nodes[2].VisitAsync());
 await nodes[0].SaysAsync("\"Healthy\"", "leader");
-Assert.Equal(1, Logged(folders[0], "start with that NodeId"));

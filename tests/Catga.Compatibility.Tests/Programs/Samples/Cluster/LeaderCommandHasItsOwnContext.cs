@@ -1,4 +1,4 @@
-// Only the leader runs a [ForwardToLeader] command with its sender's context. Each node refuses a send where that matters.
+// A [ForwardToLeader] command has its own context on every node. Each node refuses a send where that matters.
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
@@ -26,6 +26,7 @@ using Cases cases = new();
         (await request.LoadSeatAsync()).Events.Add(new Noted("pending"));
         await request.SendAsync(new AddNote("order"));
     }),
+    ("CATGA7910", "a tracked entity", async request => await request.SendAsync(new Move([new(await request.LoadSeatAsync())]))),
 ];
 
 // Each node refuses each of these sends. Code that is the same on all nodes still runs.
@@ -63,29 +64,25 @@ foreach (WebApplication node in (WebApplication[])[leader, await StartReplicaAsy
         request => request.SendAsync(() => request.Get<IAfterCommit>().RunAsync(() => request.SendAsync(new AddNote("order"))).AsTask()),
         "order");
     await AllowAsync("an enqueued command", request => request.SendAsync(() => request.Jobs.EnqueueAsync(new AddNote("order")).AsTask()), "order");
+    await AllowAsync("an entity that no context tracks", request => request.SendAsync(new Move([new(new())])));
+    await AllowAsync("a handler that changes its sender's row", async request =>
+    {
+        Seat seat = await request.LoadSeatAsync();
+        await request.SendAsync(new Book());
+        Assert.NotEqual("ann", seat.Holder);
+        Assert.Equal("ann", (await request.Ledger.Set<Seat>().AsNoTracking().SingleAsync(each => each.Id == 1)).Holder);
+    });
+    await AllowAsync("a query that leaves changes", async request =>
+    {
+        await request.SendAsync(new Forget());
+        await request.Ledger.SaveChangesAsync();
+    });
 }
 
-Assert.Equal(0, Logged("CATGA7907") + Logged("CATGA7908") + Logged("CATGA7909"));
-Assert.Equal(2, Logged("Warning: CATGA7910: These [ForwardToLeader] requests contain entities: Move (Seat)."));
-
-// A single node gives the same refusals, and logs what it can detect only afterward.
+// A single node gives the same refusals.
 WebApplication single = await StartReplicaAsync(NewSqlite());
 await using (Request request = await single.BeginAsync())
     Assert.StartsWith("CATGA7907: ", (await Assert.ThrowsAsync<InvalidOperationException>(() => senders[0].Send(request))).Message);
-
-await using (Request request = await single.BeginAsync())
-{
-    await request.LoadSeatAsync();
-    await request.SendAsync(new AddNote("unrelated"));
-    Assert.Equal(0, Logged("CATGA7909"));
-    await request.SendAsync(new Book());
-    Assert.Equal(1, Logged("Warning: CATGA7909: Book changes a Seat"));
-    await request.SendAsync(new Forget());
-    Assert.Equal(1, Logged("Warning: CATGA7909: Forget leaves unsaved changes"));
-}
-
-Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => StartReplicaAsync(NewSqlite(), ["Catga:WarningsAsErrors=CATGA7910"]));
-Assert.StartsWith("CATGA7910: ", refusal.Message);
 
 record Checkout(bool Fails) : ICommand;
 

@@ -1,0 +1,119 @@
+using Catga.Cluster.Forwarding.Sending;
+using Catga.Cluster.Leadership;
+using Catga.Execution;
+using Catga.Inbox;
+using Catga.Redelivery;
+
+namespace Catga.Cluster.Forwarding.Receiving;
+
+/// <summary>Passes the commands that are sent on the leader through its <see cref="ResponseCache"/>.</summary>
+/// <remarks>The first sender gets the handler's own result or exception. Only a duplicate gets a copy.</remarks>
+internal sealed class LocalReplyCache(
+    CommandTargets targets,
+    RecordedReplyPolicy recordedReplies,
+    CommandCallerResolver caller,
+    CommandSerializer serializer,
+    ForwardedCommandReader reader,
+    ForwardedCommandRunner runner,
+    ForwardedResponseFactory responses,
+    UnknownOutcomes unknown,
+    TimeProvider clock)
+    : ILocalReplyCache
+{
+    public async ValueTask<CommandOutcome<T>> RunOnceAsync<T>(
+        object request,
+        CommandContext context,
+        long term,
+        Func<DeduplicationContext?, ValueTask<CommandOutcome<T>>> run,
+        CancellationToken cancellationToken)
+    {
+        CommandTarget? own = targets.Find(request.GetType());
+        bool isRecorded = recordedReplies.CanRecord(own);
+
+        // No follower can have sent a command that cannot be written.
+        if ((isRecorded ? own!.IsHandledOnce : request is IIdempotentRequest)
+            || serializer.Write(request, typeof(T), context, out ForwardedCommand? sent) is not null)
+        {
+            return await run(null).ConfigureAwait(false);
+        }
+
+        if (isRecorded)
+        {
+            InboxKey recorded = caller.KeyOf(new(own!, context, sent!.Body));
+            return await run(new(recorded, RedeliveryPolicy.Sender, ReplyLookupRange.Retained, MayHaveRun: false))
+                .ConfigureAwait(false);
+        }
+
+        return await RunCachedAsync(sent!, WrappedMessage.In(request), term, run, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private async ValueTask<CommandOutcome<T>> RunCachedAsync<T>(
+        ForwardedCommand sent,
+        WrappedMessage? wrapped,
+        long term,
+        Func<DeduplicationContext?, ValueTask<CommandOutcome<T>>> run,
+        CancellationToken cancellationToken)
+    {
+        ForwardedCommand command = unknown.Find(sent) is { } open
+            ? sent with { BegunTerm = open.Term, Age = clock.GetElapsedTime(open.SentAt) }
+            : sent;
+        if (!reader.FindTarget(ref command).TryGetValue(out CommandTarget? target, out _))
+            return await run(null).ConfigureAwait(false);
+
+        ResponseCache cache = runner.GetCache(ReceiverRole.Leader, term);
+        InboxKey key = caller.KeyAsSent(new(target, command.ToContext(), command.Body));
+        if (!cache.TryBegin(command, key, out CachedResponse? cached))
+        {
+            ForwardedCommandResponse answer = await ForwardedCommandRunner
+                .AnswerAsync(command, key, cached, cancellationToken).ConfigureAwait(false);
+
+            // The first command was withdrawn, because the leadership has changed.
+            return answer is { Outcome: ForwardedOutcome.NotExecuted, MayRetry: true }
+                ? new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged)
+                : new(CommandOutcomeKind.Answered, serializer.Read<T>(sent, answer, wrapped));
+        }
+
+        try
+        {
+            CommandOutcome<T> outcome = await run(null).ConfigureAwait(false);
+            if (outcome.End == CommandOutcomeKind.Unknown)
+                unknown.Add(sent, new(term, cached!.BegunAt, Endpoint: null));
+            CatgaResult<object?> result = outcome.Result.IsSuccess
+                ? CatgaResult<object?>.Success(wrapped is null ? outcome.Result.Value : wrapped.Response)
+                : outcome.Result.Error;
+            Complete(cache, cached!, command, target, outcome.End, result);
+            return outcome;
+        }
+        catch (Exception failure)
+        {
+            CatgaError error = new(CatgaErrorCodes.HandlerFailed, $"The handler threw {failure.GetType().Name}.");
+            cache.CompleteSends(cached!, new() { Outcome = ForwardedOutcome.Failed, Error = error });
+            throw;
+        }
+    }
+
+    private void Complete(
+        ResponseCache cache,
+        CachedResponse cached,
+        ForwardedCommand command,
+        CommandTarget target,
+        CommandOutcomeKind end,
+        CatgaResult<object?> result)
+    {
+        if (end == CommandOutcomeKind.NothingDone)
+        {
+            cache.Withdraw(cached, ForwardedCommandResponse.NotExecuted(RunningCommand.LeaderChanged, mayRetry: true));
+            return;
+        }
+
+        cached.IsFinal = RedeliveryPolicy.IsReusable(target.FindError(result));
+        CatgaResult<byte[]> value =
+            result.IsSuccess ? responses.Serialize(command, target, result.Value) : result.Error;
+        ForwardedCommandResponse response = responses.Describe(command, new(end, value), owner: null);
+        if (cached.IsFinal || end == CommandOutcomeKind.Unknown)
+            cache.Complete(cached, response);
+        else
+            cache.CompleteSends(cached, response);
+    }
+}

@@ -1,0 +1,20 @@
+using Catga.Inbox;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http.Features.Authentication;
+
+namespace Catga.Cluster.Forwarding.Sending;
+
+/// <inheritdoc cref="IRequestUser"/>
+internal sealed class RequestUser(IHttpContextAccessor http, IOptions<AuthenticationOptions> authentication)
+    : IRequestUser
+{
+    // In an application with users, all anonymous clients count as one more user.
+    private readonly ulong _anonymous = authentication.Value.Schemes.Any() ? Requester.Hash("") : 0;
+
+    // A request can send several commands concurrently, and HttpContext.User is not thread-safe.
+    public ulong? Hash => http.HttpContext is not { } request ? null
+        : request.Features.Get<IHttpAuthenticationFeature>()?.User is { } user
+            && UserIdentity.Describe(user) is { } text
+            ? Requester.Hash(text)
+            : _anonymous;
+}

@@ -1,0 +1,60 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using Catga.Cluster;
+
+namespace Catga.Inbox;
+
+/// <summary>The context headers and the user of a command, which count as a part of its content.</summary>
+/// <remarks>
+/// Each is a hash that is combined with eight bytes of the content's digest, so a repeat can tell which part differs.
+/// A recorded part of zero matches all values, because earlier releases have recorded only the content.
+/// </remarks>
+/// <param name="Headers">The hash of the headers; null if any recorded headers match.</param>
+/// <param name="User">The hash of the user; null outside an HTTP request, where any recorded user matches.</param>
+[StructLayout(LayoutKind.Auto)]
+internal readonly record struct Requester(ulong? Headers, ulong? User)
+{
+    /// <summary>The length of the digest's first part, which depends only on the content.</summary>
+    internal const int ContentLength = 16;
+
+    private const int UserOffset = ContentLength + sizeof(ulong);
+
+    internal static ulong Hash(string text) =>
+        BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    /// <summary>Adds both parts to the digest of a content, or removes them again.</summary>
+    internal byte[] Toggle(ReadOnlySpan<byte> digest)
+    {
+        byte[] result = digest.ToArray();
+        BinaryPrimitives.WriteUInt64LittleEndian(
+            result.AsSpan(ContentLength), Read(digest, ContentLength) ^ Headers.GetValueOrDefault());
+        BinaryPrimitives.WriteUInt64LittleEndian(
+            result.AsSpan(UserOffset), Read(digest, UserOffset) ^ User.GetValueOrDefault());
+        return result;
+    }
+
+    /// <summary>Returns an error if a recorded digest of the same content has another requester.</summary>
+    internal CatgaError? Check(ReadOnlySpan<byte> recorded, ReadOnlySpan<byte> content, string message) =>
+        !Matches(Headers, Read(recorded, ContentLength) ^ Read(content, ContentLength))
+            ? new(
+                ClusterErrorCodes.IdReused,
+                $"{message} was sent before with the same ID and other context headers. Use a new ID for a new "
+                + "message. If a header differs between attempts, pass its name to AllowHeadersToChange.")
+        : !Matches(User, Read(recorded, UserOffset) ^ Read(content, UserOffset))
+            ? new(ClusterErrorCodes.IdReused, $"Another user has sent {message} with the same ID. Use a new ID.")
+        : null;
+
+    private static bool Matches(ulong? own, ulong recorded) => own is null || recorded == 0 || own == recorded;
+
+    private static ulong Read(ReadOnlySpan<byte> digest, int offset) =>
+        BinaryPrimitives.ReadUInt64LittleEndian(digest[offset..]);
+}
+
+/// <summary>Finds the user of the current HTTP request.</summary>
+internal interface IRequestUser
+{
+    /// <inheritdoc cref="Requester.User"/>
+    ulong? Hash { get; }
+}

@@ -1,0 +1,104 @@
+// A repeated ID gets its reply on every node, but only with the tenant and the user that sent it first.
+// Uses: Cases
+// Uses: Logins
+using Cases cases = new();
+string database = await NewPostgresAsync();
+WebApplication leader = await LaunchAsync(builder => builder.WithDatabase(database));
+WebApplication follower = await LaunchAsync(builder => builder.WithDatabase(database), "Cluster:Standby=true");
+WebApplication store = await LaunchAsync(builder => builder.Services.AddCatga().WithReplicatedStore());
+(string Name, WebApplication First, WebApplication Second)[] routes =
+[
+    ("leader", leader, leader), ("follower", follower, follower), ("leader, follower", leader, follower),
+    ("follower, leader", follower, leader), ("store", store, store),
+];
+
+foreach ((string route, WebApplication first, WebApplication second) in routes)
+{
+    foreach (string path in (string[])["/book", "/unrecorded", "/plain", "/local"])
+    {
+        await cases.RunAsync($"{path} on {route}", async () =>
+        {
+            Guid id = Guid.NewGuid();
+            string ticket = await SendAsync(first, path, id, "north", "ann");
+            Assert.EndsWith(" north floor 3", ticket);
+
+            Assert.Equal(ticket, await SendAsync(second, path, id, "north", "ann"));
+            Assert.Contains("AllowHeadersToChange", await SendAsync(second, path, id, "south", "ann"));
+            Assert.Contains("AllowHeadersToChange", await SendAsync(second, path, id, tenant: null, "ann"));
+            Assert.StartsWith("catga.id_reused: Another user", await SendAsync(second, path, id, "north", "bob"));
+            Assert.StartsWith("catga.id_reused: Another user", await SendAsync(second, path, id, "north", user: null));
+        });
+    }
+
+    await cases.RunAsync($"A retry outside the request on {route}", async () =>
+    {
+        Guid id = Guid.NewGuid();
+        string ticket = await SendAsync(first, "/book", id, tenant: null, "ann");
+
+        Assert.Equal(ticket, await InScopeAsync(second, async (ISender sender) => (await sender.SendAsync(new Book(id))).GetValueOrThrow()));
+    });
+}
+
+// Each attempt has its own correlation ID and request ID.
+static async Task<string> SendAsync(WebApplication node, string path, Guid id, string? tenant, string? user)
+{
+    using HttpClient client = ClientOf(node);
+    client.DefaultRequestHeaders.Add("X-Correlation-ID", $"{Guid.NewGuid()}");
+    client.DefaultRequestHeaders.Add("X-Request-ID", $"{Guid.NewGuid()}");
+    if (tenant is not null)
+        client.DefaultRequestHeaders.Add("X-Tenant-ID", tenant);
+    if (user is not null)
+        client.DefaultRequestHeaders.Add("User", user);
+    return await (await client.PostAsync($"{path}/{id}", content: null)).Content.ReadAsStringAsync();
+}
+
+static async Task<WebApplication> LaunchAsync(Action<WebApplicationBuilder> register, params string[] settings)
+{
+    WebApplicationBuilder builder = CreateNodeBuilder(settings);
+    builder.Services.AddContextHeaders("x-tenant-id", "x-request-id").AllowHeadersToChange("x-request-id");
+    register(builder);
+    bool hasDatabase = builder.Services.Any(service => service.ServiceType == typeof(Office));
+    if (hasDatabase)
+        builder.Configuration["Cluster:Lease"] = "00:01:00";
+    WebApplication app = builder.BuildWithLogins();
+    app.UseContextHeaders();
+    Map("/book", id => new Book(id));
+    Map("/unrecorded", id => new BookUnrecorded(id));
+    Map("/plain", id => new BookPlain(id));
+    Map("/local", id => new BookLocally(id));
+    await (hasDatabase ? StartAsync<Office>(app) : StartAsync(app));
+    await app.Services.GetRequiredService<IClusterCoordinator>().WaitForLeaderAsync(TestContext.Current.CancellationToken);
+    return app;
+
+    void Map(string path, Func<Guid, IRequest<string>> create) => app.MapPost($"{path}/{{id}}", async (Guid id, ISender sender) =>
+        (await sender.SendAsync(create(id))).Match(ticket => ticket, error => $"{error.Code}: {error.Message}"));
+}
+
+record Book(Guid MessageId) : ICommand<string>, IIdentified;
+
+record BookUnrecorded(Guid MessageId) : ICommand<string>, IIdentified;
+
+record BookPlain(Guid MessageId) : ICommand<string>, IIdentified;
+
+record BookLocally(Guid MessageId) : ICommand<string>, IIdentified;
+
+abstract class Desk<TRequest>(CommandScope scope, IHttpContextAccessor http) : IRequestHandler<TRequest, string>
+    where TRequest : IRequest<string>
+{
+    public ValueTask<CatgaResult<string>> HandleAsync(TRequest request, CancellationToken cancellationToken) =>
+        new($"{Guid.NewGuid()} {scope.Headers.GetValueOrDefault("x-tenant-id")} floor {http.HttpContext?.User.FindFirstValue("floor")}");
+}
+
+[ForwardToLeader]
+class BookHandler(CommandScope scope, IHttpContextAccessor http) : Desk<Book>(scope, http);
+
+[ForwardToLeader]
+[NotHandledOnce]
+class UnrecordedHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookUnrecorded>(scope, http);
+
+[ForwardToLeader]
+[NotHandledOnce]
+[NotTransactional]
+class PlainHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookPlain>(scope, http);
+
+class LocalHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookLocally>(scope, http);

@@ -1,0 +1,121 @@
+using Catga.Cluster;
+using Catga.Cluster.DependencyInjection;
+using Catga.Cluster.DotNext;
+using Catga.Cluster.Engines;
+using Catga.Engines.Tests.Harness;
+using Catga.TestKit.Waiting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Catga.Engines.Tests.DotNext;
+
+/// <summary>DotNext with the default settings: a timeout of 150 ms, and no folder.</summary>
+[Trait("Kind", "Elections")]
+public sealed class SteadyLeaderTests : IAsyncDisposable
+{
+    private readonly ManuallyStartedTestCluster _nodes = new();
+    private volatile Fault _fault = static (_, _) => Task.CompletedTask;
+
+    /// <summary>Runs after a node has handled a request, and before its sender gets the response.</summary>
+    private delegate Task Fault(HttpRequestMessage request, CancellationToken cancellationToken);
+
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
+
+    [Fact]
+    public async Task A_leader_waits_for_a_heartbeat_that_takes_three_election_timeouts()
+    {
+        await Task.WhenAll(StartAsync(0, members: 2), StartAsync(1, members: 2));
+        await _nodes.WaitForLeaderAsync();
+        TaskCompletionSource<bool> isAbandoned = new();
+
+        _fault = async (request, cancellationToken) =>
+        {
+            if (PeerGuard.FindMessageType(request) is "AppendEntries" && !isAbandoned.Task.IsCompleted)
+            {
+                await Poll.LastAsync(TimeSpan.FromMilliseconds(450));
+                isAbandoned.TrySetResult(cancellationToken.IsCancellationRequested);
+            }
+        };
+
+        Assert.False(await isAbandoned.Task.InTimeAsync());
+    }
+
+    [Fact]
+    public async Task A_member_that_never_responds_does_not_prevent_an_election()
+    {
+        int silent = new Uri(_nodes.Endpoints[2]).Port;
+        _fault = (request, cancellationToken) =>
+            request.RequestUri!.Port == silent ? new TaskCompletionSource().Task.WaitAsync(cancellationToken) : Task.CompletedTask;
+
+        await StartAsync(2, members: 3, isStandby: true);
+        await Task.WhenAll(StartAsync(0, members: 3), StartAsync(1, members: 3));
+
+        await _nodes.WaitForLeaderAsync();
+    }
+
+    [Fact]
+    public async Task A_follower_keeps_getting_heartbeats_after_its_response_to_a_snapshot_is_lost()
+    {
+        // The leader must stay the same, because a new one would not repeat the snapshot.
+        await Task.WhenAll(StartAsync(0, members: 3), StartAsync(1, members: 3, isStandby: true));
+        IClusterEngine leader = EngineOf(await _nodes.WaitForLeaderAsync());
+        await Poll.UntilAsync("an entry is committed", () => leader.Status.CommitIndex > 0);
+        int late = new Uri(_nodes.Endpoints[2]).Port;
+        long lostIn = 0;
+        TaskCompletionSource recovered = new();
+        _fault = (request, _) =>
+        {
+            string? type = request.RequestUri!.Port == late ? PeerGuard.FindMessageType(request) : null;
+            long term = leader.Status.Term;
+            if (type is "InstallSnapshot" && Interlocked.Exchange(ref lostIn, term) != term)
+                throw new HttpRequestException("The response is late.");
+            if (type is "AppendEntries" && Volatile.Read(ref lostIn) > 0)
+                recovered.TrySetResult();
+            return Task.CompletedTask;
+        };
+
+        WebApplication follower = await StartAsync(2, members: 3, isStandby: true);
+
+        await recovered.Task.InTimeAsync();
+        await Poll.UntilAsync("the follower knows the leader", () => EngineOf(follower).Status.LeaderEndpoint == _nodes.Endpoints[0]);
+    }
+
+    [Fact]
+    public async Task A_standby_elects_the_only_other_node_again_after_each_restart()
+    {
+        IClusterEngine standby = EngineOf(await StartAsync(1, members: 2, isStandby: true));
+
+        for (int start = 0; start < 3; start++)
+        {
+            long term = standby.Status.Term;
+            WebApplication node = await StartAsync(0, members: 2);
+
+            await _nodes.WaitForLeaderAsync();
+            await Poll.UntilAsync(
+                "the standby follows it", () => standby.Status is { LeaderEndpoint: not null, CommitIndex: > 0 } status && status.Term > term);
+            await _nodes.StopAsync(node);
+        }
+    }
+
+    private static IClusterEngine EngineOf(WebApplication node) => node.Services.GetRequiredService<IClusterEngine>();
+
+    private Task<WebApplication> StartAsync(int number, int members, bool isStandby = false) => _nodes.StartAsync(number, members, builder =>
+    {
+        foreach (string setting in (string[])["PersistentStatePath", "ElectionTimeout", "HeartbeatInterval"])
+            builder.Configuration[$"{RaftClusterConfiguration.SectionName}:{setting}"] = null;
+        builder.Configuration["Cluster:Standby"] = $"{isStandby}";
+        builder.Configuration["Cluster:HandOverTimeout"] = "00:00:00";
+        builder.Services.AddDotNextEngine().AddCatgaCluster();
+        builder.Services.AddHttpClient(PeerSigner.ClientName).AddHttpMessageHandler(() => new Network(this));
+    });
+
+    private sealed class Network(SteadyLeaderTests test) : DelegatingHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
+            await test._fault(request, cancellationToken);
+            return response;
+        }
+    }
+}
