@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Messaging;
+using Catga.Tenancy;
 
 namespace Catga.AspNetCore;
 
@@ -13,9 +14,8 @@ public static class ContextHeaderExtensions
     /// a conversation, and passes the headers to each <see cref="IContextHook"/>.
     /// </summary>
     /// <remarks>
-    /// The client controls these headers. If clients must not choose their tenant, omit this call and use a hook to
-    /// write the authenticated user's tenant. A request is rejected with status 400 if these headers are too large or
-    /// one of them appears twice.
+    /// The client controls these headers. Only the header of <c>AddTenantFromClaim</c> is never read. A request is
+    /// rejected with status 400 if these headers are too large or one of them appears twice.
     /// </remarks>
     /// <param name="application">The application, before the middleware that needs the restored values.</param>
     /// <returns>The same application.</returns>
@@ -36,7 +36,11 @@ public static class ContextHeaderExtensions
                 return;
             }
 
-            commands.Headers = ContextHeaders.Restore(context.RequestServices, headers);
+            if (named.Tenants is { Source: TenantSource.Claim } tenants)
+                headers.Remove(tenants.Header);
+
+            commands.Headers = headers;
+            commands.Headers = ContextHeaders.Restore(context.RequestServices, commands.Headers);
             await next(context).ConfigureAwait(false);
         });
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.AspNetCore.Binding;
+using Catga.Inbox;
 using Catga.Settings;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http.Metadata;
@@ -26,6 +27,7 @@ public static class ExceptionHandlerExtensions
         SenderAuthorization.AddTo(services);
         services.AddProblemDetails();
         services.AddExceptionHandler<CatgaExceptionHandler>();
+        services.AddHttpContextAccessor().TryAddSingleton<IRequestUser, RequestUser>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, UserIsolationStartupFilter>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, UnsupportedContentTypePolicy>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, UnsupportedContentTypePolicy>());

@@ -7,9 +7,11 @@ using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
 using Catga.Jobs;
 using Catga.Jobs.Execution;
+using Catga.Jobs.Operating;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Telemetry;
+using Catga.Tenancy;
 
 namespace Catga.Dashboard;
 
@@ -81,8 +83,9 @@ public static class DashboardEndpointExtensions
             .Register(() => _ = WriteAuthorizationPolicy.CheckAsync(services, actions));
         if (services.GetService<Cluster.IClusterControl>() is { } control)
             actions.MapCluster(control);
-        if (services.GetService<IJobScheduler>() is { } scheduler)
+        if (services.GetService<IJobScheduler>() is { } registered)
         {
+            IJobScheduler scheduler = TenantJobScheduler.Unrestricted(registered);
             actions.MapJobs(scheduler);
             MapList("runs", new RunList(scheduler, services.GetService<BackgroundHandlerRegistry>(), clock));
         }
@@ -110,7 +113,8 @@ public static class DashboardEndpointExtensions
         }
 
         void MapList(string name, IRunOrMessageList list) =>
-            new ListEndpoints(list, queries, links, statistics.Forget).Map(page, name);
+            new ListEndpoints(list, queries, links, statistics.Forget, services.GetService<TenantDeclaration>())
+                .Map(page, name);
     }
 
     // The page shows the last hour, so the requests are also counted while nobody has it open.

@@ -2,6 +2,7 @@ using Catga.Dashboard.Jobs;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Queries;
 using Catga.Jobs;
+using Catga.Jobs.Operating;
 using Catga.Messaging;
 using Catga.Outbox;
 
@@ -20,7 +21,7 @@ internal sealed class RunAndMessageStatistics
         CancellationToken stopping = reads.Token;
         if (services.GetService<IJobScheduler>() is { } scheduler)
         {
-            JobReader jobs = new(scheduler, services);
+            JobReader jobs = new(TenantJobScheduler.Unrestricted(scheduler), services);
             Jobs = new(queries, clock, jobs.ReadAsync, stopping);
             Queues = new(queries, clock, jobs.ReadQueuesAsync, stopping);
         }

@@ -49,7 +49,7 @@ public static class JobRegistrationExtensions
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, JobRequestJson.Default));
         services.TryAddSingleton<IRunStore, InMemoryJobStore>();
-        services.TryAddTransient<IJobScheduler, JobScheduler>();
+        services.TryAddTransient(CreateScheduler);
         services.TryAddTransient<JobScheduler>();
         services.AddSingleton(static provider => new CurrentRun(provider.GetRequiredService<CommandScope>()));
         AddParts(services);
@@ -81,6 +81,9 @@ public static class JobRegistrationExtensions
             .AddRequest<ReadRuns, IReadOnlyList<JobRun>, RunReader>()
             .AddRequest<SearchRuns, IReadOnlyList<JobRun>, RunReader>()
             .AddRequest<ReadQueues, IReadOnlyList<QueueStatus>, RunReader>()
+            .AddRequest<LocateRuns, IReadOnlyList<RunPlace>, TenantRunHandler>()
+            .AddRequest<SearchTenantRuns, IReadOnlyList<JobRun>, TenantRunHandler>()
+            .AddRequest<ChangeTenantRuns, int, TenantRunHandler>()
             .AddRequest<ExchangeHandlers, IReadOnlyList<string>, HandlerDirectory>()
             .AddRequest<ExchangeRuns, ExchangedRuns, QueueCoordinator>()
             .AddRequest<Beat, IReadOnlyList<RunClaim>, QueueCoordinator>();
@@ -170,7 +173,13 @@ public static class JobRegistrationExtensions
         .AddSingleton<RunCompletionPoller>()
         .AddSingleton<RunResultWaiter>()
         .AddSingleton<ClockSkewRepair>()
+        .AddSingleton<TenantRunHandler>()
         .AddSingleton<RunReader>();
+
+    private static IJobScheduler CreateScheduler(IServiceProvider provider) =>
+        provider.GetRequiredService<JobScheduler>() is var all && all.HasTenants
+            ? new TenantJobScheduler(all, provider.GetRequiredService<CurrentRun>())
+            : all;
 
     private static void AddOptions(IServiceCollection services)
     {

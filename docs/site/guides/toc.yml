@@ -30,7 +30,9 @@
     href: ../docs/guides/sagas.md
   - name: RabbitMQ
     href: ../docs/guides/rabbitmq.md
-  - name: Tenants, correlation IDs and traces
+  - name: Tenants
+    href: ../docs/guides/tenants.md
+  - name: Headers, correlation IDs and traces
     href: ../docs/guides/context.md
   - name: Testing
     href: ../docs/guides/testing.md

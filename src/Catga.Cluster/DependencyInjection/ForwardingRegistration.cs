@@ -1,4 +1,5 @@
 using System.Net;
+using Catga.AspNetCore;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.Forwarding.Custom;
 using Catga.Cluster.Forwarding.Receiving;

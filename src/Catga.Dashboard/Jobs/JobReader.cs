@@ -36,6 +36,7 @@ internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider servic
                 return unended.Error;
             states.Add(new(job.Name, job.Message, job.Schedule, job.TimeZone, job.IsPaused, job.NextRun, last)
             {
+                Tenant = job.Tenant,
                 SkippedFor = unended.Value.Where(run => run.Job == job.Name).Select(RunSummary.Of).FirstOrDefault(),
             });
         }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Catga.Dashboard.Lists;
 using Catga.Jobs;
 
@@ -29,6 +30,10 @@ internal sealed record JobSummary(
 {
     /// <summary>The run that has not ended, if the last one was skipped because of it.</summary>
     public RunSummary? SkippedFor { get; init; }
+
+    /// <summary>The tenant that has saved the job; null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Tenant { get; init; }
 }
 
 /// <summary>

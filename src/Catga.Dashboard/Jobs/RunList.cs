@@ -4,6 +4,7 @@ using Catga.Delivery;
 using Catga.Jobs;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
+using Catga.Jobs.Planning;
 
 namespace Catga.Dashboard.Jobs;
 
@@ -117,6 +118,7 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
             IsRetried = search.State switch { ItemState.Retried => true, ItemState.Waiting => false, _ => null },
             Queue = search.Queue,
             Name = search.Name,
+            Tenant = search.Tenant?.Id,
             Text = isId ? null : search.Text,
             Id = search.Id ?? (isId ? id : null),
             Skip = (int)long.Min(search.From, MaxSkipped),
@@ -139,7 +141,8 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         return new()
         {
             Id = run.Id,
-            Name = run.Job.Length > 0 ? run.Job : run.Message,
+            Name = run.Job.Length > 0 ? TenantJobs.ChosenName(run.Job) : run.Message,
+            Headers = run.Headers,
             State = state,
             Place = state == ItemState.Running ? $"on {run.Node}"
                 : string.IsNullOrEmpty(run.Queue) ? null : $"queue {run.Queue}",

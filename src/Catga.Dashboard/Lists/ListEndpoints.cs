@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Catga.Dashboard.Queries;
+using Catga.Tenancy;
 
 namespace Catga.Dashboard.Lists;
 
@@ -8,7 +9,9 @@ namespace Catga.Dashboard.Lists;
 /// <param name="queries">Turns exceptions into errors.</param>
 /// <param name="links">Creates the links of an opened item.</param>
 /// <param name="changed">Called after an action, so that the counts are refreshed.</param>
-internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner queries, ViewerLinks links, Action changed)
+/// <param name="tenants">The declaration of the tenant; null if the application has none.</param>
+internal sealed class ListEndpoints(
+    IRunOrMessageList list, NodeQueryRunner queries, ViewerLinks links, Action changed, TenantDeclaration? tenants)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
@@ -25,10 +28,17 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
         ReadTimeout,
         async token =>
         {
-            if (!ListSearch.Read(context.Request.Query).TryGetValue(out ListSearch? search, out CatgaError? error))
+            if (!ListSearch.Read(context.Request.Query, tenants)
+                .TryGetValue(out ListSearch? search, out CatgaError? error))
+            {
                 return error;
+            }
             CatgaResult<SearchResultPage> part = await list.FindAsync(search, token).ConfigureAwait(false);
-            return part.IsSuccess && search.State is { } state ? part.Value with { Acts = list.FindActs(state) } : part;
+            if (!part.IsSuccess)
+                return part;
+
+            SearchResultPage page = part.Value with { Items = [.. part.Value.Items.Select(WithTenant)] };
+            return search.State is { } state ? page with { Acts = list.FindActs(state) } : page;
         });
 
     private Task OpenAsync(HttpContext context) => AnswerAsync(
@@ -39,7 +49,16 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
         {
             Guid id = Guid.Parse((string)context.GetRouteValue("id")!);
             CatgaResult<ListItemDetails> found = await list.OpenAsync(id, token).ConfigureAwait(false);
-            return found.IsSuccess ? found.Value with { Links = links.Create(id, found.Value.TraceId) } : found;
+            if (!found.TryGetValue(out ListItemDetails? details, out CatgaError? error))
+                return error;
+
+            return details with
+            {
+                Facts = WithTenant(details.Item).Tenant is { } tenant
+                    ? [new("Tenant", tenant), .. details.Facts]
+                    : details.Facts,
+                Links = links.Create(id, details.TraceId),
+            };
         });
 
     private Task ChangeAsync(HttpContext context) => AnswerAsync(
@@ -48,8 +67,11 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
         Timeout.InfiniteTimeSpan,
         async token =>
         {
-            if (!ListSearch.Read(context.Request.Query).TryGetValue(out ListSearch? search, out CatgaError? error))
+            if (!ListSearch.Read(context.Request.Query, tenants)
+                .TryGetValue(out ListSearch? search, out CatgaError? error))
+            {
                 return error;
+            }
             if (ListSearch.ParseName<OperatorAction>((string?)context.GetRouteValue("act")) is not { } action
                 || search.State is not { } state
                 || !list.FindActs(state).Contains(action))
@@ -71,6 +93,9 @@ internal sealed class ListEndpoints(IRunOrMessageList list, NodeQueryRunner quer
                 changed();
             }
         });
+
+    private ListItem WithTenant(ListItem item) =>
+        tenants?.Find(item.Headers)?.Id is { Length: > 0 } tenant ? item with { Tenant = tenant } : item;
 
     private async Task AnswerAsync<T>(
         HttpContext context,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Catga.Tenancy;
 
 namespace Catga.Dashboard.Lists;
 
@@ -6,6 +7,8 @@ namespace Catga.Dashboard.Lists;
 internal sealed record ListSearch
 {
     private const int MaxTextLength = 500;
+
+    private const string TenantPrefix = "tenant:";
 
     private static readonly string[] Parameters = ["state", "text", "queue", "name", "id", "from"];
 
@@ -22,11 +25,14 @@ internal sealed record ListSearch
 
     public Guid? Id { get; init; }
 
+    /// <summary>The tenant, for which an operator types <c>tenant:north</c> as the text.</summary>
+    public Tenant? Tenant { get; init; }
+
     /// <summary>The value of <see cref="SearchResultPage.Next"/>; 0 for the first page.</summary>
     public long From { get; init; }
 
     /// <summary>Parses a search. Any error rejects it, because a bulk action would otherwise change too much.</summary>
-    public static CatgaResult<ListSearch> Read(IQueryCollection query)
+    public static CatgaResult<ListSearch> Read(IQueryCollection query, TenantDeclaration? tenants)
     {
         if (query.Keys.FirstOrDefault(key => !Parameters.Contains(key) || query[key].Count > 1) is { } unknown)
             return CatgaError.Invalid($"The parameter '{unknown}' is unknown or is specified more than once.");
@@ -48,6 +54,9 @@ internal sealed record ListSearch
             { Id: null } when id is not null => CatgaError.Invalid($"'{id}' is not a valid ID."),
             { From: < 0 } => CatgaError.Invalid($"'{from}' is not a valid offset."),
             { Text.Length: > MaxTextLength } => CatgaError.Invalid($"Search for at most {MaxTextLength} characters."),
+            { Text: { } typed } when tenants is not null
+                && typed.StartsWith(TenantPrefix, StringComparison.OrdinalIgnoreCase) =>
+                search with { Text = null, Tenant = new(tenants.Header, typed[TenantPrefix.Length..].TrimStart()) },
             _ => search,
         };
     }

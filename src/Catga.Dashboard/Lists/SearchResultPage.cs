@@ -48,6 +48,12 @@ internal sealed record ListItem
     public int? Percent { get; init; }
 
     public required IReadOnlyList<OperatorAction> Acts { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Tenant { get; init; }
+
+    /// <summary>The headers, from which <see cref="Tenant"/> is read.</summary>
+    internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 }
 
 /// <summary>The details of a run or a message.</summary>

@@ -46,7 +46,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
         CatgaResult<int> count = await CountAsync(cancellationToken).ConfigureAwait(false);
         if (!count.IsSuccess)
             return count.Error;
-        bool isFirstPart = search is { Text: null, Id: null, From: 0 };
+        bool isFirstPart = search is { Text: null, Tenant: null, Id: null, From: 0 };
         IReadOnlyList<FailedDelivery> failed = await ReadAsync(
             search, isFirstPart ? IRunOrMessageList.PartSize + 1 : MaxSearched, cancellationToken)
             .ConfigureAwait(false);
@@ -85,7 +85,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
             return mistake;
         if ((await CountAsync(cancellationToken).ConfigureAwait(false)).Error is { } error)
             return error;
-        if (search is { Text: null, Id: null })
+        if (search is { Text: null, Tenant: null, Id: null })
         {
             return action == OperatorAction.Discard
                 ? await deliveries.DiscardAllAsync(cancellationToken).ConfigureAwait(false)
@@ -118,7 +118,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
 
     private static bool Matches(FailedDelivery message, ListSearch search) =>
         (search.Id is null || search.Id == message.FailureId)
-        && MessageItems.Matches(message, message.LastError, search.Text);
+        && MessageItems.Matches(message, message.LastError, search);
 
     private static SearchResultPage ToPage(ListItem[] found, ListSearch search)
     {
@@ -157,6 +157,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
     {
         Id = message.FailureId,
         Name = message.Name,
+        Headers = message.Headers,
         State = ItemState.Failed,
         Place = (message.Sender, message.Queue) switch
         {

@@ -13,7 +13,10 @@ internal static class MessageItems
             ? null
             : CatgaError.Invalid("You can search messages by text and by state: failed, retried or waiting.");
 
-    public static bool Matches(MessageEnvelope message, string? error, string? text) =>
+    public static bool Matches(MessageEnvelope message, string? error, ListSearch search) =>
+        search.Tenant?.IsIn(message.Headers) ?? HasText(message, error, search.Text);
+
+    private static bool HasText(MessageEnvelope message, string? error, string? text) =>
         text is null
         || ContainsText(message.Name, text) || ContainsText(error, text) || ContainsText(message.Key, text)
         || (Guid.TryParse(text, out Guid id) && id == message.Id)

@@ -32,10 +32,10 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor executo
 
         List<ListItem> items = [];
         (long began, long last, int searched) = (clock.GetTimestamp(), search.From, 0);
-        int batchSize = search.Text is null ? IRunOrMessageList.PartSize + 1 : BatchSize;
+        int batchSize = search is { Text: null, Tenant: null } ? IRunOrMessageList.PartSize + 1 : BatchSize;
         await foreach (ListedMessage each in ReadAsync(search, batchSize, cancellationToken).ConfigureAwait(false))
         {
-            if (MessageItems.Matches(each.Message, each.Message.LastError, search.Text))
+            if (MessageItems.Matches(each.Message, each.Message.LastError, search))
             {
                 if (items.Count == IRunOrMessageList.PartSize)
                     return new SearchResultPage(items, last);
@@ -79,7 +79,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor executo
         await foreach (ListedMessage each in ReadAsync(search, BatchSize, cancellationToken).ConfigureAwait(false))
         {
             if ((search is { State: not ItemState.Waiting } or { Id: not null } || each.Message.CreatedAt <= pressedAt)
-                && MessageItems.Matches(each.Message, each.Message.LastError, search.Text))
+                && MessageItems.Matches(each.Message, each.Message.LastError, search))
             {
                 found.Add(each.Message.Id);
             }
@@ -140,6 +140,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor executo
         {
             Id = message.Id,
             Name = message.Name,
+            Headers = message.Headers,
             State = state,
             Place = message.Key is null ? null : $"key {MessageContentFormatter.Shorten(message.Key)}",
             Time = (state, message.DueAt) switch

@@ -19,8 +19,9 @@ export function showJobs(jobs) {
 // A job without a name uses the name of its command.
 const nameOf = (job, command) => job && job !== command ? job : shortName(command);
 
-function createJob({ name, command }) {
-  const shown = nameOf(name, command);
+function createJob({ name, command, tenant }) {
+  // The stored name of a tenant's job begins with "tenant/" and a hash.
+  const shown = tenant ? `${name.split("/").slice(2).join("/")} (tenant ${tenant})` : nameOf(name, command);
   const path = action => `jobs/${action}?name=${encodeURIComponent(name)}`;
   const run = element("button", { type: "button", ariaLabel: `Run ${shown} now` }, "Run now");
   run.onclick = () => press(run, path("run"), `${shown} was triggered.`);

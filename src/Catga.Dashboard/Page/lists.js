@@ -123,8 +123,9 @@ function showItem(row, item) {
   pill.hidden = item.state.toLowerCase() === shown.search.state;
   const handlers = item.handlers && `in ${item.handlers.split(", ").map(shortName).join(", ")}`;
   const place = item.place?.replace(/^(queue|key) /, "$1: ");
+  const tenant = item.tenant && `tenant: ${item.tenant}`;
   setText(about.firstChild,
-    [handlers, place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
+    [tenant, handlers, place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
       .filter(Boolean).join(" · "));
   if (item.time)
     showTime(about.lastChild, item.time.at);

@@ -121,9 +121,18 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         List<JobRun> found = [];
         foreach (int kind in kinds)
         {
-            found.AddRange(await FindQueuedAsync(
-                (_, runs) => RunQueries.Search(runs, search, kind).Take(search.Reach), cancellationToken)
-                .ConfigureAwait(false));
+            for (int max = search.Reach; ; max *= 2)
+            {
+                IReadOnlyList<JobRun> read = await FindQueuedAsync(
+                    (_, runs) => RunQueries.Search(runs, search, kind).Take(max), cancellationToken)
+                    .ConfigureAwait(false);
+                JobRun[] own = [.. read.Where(run => search.Owner?.IsIn(run.Headers) != false)];
+                if (own.Length >= search.Reach || read.Count < max)
+                {
+                    found.AddRange(own);
+                    break;
+                }
+            }
         }
 
         return search.Page(found);

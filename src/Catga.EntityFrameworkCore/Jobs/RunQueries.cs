@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Jobs;
 using Microsoft.EntityFrameworkCore;
@@ -24,7 +25,20 @@ internal static class RunQueries
         if (search.Queue is { } queue)
             runs = runs.Where(run => run.Queue == queue);
         if (search.Name is { } name)
-            runs = runs.Where(run => run.Message == name || run.Job == name);
+        {
+            string job = search.OwnersJob ?? name;
+            runs = runs.Where(run => run.Message == name || run.Job == name || run.Job == job);
+        }
+
+        // Header names ignore case, and so do some collations. The caller compares the tenant exactly.
+        if (search.Owner is { } tenant)
+        {
+            string header = JsonSerializer.Serialize(
+                new() { [tenant.Header] = tenant.Id }, TableJson.Default.DictionaryStringString)[1..^1]
+                .ToLowerInvariant();
+            runs = runs.Where(run => run.Headers!.ToLower().Contains(header));
+        }
+
         if (search.Until is { UtcDateTime: var until })
             runs = runs.Where(run => run.StartAt <= until);
         if (search.Text?.ToLowerInvariant() is { } text)

@@ -66,7 +66,7 @@ internal sealed class LeaderEpochs(ApplicationDatabase database, IServiceProvide
         if (services.GetService<IClusterCoordinator>() is not { } cluster || _election.Value is not null)
             return;
 
-        while (true)
+        while (!stoppingToken.IsCancellationRequested)
         {
             LeadershipTerm term = await cluster.WaitForLeadershipAsync(stoppingToken).ConfigureAwait(false);
 

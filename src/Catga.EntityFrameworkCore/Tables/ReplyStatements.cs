@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Text;
 using System.Text.Json;
+using Catga.Inbox;
 using Catga.Messaging;
 using Catga.Messaging.Values;
 using Microsoft.EntityFrameworkCore;
@@ -124,6 +125,15 @@ internal sealed class ReplyStatements(
     /// <summary>Finds the reply to a message; null when there is none.</summary>
     internal Task<ReplyRow?> FindAsync(DbContext context, ReplyKey key, CancellationToken cancellationToken) =>
         FindAsync(context, key.Id, cancellationToken);
+
+    /// <summary>Finds a command's reply under its <see cref="InboxKey.Alternate"/> key; null if it has none.</summary>
+    internal async ValueTask<ReplyRow?> FindAlternateAsync(
+        DbContext context, ReplyKey key, CancellationToken cancellationToken) =>
+        key.Message.Alternate is { } alternate
+        && await FindAsync(context, ReplyKey.OfCommand(alternate), cancellationToken).ConfigureAwait(false) is { } row
+        && alternate.CheckDigest(row.Digest, _values) is null
+            ? row
+            : null;
 
     private async Task<ReplyRow?> FindAsync(DbContext context, Guid id, CancellationToken cancellationToken)
     {

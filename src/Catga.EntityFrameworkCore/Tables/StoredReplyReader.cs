@@ -14,7 +14,9 @@ internal sealed class StoredReplyReader<TDbContext>(ReplyStatements replies) : I
     {
         var replyKey = ReplyKey.OfCommand(key);
         DbContext context = scope.GetRequiredService<TDbContext>();
-        if (await replies.FindAsync(context, replyKey, cancellationToken).ConfigureAwait(false) is not { } row)
+        ReplyRow? row = await replies.FindAsync(context, replyKey, cancellationToken).ConfigureAwait(false)
+            ?? await replies.FindAlternateAsync(context, replyKey, cancellationToken).ConfigureAwait(false);
+        if (row is null)
             return null;
         return replies.Read<TResponse>(row, replyKey);
     }

@@ -164,8 +164,10 @@ internal sealed class CommandAttempt<TResponse>(
             await work.RequireAsync(cancellationToken).ConfigureAwait(false);
             ReplyRow begun =
                 HasNoResponse ? shared.Replies.Write(_key, CatgaResult.Success()) : shared.Replies.CreateRow(_key);
-            if (await shared.Replies.BeginAsync(_context, begun, cancellationToken).ConfigureAwait(false)
-                is { } earlier)
+            ReplyRow? earlier =
+                await shared.Replies.FindAlternateAsync(_context, _key, cancellationToken).ConfigureAwait(false)
+                ?? await shared.Replies.BeginAsync(_context, begun, cancellationToken).ConfigureAwait(false);
+            if (earlier is not null)
             {
                 command!.Reach(CommandProgress.Answered);
                 return shared.Replies.Read<TResponse>(earlier, _key);

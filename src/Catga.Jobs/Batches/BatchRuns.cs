@@ -36,12 +36,12 @@ internal static class BatchRuns
     internal static JobRun WithSweep(JobRun batch, DateTimeOffset time) =>
         batch with { StartAt = JobPlanner.Round(time) + SweepOffset };
 
-    internal static JobRun Create(Guid id, Guid firstId, JobRun[] items, JobRun final)
+    internal static JobRun Create(Guid id, Guid firstId, JobRun[] items, JobRun final, string context)
     {
         using IncrementalHash digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (JobRun run in items.Append(final))
             digest.AppendData(Encoding.UTF8.GetBytes($"{run.Message} {run.Content}\0"));
-        digest.AppendData(Encoding.UTF8.GetBytes(RunKeys.ContextOf(final)));
+        digest.AppendData(Encoding.UTF8.GetBytes(context));
         StoredBatch content = new(final.Message, firstId, Convert.ToHexStringLower(digest.GetCurrentHash()), "", final);
         JobRun batch = final with
         {

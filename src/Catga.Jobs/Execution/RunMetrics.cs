@@ -26,7 +26,7 @@ internal static class RunMetrics
         new(CatgaTelemetry.QueueName, queue);
 
     internal static WorkLogScope LogScopeOf(JobRun run) =>
-        WorkLogScope.OfRun(run.Id, run.Message, (string)QueueTag(run.Queue).Value!, run.Starts);
+        WorkLogScope.OfRun(run.Id, run.Message, (string)QueueTag(run.Queue).Value!, run.Starts, run.Headers);
 
     internal static void RecordStart(JobRun run, DateTimeOffset now) =>
         WaitingTime.Record(double.Max((now - DueSince(run)).TotalSeconds, 0), QueueTag(run.Queue));

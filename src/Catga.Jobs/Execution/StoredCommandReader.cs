@@ -47,7 +47,7 @@ internal sealed class StoredCommandReader(
             Envelope = envelope,
             Attempt = run.Failures + 1,
             Headers = envelope is not null ? headers.Choose(envelope)
-                : run.WithHidden(result: null, notes: null).WithHeader(JobRun.MovedHeader, null).Headers is { } own
+                : run.Headers is { } all && MessageRunConverter.WithoutOwnHeaders(all) is { Count: > 0 } own
                     ? ContextHeaders.Join(own)
                     : null,
         };

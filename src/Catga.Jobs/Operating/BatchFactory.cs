@@ -2,11 +2,12 @@ using Catga.Cluster;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Entries;
 using Catga.Jobs.Planning;
+using Catga.Messaging;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Turns the commands of a batch into the runs that start it.</summary>
-internal sealed class BatchFactory(IRunStore store, RunFactory runs, TimeProvider clock)
+internal sealed class BatchFactory(IRunStore store, RunFactory runs, ContextHeaders headers, TimeProvider clock)
 {
     /// <summary>Creates the request, with the context of the caller to whom the services belong.</summary>
     internal CatgaResult<EnqueueBatch> Create(
@@ -34,7 +35,8 @@ internal sealed class BatchFactory(IRunStore store, RunFactory runs, TimeProvide
 
         // Equal times make the items compress better.
         JobRun[] itemRuns = [.. created[..^1].Select(run => run with { DueAt = now, HasDerivedId = true })];
-        JobRun batch = BatchRuns.Create(batchId, firstId, itemRuns, created[^1]);
+        JobRun batch = BatchRuns.Create(
+            batchId, firstId, itemRuns, created[^1], RunKeys.ContextOf(created[^1], headers.MayChange));
         return new EnqueueBatch(batch, store is OrderedJobStore ? [.. BatchPage.Pack(batch, itemRuns)] : itemRuns);
     }
 }

@@ -1,11 +1,16 @@
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
+using Catga.Messaging;
 
 namespace Catga.Jobs.Operating;
 
 /// <summary>Decides how to handle a new run whose ID is already stored.</summary>
 internal sealed class DuplicateRunIdPolicy(
-    IRunStore store, BackgroundHandlerRegistry handlers, StoredCommandReader commands, CurrentRun current)
+    IRunStore store,
+    BackgroundHandlerRegistry handlers,
+    StoredCommandReader commands,
+    CurrentRun current,
+    ContextHeaders headers)
 {
     /// <summary>Whether a new run takes the place of a stored one. A repeated delivery stays canceled.</summary>
     internal static bool Replaces(JobRun stored, JobRun run) =>
@@ -67,12 +72,22 @@ internal sealed class DuplicateRunIdPolicy(
     {
         { IsStopping: true } => "a run that is being stopped. Wait until it ends, or use another ID.",
         _ when stored.Id == current.Run?.Id => "the run of the caller itself. Give each follow-up run a new ID.",
-        { Queue: not null } when RunKeys.ContextOf(stored) != RunKeys.ContextOf(run) =>
-            "a run with different headers. If it belongs to another tenant, include the tenant in the ID.",
+        { Queue: not null } when !HasSameHeaders(stored, run) =>
+            "a run with different headers. To let tenants use the same IDs, declare the tenant. If a header differs "
+            + "between attempts, pass its name to AllowHeadersToChange.",
         { State: JobRunState.Waiting, Starts: 0 } when stored.DueAt - run.DueAt > RunIds.TimeOfRetry =>
             "a run that is due later. To reschedule, call CancelAsync first.",
         _ => null,
     };
+
+    private bool HasSameHeaders(JobRun stored, JobRun run)
+    {
+        string? tenant = headers.Tenants?.Header;
+        string? missing = tenant is not null && TenantRuns.IsUnassigned(stored, tenant) ? tenant : null;
+        bool Ignores(string name) =>
+            headers.MayChange(name) || name.Equals(missing, StringComparison.OrdinalIgnoreCase);
+        return RunKeys.ContextOf(stored, Ignores) == RunKeys.ContextOf(run, Ignores);
+    }
 
     private bool IsRepeat(JobRun stored, JobRun run) => handlers.Find(stored.Message)?.Target is { } target
         ? target.Name == run.Message

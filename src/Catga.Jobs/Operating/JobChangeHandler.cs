@@ -24,9 +24,7 @@ internal sealed class JobChangeHandler(
         // If a record was changed in the meantime, the changes are planned again.
         for (int attempt = 0; attempt < MaxConflictAttempts; attempt++)
         {
-            IReadOnlyList<JobRecord> found =
-                await store.FindJobsAsync([request.Name], cancellationToken).ConfigureAwait(false);
-            JobRecord? job = found.Count == 0 ? null : found[0];
+            JobRecord? job = await FindAsync(request, cancellationToken).ConfigureAwait(false);
             if (job is { IsCreatedAtRunTime: false }
                 && !declared.Names.Contains(job.Name) && request.Action is JobAction.Save or JobAction.Remove
                 && await processes.HaveJobAsync(job.Name, cancellationToken).ConfigureAwait(false))
@@ -57,6 +55,14 @@ internal sealed class JobChangeHandler(
             $"The application declares the job {name} in code. Change it there, or pause the job.")
         : null;
 
+    private async ValueTask<JobRecord?> FindAsync(ChangeJob request, CancellationToken cancellationToken)
+    {
+        string[] names = request.UnassignedName is { } former ? [request.Name, former] : [request.Name];
+        IReadOnlyList<JobRecord> found = await store.FindJobsAsync(names, cancellationToken).ConfigureAwait(false);
+        return found.FirstOrDefault(job => job.Name != request.UnassignedName)
+            ?? found.FirstOrDefault(TenantJobs.IsUnassigned);
+    }
+
     private CatgaResult<JobChanges> Change(JobRecord? job, ChangeJob request)
     {
         DateTimeOffset now = clock.GetUtcNow();
@@ -64,6 +70,12 @@ internal sealed class JobChangeHandler(
         {
             if (RefuseDeclared(request.Name) is { } refusal)
                 return refusal;
+
+            if (job is not null && job.Name == request.UnassignedName)
+            {
+                JobRecord adopted = JobRecordFactory.Merge(job with { Version = 0 }, description, now)!;
+                return new JobChanges { Jobs = [adopted], RemovedJobs = [job] };
+            }
 
             return JobRecordFactory.Merge(job, description, now) is { } merged
                 ? RequireNextRun(merged, now)

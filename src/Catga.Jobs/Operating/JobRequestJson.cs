@@ -36,12 +36,21 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(ReadOutcomes))]
 [JsonSerializable(typeof(IReadOnlyList<RunOutcome>))]
+[JsonSerializable(typeof(LocateRuns))]
+[JsonSerializable(typeof(IReadOnlyList<RunPlace>))]
+[JsonSerializable(typeof(SearchTenantRuns))]
+[JsonSerializable(typeof(ChangeTenantRuns))]
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 
 /// <summary>Changes a job. The new description is for <see cref="JobAction.Save"/>.</summary>
 [MessageName("catga.jobs.change_job")]
-internal sealed record ChangeJob(string Name, JobAction Action, JobRecord? Description = null) : IRequest;
+internal sealed record ChangeJob(string Name, JobAction Action, JobRecord? Description = null) : IRequest
+{
+    /// <summary>The name that a tenant's job had if it was saved before tenants were declared.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? UnassignedName { get; init; }
+}
 
 internal enum JobAction
 {

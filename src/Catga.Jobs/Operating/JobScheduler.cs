@@ -5,6 +5,7 @@ using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
 using Catga.Jobs.Queues;
+using Catga.Tenancy;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Operating;
@@ -24,6 +25,7 @@ internal sealed class JobScheduler(
     QueuePauseHandler pauses,
     TimerHandler timers,
     RunReader reader,
+    TenantRunHandler tenantRuns,
     RunResultWaiter results,
     CurrentRun current,
     PreStartupJobBuffer startupBuffer,
@@ -33,7 +35,8 @@ internal sealed class JobScheduler(
     IServiceProvider services,
     TimeProvider clock,
     ILogger<JobScheduler> logger,
-    CommandScope commands)
+    CommandScope commands,
+    TenantDeclaration? tenants = null)
     : IJobScheduler
 {
     private const int MaxRecords = 1_000;
@@ -41,16 +44,25 @@ internal sealed class JobScheduler(
 
     private bool _hasEnqueued;
 
+    internal bool HasTenants => tenants is not null;
+
     private bool IsDirect => store.IsInTransaction || store is ISharedJobStore;
 
     public ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
         IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) =>
-        AddAsync(command, time: null, id, cancellationToken);
+        AddAsync(command, time: null, id, chosenIds: null, cancellationToken);
 
-    public async ValueTask<CatgaResult<IReadOnlyList<Guid>>> EnqueueManyAsync<TResponse>(
+    public ValueTask<CatgaResult<IReadOnlyList<Guid>>> EnqueueManyAsync<TResponse>(
         IEnumerable<IRequest<TResponse>> commands,
         IEnumerable<Guid>? ids = null,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        AddManyAsync(commands, ids, chosenIds: null, cancellationToken);
+
+    internal async ValueTask<CatgaResult<IReadOnlyList<Guid>>> AddManyAsync<TResponse>(
+        IEnumerable<IRequest<TResponse>> commands,
+        IEnumerable<Guid>? ids,
+        IReadOnlyDictionary<Guid, Guid>? chosenIds,
+        CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(commands);
         (IRequest<TResponse>[] all, Guid[]? chosen) = ([.. commands], ids?.ToArray());
@@ -61,21 +73,28 @@ internal sealed class JobScheduler(
         if (!result.TryGetValue(out JobRun[]? created, out CatgaError? refusal))
             return Report(refused!, refusal);
 
+        created = Array.ConvertAll(created, run => TenantRuns.WithChosenId(run, chosenIds));
         CatgaError? error = created.Length == 0
             ? null
             : await AddOnceAsync(bulk, new EnqueueRuns(created), cancellationToken).ConfigureAwait(false);
         return error is null ? Array.ConvertAll(created, run => run.Id) : Report(all[0], error);
     }
 
-    public async ValueTask<CatgaResult<Guid>> EnqueueBatchAsync<TResponse>(
+    public ValueTask<CatgaResult<Guid>> EnqueueBatchAsync<TResponse>(
         IEnumerable<object> items, IRequest<TResponse> then, Guid? id = null,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        AddBatchAsync(items, then, id, chosenIds: null, cancellationToken);
+
+    internal async ValueTask<CatgaResult<Guid>> AddBatchAsync(
+        IEnumerable<object> items, object then, Guid? id, IReadOnlyDictionary<Guid, Guid>? chosenIds,
+        CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(items);
         ArgumentNullException.ThrowIfNull(then);
         if (!newBatches.Create(items, then, id, services).TryGetValue(out EnqueueBatch? request, out CatgaError? error))
             return Report(then, error);
 
+        request = request with { Batch = TenantRuns.WithChosenId(request.Batch, chosenIds) };
         error = await AddOnceAsync(batches, request, cancellationToken).ConfigureAwait(false);
         return error is null ? request.Batch.Id : Report(then, error);
     }
@@ -104,7 +123,8 @@ internal sealed class JobScheduler(
         IRequest<TResponse> command,
         DateTimeOffset time,
         Guid? id = null,
-        CancellationToken cancellationToken = default) => AddAsync(command, time, id, cancellationToken);
+        CancellationToken cancellationToken = default) =>
+        AddAsync(command, time, id, chosenIds: null, cancellationToken);
 
     public async ValueTask<CatgaResult<TResponse>> GetResultAsync<TResponse>(
         Guid id, CancellationToken cancellationToken = default) =>
@@ -112,23 +132,31 @@ internal sealed class JobScheduler(
 
     public ValueTask<CatgaResult<TResponse>> WaitForResultAsync<TResponse>(
         Guid id, CancellationToken cancellationToken = default) =>
+        WaitAsync<TResponse>(id, () => ReadOutcomeAsync(id, cancellationToken), cancellationToken);
+
+    internal ValueTask<CatgaResult<TResponse>> WaitAsync<TResponse>(
+        Guid id, Func<ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>>> read, CancellationToken cancellationToken) =>
         results.WaitAsync<TResponse>(
             id,
             async () => await IsInTransactionAsync(cancellationToken).ConfigureAwait(false)
                 ? throw new InvalidOperationException(
                     "WaitForResultAsync cannot be called in a transaction, because a run starts only after the commit "
                     + "that enqueues it. Wait after the commit, or add [NotTransactional] to the handler.")
-                : await ReadOutcomeAsync(id, cancellationToken).ConfigureAwait(false),
+                : await read().ConfigureAwait(false),
             cancellationToken);
 
-    public async ValueTask<CatgaResult<Unit>> SetTimerAsync<TResponse>(
+    public ValueTask<CatgaResult<Unit>> SetTimerAsync<TResponse>(
         string owner,
         string name,
         IRequest<TResponse> command,
         DateTimeOffset time,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        SetTimerAsync(RunIds.OfTimer(owner, name), command, time, cancellationToken);
+
+    internal async ValueTask<CatgaResult<Unit>> SetTimerAsync(
+        Guid[] ids, object command, DateTimeOffset time, CancellationToken cancellationToken)
     {
-        ChangeTimer change = DescribeTimer(owner, name);
+        ChangeTimer change = DescribeTimer(ids);
         CatgaResult<JobRun> run = newRuns.CreateTimer(command, time, change.Ids[0], services);
         ActiveRun? firing = change.CallerId is { } callerId && change.Ids.Contains(callerId) ? current.Active : null;
         firing?.Timer = change.Ids[0];
@@ -152,28 +180,42 @@ internal sealed class JobScheduler(
 
     public ValueTask<CatgaResult<Unit>> CancelTimerAsync(
         string owner, string name, CancellationToken cancellationToken = default) =>
-        SendAsync<ChangeTimer, Unit>(timers, DescribeTimer(owner, name), cancellationToken);
+        CancelTimerAsync(RunIds.OfTimer(owner, name), cancellationToken);
+
+    internal ValueTask<CatgaResult<Unit>> CancelTimerAsync(Guid[] ids, CancellationToken cancellationToken) =>
+        SendAsync<ChangeTimer, Unit>(timers, DescribeTimer(ids), cancellationToken);
 
     public ValueTask<CatgaResult<bool>> TryCancelTimerAsync(
         string owner, string name, CancellationToken cancellationToken = default) =>
-        SendAsync<TryCancelTimer, bool>(timers, new(DescribeTimer(owner, name).Ids), cancellationToken);
+        TryCancelTimerAsync(RunIds.OfTimer(owner, name), cancellationToken);
+
+    internal ValueTask<CatgaResult<bool>> TryCancelTimerAsync(Guid[] ids, CancellationToken cancellationToken) =>
+        SendAsync<TryCancelTimer, bool>(timers, new(ids), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> SaveJobAsync<TResponse>(
-        string name, IRequest<TResponse> command, JobSchedule schedule, CancellationToken cancellationToken = default)
+        string name, IRequest<TResponse> command, JobSchedule schedule,
+        CancellationToken cancellationToken = default) =>
+        DescribeJob(name, command, schedule).TryGetValue(out JobRecord? job, out CatgaError? error)
+            ? ChangeJobAsync(new(name, JobAction.Save, job), cancellationToken)
+            : new(error);
+
+    internal CatgaResult<JobRecord> DescribeJob(string name, object command, JobSchedule schedule)
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(schedule);
         (BackgroundHandlerDescriptor handler, string content) = newRuns.Write(command);
         JobRecord job =
             registry.CreateJob(name, handler.Target.Name, content, schedule) with { IsCreatedAtRunTime = true };
-        if (JobRecordFactory.FindMistake(job, clock.GetUtcNow()) is { } mistake)
-            return new(CatgaError.Invalid($"The job \"{name}\" is invalid. {mistake}"));
-        if (jobs.RefuseDeclared(name) is { } refusal)
-            return new(refusal);
-
-        ChangeJob change = new(name, JobAction.Save, job);
-        return startupBuffer.TryKeep(change) ? new(Unit.Value) : SendAsync(jobs, change, cancellationToken);
+        return JobRecordFactory.FindMistake(job, clock.GetUtcNow()) is { } mistake
+            ? CatgaError.Invalid($"The job \"{name}\" is invalid. {mistake}")
+            : job;
     }
+
+    internal ValueTask<CatgaResult<Unit>> ChangeJobAsync(ChangeJob change, CancellationToken cancellationToken) =>
+        change.Action != JobAction.Save ? SendAsync(jobs, change, cancellationToken)
+        : jobs.RefuseDeclared(change.Name) is { } refusal ? new(refusal)
+        : startupBuffer.TryKeep(change) ? new(Unit.Value)
+        : SendAsync(jobs, change, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> RemoveJobAsync(string name, CancellationToken cancellationToken = default) =>
         SendAsync(jobs, new ChangeJob(name, JobAction.Remove), cancellationToken);
@@ -204,34 +246,40 @@ internal sealed class JobScheduler(
 
     public ValueTask<CatgaResult<int>> RetryRunsAsync(
         RunSearch search, CancellationToken cancellationToken = default) =>
-        SendAsync<ChangeRuns, int>(runs, new(Limit(search), RunAction.RetryNow), cancellationToken);
+        ChangeRunsAsync(Limit(search), RunAction.RetryNow, cancellationToken);
 
     public ValueTask<CatgaResult<int>> StopRunsAsync(RunSearch search, CancellationToken cancellationToken = default) =>
-        SendAsync<ChangeRuns, int>(runs, new(Limit(search), RunAction.Stop), cancellationToken);
+        ChangeRunsAsync(Limit(search), RunAction.Stop, cancellationToken);
 
     public ValueTask<CatgaResult<int>> DiscardRunsAsync(
         RunSearch search, CancellationToken cancellationToken = default) =>
-        SendAsync<ChangeRuns, int>(runs, new(Limit(search), RunAction.Discard), cancellationToken);
+        ChangeRunsAsync(Limit(search), RunAction.Discard, cancellationToken);
 
-    public ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
-        string? after = null, int max = 100, CancellationToken cancellationToken = default) =>
-        SendAsync<ReadJobs, IReadOnlyList<JobRecord>>(
-            reader, new(after, int.Clamp(max, 1, MaxRecords)), cancellationToken);
+    public async ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
+        string? after = null, int max = 100, CancellationToken cancellationToken = default)
+    {
+        CatgaResult<IReadOnlyList<JobRecord>> found = await SendAsync<ReadJobs, IReadOnlyList<JobRecord>>(
+            reader, new(after, int.Clamp(max, 1, MaxRecords)), cancellationToken).ConfigureAwait(false);
+        return !found.IsSuccess ? found : (
+            from job in found.Value
+            let content = TenantJobs.ReadContent(job.Content)
+            select job with { Content = content.Command, Tenant = content.Tenant?.Id }).ToArray();
+    }
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(
         string job, int max = 50, CancellationToken cancellationToken = default) => job is ""
         ? new(CatgaError.Invalid("The name of the job is empty. To list other runs, call FindRunsAsync."))
-        : SendAsync<ReadRuns, IReadOnlyList<JobRun>>(
-            reader, new(job, int.Clamp(max, 1, MaxRecords)), cancellationToken);
+        : ReadAsync(reader, new ReadRuns(job, int.Clamp(max, 1, MaxRecords)), cancellationToken);
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadFailedRunsAsync(
         int max = 50, CancellationToken cancellationToken = default) =>
-        SendAsync<ReadRuns, IReadOnlyList<JobRun>>(
-            reader, new(Job: null, int.Clamp(max, 1, MaxRecords)), cancellationToken);
+        ReadAsync(reader, new ReadRuns(Job: null, int.Clamp(max, 1, MaxRecords)), cancellationToken);
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindRunsAsync(
         RunSearch search, CancellationToken cancellationToken = default) =>
-        SendAsync<SearchRuns, IReadOnlyList<JobRun>>(reader, new(Limit(search)), cancellationToken);
+        Limit(search) is var limited && FindTenant(limited) is { } tenant
+            ? ReadAsync(tenantRuns, new SearchTenantRuns(tenant, limited, limited.IsOldestFirst), cancellationToken)
+            : ReadAsync(reader, new SearchRuns(limited), cancellationToken);
 
     public async ValueTask<CatgaResult<JobRun>> FindRunAsync(Guid id, CancellationToken cancellationToken = default)
     {
@@ -284,15 +332,41 @@ internal sealed class JobScheduler(
         };
     }
 
-    private ChangeTimer DescribeTimer(string owner, string name)
+    /// <summary>Returns the caller's tenant; null if it has none.</summary>
+    internal Tenant? FindTenant() => tenants?.Find(newRuns.HeadersOf(services));
+
+    internal ValueTask<CatgaResult<IReadOnlyList<RunPlace>>> LocateAsync(
+        LocateRuns request, CancellationToken cancellationToken) =>
+        SendAsync<LocateRuns, IReadOnlyList<RunPlace>>(tenantRuns, request, cancellationToken);
+
+    private Tenant? FindTenant(RunSearch search) => search.Tenant is not { } id ? null : new(
+        tenants?.Header ?? throw new InvalidOperationException(
+            "The search has a tenant, but the application does not declare tenants. Call AddTenantFromClaim, "
+            + "AddTenantFromHeader or AddTenantFromService."),
+        id);
+
+    private ValueTask<CatgaResult<int>> ChangeRunsAsync(
+        RunSearch search, RunAction action, CancellationToken cancellationToken) => FindTenant(search) is { } tenant
+        ? SendAsync<ChangeTenantRuns, int>(tenantRuns, new(tenant, search, action), cancellationToken)
+        : SendAsync<ChangeRuns, int>(runs, new(search, action), cancellationToken);
+
+    private async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadAsync<TRequest>(
+        IRequestHandler<TRequest, IReadOnlyList<JobRun>> handler, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<IReadOnlyList<JobRun>>
     {
-        ArgumentException.ThrowIfNullOrEmpty(owner);
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        Guid[] ids = RunIds.OfTimer(owner, name);
-        return current.Run is { } own && DetachedTimerRuns.IsCopy(own, ids)
-            ? new(ids, Run: null, CallerId: ids[0], CallerVersion: null)
-            : new(ids, Run: null, current.Run?.Id, current.Run?.Version) { CallerWorkId = current.Id };
+        CatgaResult<IReadOnlyList<JobRun>> found =
+            await SendAsync(handler, request, cancellationToken).ConfigureAwait(false);
+        return found.IsSuccess && tenants is not null
+            ? found.Value.Select(run => run with { Tenant = tenants.Find(run.Headers)?.Id }).ToArray()
+            : found;
     }
+
+    private ChangeTimer DescribeTimer(Guid[] ids) => current.Run switch
+    {
+        null => new(ids, Run: null, CallerId: null, CallerVersion: null),
+        var own when DetachedTimerRuns.IsCopy(own, ids) => new(ids, Run: null, CallerId: ids[0], CallerVersion: null),
+        var own => new(ids, Run: null, own.Id, own.Version) { CallerWorkId = RunIds.OfWork(own) },
+    };
 
     internal ValueTask<CatgaResult<IReadOnlyList<RunOutcome>>> ReadOutcomeAsync(
         Guid id, CancellationToken cancellationToken) =>
@@ -305,13 +379,16 @@ internal sealed class JobScheduler(
         isFenced: false,
         cancellationToken);
 
-    private async ValueTask<CatgaResult<Guid>> AddAsync(
-        object command, DateTimeOffset? time, Guid? id, CancellationToken cancellationToken)
+    /// <summary>Adds one run. <paramref name="chosenIds"/> has the IDs that a tenant sees, by stored ID.</summary>
+    internal async ValueTask<CatgaResult<Guid>> AddAsync(
+        object command, DateTimeOffset? time, Guid? id, IReadOnlyDictionary<Guid, Guid>? chosenIds,
+        CancellationToken cancellationToken)
     {
         if (!newRuns.Create(command, time, id, services).TryGetValue(out JobRun? run, out CatgaError? refusal))
             return Report(command, refusal);
 
-        CatgaError? error = await AddOnceAsync(runs, new EnqueueRun(run), cancellationToken).ConfigureAwait(false);
+        EnqueueRun request = new(TenantRuns.WithChosenId(run, chosenIds));
+        CatgaError? error = await AddOnceAsync(runs, request, cancellationToken).ConfigureAwait(false);
         return error is null ? run.Id : Report(command, error);
     }
 
@@ -338,7 +415,7 @@ internal sealed class JobScheduler(
         IRequestHandler<TRequest, TResponse> handler, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse> =>
         commands is { ActiveLeaderWork: null, Context.Fence: null }
-        || request is not (EnqueueRun or EnqueueRuns or EnqueueBatch or ChangeTimer)
+        || request is ReadJobs or ReadRuns or ReadQueues or ReadOutcomes or SearchRuns or SearchTenantRuns or LocateRuns
             ? SendAsync(handler, request, isFenced: false, cancellationToken)
             : SendFencedAsync(handler, request, cancellationToken);
 

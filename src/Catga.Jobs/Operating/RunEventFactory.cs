@@ -108,18 +108,19 @@ internal sealed class RunEventFactory(
         ArrayBufferWriter<byte> buffer = new();
         using (Utf8JsonWriter json = new(buffer))
         {
+            Guid id = TenantRuns.FindChosenId(run) ?? run.Id;
             json.WriteStartObject();
             json.WritePropertyName(RunEventNames.Command);
             json.WriteRawValue(command, skipInputValidation: true);
             if (run.NeedsStopEvent)
             {
-                json.WriteString(RunEventNames.RunId, run.Id);
+                json.WriteString(RunEventNames.RunId, id);
                 json.WriteBoolean(RunEventNames.IsDiscarded, run.State == JobRunState.Failed);
             }
             else
             {
                 WriteError(json, run.Cause?.ReturnedError ?? new(CatgaErrorCodes.HandlerFailed, run.Error ?? ""));
-                json.WriteString(RunEventNames.RunId, run.Id);
+                json.WriteString(RunEventNames.RunId, id);
                 json.WriteNumber(RunEventNames.Attempts, run.Starts);
             }
 

@@ -4,8 +4,10 @@ using System.Text;
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Jobs.Execution;
+using Catga.Jobs.Planning;
 using Catga.Messaging;
 using Catga.Startup;
+using Catga.Tenancy;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -26,7 +28,8 @@ internal sealed class RunFactory(
     IOptions<JobOptions> options,
     RuntimeWarnings runtimeWarnings,
     TimeProvider clock,
-    ILogger<RunFactory> logger)
+    ILogger<RunFactory> logger,
+    TenantDeclaration? tenants = null)
 {
     // The memory that a run needs until it is stored, excluding its content.
     private const long BytesPerRun = 800;
@@ -41,6 +44,10 @@ internal sealed class RunFactory(
 
     /// <summary>Returns the services of a caller if they are those of a scope; otherwise null.</summary>
     internal IServiceProvider? ScopeOf(IServiceProvider services) => ReferenceEquals(services, root) ? null : services;
+
+    /// <summary>Returns the headers that the caller with these services propagates.</summary>
+    internal IReadOnlyDictionary<string, string> HeadersOf(IServiceProvider services) =>
+        ScopeOf(services) is { } scope ? ContextHeaders.Collect(commands.Headers, scope) : commands.Headers;
 
     internal (BackgroundHandlerDescriptor Handler, string Content) Write(object command)
     {
@@ -103,7 +110,7 @@ internal sealed class RunFactory(
         };
         if (id == Guid.Empty)
             return CatgaError.Invalid("The run ID must not be empty. Pass null to generate one.");
-        run = WithContext(run, ScopeOf(services))
+        run = WithContext(run, services)
             .WithHidden(result: null, serializer.Annotate(content, command.GetType()));
         return handler.Enqueue(run with { HasOwnId = id is not null }, command);
     }
@@ -158,16 +165,21 @@ internal sealed class RunFactory(
         }
     }
 
-    private JobRun WithContext(JobRun run, IServiceProvider? scope)
+    private JobRun WithContext(JobRun run, IServiceProvider services)
     {
-        IReadOnlyDictionary<string, string> headers =
-            scope is null ? commands.Headers : ContextHeaders.Collect(commands.Headers, scope);
-        return run with
+        IReadOnlyDictionary<string, string> headers = HeadersOf(services);
+        run = run with
         {
             Headers = headers.Count == 0 ? null : headers,
             Caller = caller.Name,
             TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } cause ? cause.Id : null,
         };
+
+        // A timer from before the declaration can set itself again, and its tenant must still find it.
+        return tenants is not null && tenants.Find(headers) is null
+            && !(commands.Context.Run is ActiveRun own && TenantRuns.IsUnassigned(own.Run, tenants.Header))
+            ? TenantRuns.WithoutTenant(run)
+            : run;
     }
 
     // Each run of a process gets a distinct time, which keeps the order in every store, even if the clock is stopped.

@@ -30,7 +30,7 @@ internal sealed class RunResultWaiter(
                     + "reach the concurrency limit, they wait forever. Give the other command a separate queue.");
             }
 
-            await poller.WaitAsync(id, cancellationToken).ConfigureAwait(false);
+            await poller.WaitAsync(found.IsSuccess ? found.Value[0].Id : id, cancellationToken).ConfigureAwait(false);
         }
     }
 

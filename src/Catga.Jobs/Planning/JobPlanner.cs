@@ -1,4 +1,5 @@
 using Catga.Background;
+using Catga.Tenancy;
 
 namespace Catga.Jobs.Planning;
 
@@ -133,15 +134,20 @@ internal static class JobPlanner
         Runs = runs,
     };
 
-    internal static JobRun Create(JobRecord job, DateTimeOffset due) => new()
+    internal static JobRun Create(JobRecord job, DateTimeOffset due)
     {
-        Id = RunIds.Of(job.Name, due),
-        Job = job.Name,
-        Message = job.Message,
-        Content = job.Content,
-        DueAt = due,
-        StartAt = due,
-    };
+        (string command, Tenant? tenant) = TenantJobs.ReadContent(job.Content);
+        JobRun run = new()
+        {
+            Id = RunIds.Of(job.Name, due),
+            Job = job.Name,
+            Message = job.Message,
+            Content = command,
+            DueAt = due,
+            StartAt = due,
+        };
+        return tenant is null ? run : run.WithHeader(tenant.Header, tenant.Id);
+    }
 
     private static JobRun Ended(
         JobRecord job, DateTimeOffset due, DateTimeOffset now, JobRunState state, string reason) =>

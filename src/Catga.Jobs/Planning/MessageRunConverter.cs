@@ -33,7 +33,7 @@ internal static class MessageRunConverter
             headers[ContentType] = envelope.ContentType;
         return new()
         {
-            Id = AttemptIds.Of(Encoding.UTF8.GetBytes($"{envelope.Id} {handler} {delivery.Sender}")),
+            Id = AttemptIds.Of(Encoding.UTF8.GetBytes($"{arrived.UniqueId} {handler} {delivery.Sender}")),
             Job = "",
             Message = handler,
             Content = Encoding.UTF8.GetString(envelope.Payload.Span),
@@ -74,6 +74,7 @@ internal static class MessageRunConverter
         Headers = WithoutOwnHeaders(run.Headers),
     };
 
-    private static Dictionary<string, string> WithoutOwnHeaders(IReadOnlyDictionary<string, string> headers) =>
+    /// <summary>Removes the headers in which a run keeps its own values.</summary>
+    internal static Dictionary<string, string> WithoutOwnHeaders(IReadOnlyDictionary<string, string> headers) =>
         headers.Where(header => !header.Key.StartsWith(Prefix, StringComparison.Ordinal)).ToDictionary();
 }

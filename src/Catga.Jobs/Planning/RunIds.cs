@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Catga.Redelivery;
+using Catga.Tenancy;
 
 namespace Catga.Jobs.Planning;
 
@@ -11,12 +12,17 @@ internal static class RunIds
     internal static readonly TimeSpan TimeOfRetry = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns the IDs of a timer. It needs two, because its handler can set it again while it runs.</summary>
-    internal static Guid[] OfTimer(string owner, string name) =>
-    [
-        .. Enumerable.Range(0, 2)
-            .Select(slot => Digest(string.Create(CultureInfo.InvariantCulture, $"{slot} {name.Length} {name} {owner}")))
-            .Select(RunIdSuffix.Timer.WriteTo),
-    ];
+    internal static Guid[] OfTimer(string owner, string name, Tenant? tenant = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(owner);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return
+        [
+            .. from slot in Enumerable.Range(0, 2)
+               let id = Digest(string.Create(CultureInfo.InvariantCulture, $"{slot} {name.Length} {name} {owner}"))
+               select RunIdSuffix.Timer.WriteTo(tenant is null ? id : Tenant.Derive(tenant.Id, id)),
+        ];
+    }
 
     internal static bool IsOfTimer(Guid id) => RunIdSuffix.Timer.Matches(id);
 
@@ -30,11 +36,16 @@ internal static class RunIds
         Digest(string.Create(CultureInfo.InvariantCulture, $"moved {run.Id} {run.DueAt.UtcTicks}"));
 
     /// <summary>Records the ID under which a run has started before it was moved into a queue.</summary>
-    internal static JobRun WithOriginal(JobRun run, Guid id) => run.WithHeader(JobRun.MovedHeader, $"{run.Id} {id}");
+    internal static JobRun WithOriginal(JobRun run, Guid id) => WithOtherId(run, JobRun.MovedHeader, id);
+
+    internal static Guid? FindOriginal(JobRun run) => FindOtherId(run, JobRun.MovedHeader);
+
+    /// <summary>Records a second ID of a run in a header.</summary>
+    internal static JobRun WithOtherId(JobRun run, string header, Guid id) => run.WithHeader(header, $"{run.Id} {id}");
 
     /// <summary>Returns that ID, or null. A run that has inherited the header from another one has none.</summary>
-    internal static Guid? FindOriginal(JobRun run) =>
-        run.Headers?.GetValueOrDefault(JobRun.MovedHeader)?.Split(' ') is [var own, var original]
+    internal static Guid? FindOtherId(JobRun run, string header) =>
+        run.Headers?.GetValueOrDefault(header)?.Split(' ') is [var own, var original]
         && Guid.TryParse(own, out Guid id) && id == run.Id
             ? Guid.Parse(original)
             : null;

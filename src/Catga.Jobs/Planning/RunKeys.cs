@@ -23,10 +23,13 @@ internal static class RunKeys
     /// <summary>
     /// Describes the application's headers, such as the tenant, but not Catga's, whose IDs differ for each request.
     /// </summary>
-    internal static string ContextOf(JobRun run) => string.Join(
+    /// <param name="run">The run.</param>
+    /// <param name="ignores">Selects further headers to omit, by their name.</param>
+    internal static string ContextOf(JobRun run, Func<string, bool>? ignores = null) => string.Join(
         '\n',
         (run.Headers ?? MessageHeaders.None)
-            .Where(header => !header.Key.StartsWith("catga-", StringComparison.Ordinal))
+            .Where(header => !header.Key.StartsWith("catga-", StringComparison.Ordinal)
+                && ignores?.Invoke(header.Key) != true)
             .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value}")
             .Order(StringComparer.Ordinal));
 

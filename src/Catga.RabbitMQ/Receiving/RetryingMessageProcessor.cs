@@ -171,8 +171,8 @@ internal sealed class RetryingMessageProcessor(
     private void Log(ReceivedDelivery received, HandlerFailure failure, int failedAttempts, TimeSpan? delay)
     {
         (string name, Guid id) = (failure.Envelope.Name, failure.Envelope.Id);
-        using IDisposable? scope =
-            WorkLogScope.OfDelivery(id, name, $"queue {received.Queue}", failedAttempts).Begin(logger);
+        using IDisposable? scope = WorkLogScope
+            .OfDelivery(id, name, $"queue {received.Queue}", failedAttempts, failure.Envelope.Headers).Begin(logger);
         Exception? thrown = failure.WasThrown ? failure.Cause : null;
         if (delay is { } pause)
             RabbitMqLog.Failed(logger, thrown, name, id, failure.Reason, failedAttempts, pause);

@@ -137,8 +137,11 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         if (run.Error is null)
             return null;
 
-        CatgaResult<IReadOnlyList<RunOutcome>> found = await context.RequestServices.GetRequiredService<JobScheduler>()
-            .ReadOutcomeAsync(run.Id, context.RequestAborted).ConfigureAwait(false);
+        IServiceProvider services = context.RequestServices;
+        CatgaResult<IReadOnlyList<RunOutcome>> found = services.GetService<IJobScheduler>() is TenantJobScheduler own
+            ? await own.ReadOutcomeAsync(run.Id, context.RequestAborted).ConfigureAwait(false)
+            : await services.GetRequiredService<JobScheduler>().ReadOutcomeAsync(run.Id, context.RequestAborted)
+                .ConfigureAwait(false);
         return found.IsSuccess && RunResultSerializer.ReadLastError(found.Value[0]) is { } error
             ? Show(error, context)
             : null;
@@ -151,8 +154,14 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         if (!OwnerOfStatus(context).Matches(id))
             throw new CatgaException(CatgaError.NotFound($"There is no run with the ID {id}."));
 
-        CatgaResult<JobRun> run = await context.RequestServices.GetRequiredService<IJobScheduler>()
-            .FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
+        IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
+        CatgaResult<JobRun> run = await jobs.FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
+        if (!run.IsSuccess && jobs is TenantJobScheduler)
+        {
+            run = await TenantJobScheduler.Unrestricted(jobs).FindRunAsync(id, context.RequestAborted)
+                .ConfigureAwait(false);
+        }
+
         return context.RequestServices.GetRequiredService<MessageSerializer>()
             .DeserializeWhole(Encoding.UTF8.GetBytes(run.GetValueOrThrow().Content), notes: null, typeof(TCommand));
     }

@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Execution;
+using Catga.Inbox;
 using Catga.Outbox;
 using Catga.Store.Inboxes;
 using Catga.Store.Machine;
@@ -147,10 +148,11 @@ internal sealed class TransactionalHandlerRunner(
             return await HandleAsync().ConfigureAwait(false);
 
         byte[] key = ReplyFormat.KeyOf(deduplication.Key);
-        if (ReplyTable.Commands.Find(key, transaction.State, log.Time) is { } reply)
+        if ((ReplyTable.Commands.Find(key, transaction.State, log.Time)
+            ?? FindAlternate(deduplication.Key, transaction.State)) is { } reply)
         {
             command.Reach(CommandProgress.Answered);
-            return Read<TResponse>(deduplication, reply);
+            return Read<TResponse>(command, deduplication, reply);
         }
 
         if (FindRefusal(command, deduplication, key, transaction.State) is { } refusal)
@@ -162,6 +164,13 @@ internal sealed class TransactionalHandlerRunner(
                 Write(deduplication, key, answer), deduplication.MayHaveRun || deduplication.IsOfEvent);
         return answer;
     }
+
+    private StoredReply? FindAlternate(InboxKey key, StoreState state) =>
+        key.Alternate is { } alternate
+        && ReplyTable.Commands.Find(ReplyFormat.KeyOf(alternate), state, log.Time) is { } reply
+        && ReplyFormat.CheckDigest(alternate, reply.Digest.Span, serializer) is null
+            ? reply
+            : null;
 
     private static DeduplicationContext? GetDeduplication(RunningCommand command) =>
         command.FindRecording(endsRun: command.EndRun is not null);
@@ -183,17 +192,18 @@ internal sealed class TransactionalHandlerRunner(
         // If the command cannot have run, it was delayed for a long time, or its sender's commit index is stale.
         return deduplication.MayHaveRun
             ? ClusterErrors.OutcomeUnknown(
-                deduplication.Key.MessageId, "The responses from the time of the first attempt are no longer stored.")
+                command.Context.CommandId, "The responses from the time of the first attempt are no longer stored.")
             : command.Withdraw();
     }
 
-    private CatgaResult<TResponse> Read<TResponse>(DeduplicationContext deduplication, StoredReply reply)
+    private CatgaResult<TResponse> Read<TResponse>(
+        RunningCommand command, DeduplicationContext deduplication, StoredReply reply)
     {
         if (ReplyFormat.CheckDigest(deduplication.Key, reply.Digest.Span, serializer) is { } reused)
             return reused;
         return reply.Reply.IsEmpty
             ? ClusterErrors.OutcomeUnknown(
-                deduplication.Key.MessageId,
+                command.Context.CommandId,
                 "The command was executed before, but its response was not stored, because it was larger than "
                 + "StoreOptions.MaxReplyBytes.")
             : ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer);

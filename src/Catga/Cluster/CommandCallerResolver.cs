@@ -8,10 +8,9 @@ namespace Catga.Cluster;
 /// <param name="commands">The current command.</param>
 /// <param name="headers">Decides which headers count as content.</param>
 /// <param name="own">The application's own information about its callers, if it has any.</param>
-/// <param name="user">Finds the user of an HTTP request; null without a cluster package.</param>
+/// <param name="user">Finds the user of an HTTP request; null without a package for ASP.NET Core.</param>
 internal sealed class CommandCallerResolver(
     CommandScope commands, ContextHeaders headers, IInboxCaller? own = null, IRequestUser? user = null)
-    : IIdempotencyKeyOwners
 {
     /// <inheritdoc cref="Requester.User"/>
     /// <remarks>An application's caller without a name lets all users share their IDs.</remarks>
@@ -34,7 +33,7 @@ internal sealed class CommandCallerResolver(
 
     /// <summary>Adds the caller, the context headers and the user of the running code to a key with content.</summary>
     internal InboxKey Complete(InboxKey key) =>
-        (key with { Caller = NameFor(key.MessageId) }).From(new(Hash(commands.Headers), User));
+        (key with { Caller = NameFor(key.MessageId) }).From(Describe(commands.Headers, User));
 
     /// <summary>Returns the key of a received command. Call it after the context hooks have run.</summary>
     internal InboxKey KeyOf(ReceivedCommand received) => KeyOf(received, commands.Headers);
@@ -43,19 +42,29 @@ internal sealed class CommandCallerResolver(
     internal InboxKey KeyAsSent(ReceivedCommand received) =>
         KeyOf(received, received.Context.Envelope is null ? received.Context.Headers : null) with { Content = null };
 
-    public string? OwnerOf(Guid messageId) => Name is var name
-        && (IdempotencyKeyOwner.Owns(name, messageId)
-            || IdempotencyKeyOwner.Owns(commands.Context.IdempotencyKeyOwner?.Name, messageId))
-            ? name
-            : null;
-
     // Only the IDs that an application chooses can be the same for different requesters.
-    private InboxKey KeyOf(ReceivedCommand received, IReadOnlyDictionary<string, string>? values) =>
-        received.Target is { IsEvent: false, IsInternal: false, Type: var type }
-        && type.IsAssignableTo(typeof(IIdentified))
-            ? received.Key.From(new(values is null ? null : Hash(values), received.Context.User))
-            : received.Key;
+    private InboxKey KeyOf(ReceivedCommand received, IReadOnlyDictionary<string, string>? values)
+    {
+        CommandContext context = received.Context;
+        bool hasOwnId = received.Target is { IsEvent: false, IsInternal: false, Type: var type }
+            && type.IsAssignableTo(typeof(IIdentified));
+        InboxKey key = hasOwnId ? received.Key.From(Describe(values, context.User)) : received.Key;
+        if (headers.Tenants is not { } tenants)
+            return key;
 
-    private ulong Hash(IReadOnlyDictionary<string, string> values) =>
-        headers.Describe(values) is { } text ? Requester.Hash(text) : 0;
+        string? tenant = tenants.Find(values ?? context.Headers)?.Id;
+        bool isChosen =
+            context.Envelope is null ? hasOwnId : tenant is not null && context.Origin != CommandContext.OutboxOrigin;
+        return isChosen ? key.ForTenant(tenant, context.User is not null) : key;
+    }
+
+    private Requester Describe(IReadOnlyDictionary<string, string>? values, ulong? userHash) => values is null
+        ? new(Headers: null, userHash)
+        : new(Hash(headers.Describe(values)), userHash)
+        {
+            HeadersWithoutTenant =
+                headers.Tenants is { } tenants ? Hash(headers.Describe(values, tenants.Header)) : null,
+        };
+
+    private static ulong Hash(string? text) => text is null ? 0 : Requester.Hash(text);
 }

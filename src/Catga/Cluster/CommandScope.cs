@@ -17,10 +17,16 @@ public sealed class CommandScope
     /// </summary>
     public IReadOnlyDictionary<string, string> Headers
     {
-        get => Context.Headers ?? Messaging.MessageHeaders.None;
+        get
+        {
+            HandlerContext context = Context;
+            IReadOnlyDictionary<string, string> headers = context.Headers ?? Messaging.MessageHeaders.None;
+            return context.RequestTenant?.AddTo(headers) ?? headers;
+        }
+
         internal set
         {
-            if (!ReferenceEquals(value, Headers))
+            if (!ReferenceEquals(value, Context.Headers ?? Messaging.MessageHeaders.None))
                 Context = Context with { Headers = value };
         }
     }

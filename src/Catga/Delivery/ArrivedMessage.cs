@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Messaging;
+using Catga.Tenancy;
 
 namespace Catga.Delivery;
 
@@ -7,6 +8,14 @@ namespace Catga.Delivery;
 internal record ArrivedMessage(
     MessageEnvelope Envelope, MessageDelivery Delivery, IReadOnlyDictionary<string, string> Headers)
 {
+    /// <summary>The tenant of the message, if the application declares tenants.</summary>
+    internal Tenant? Tenant { get; init; }
+
+    /// <summary>The ID that detects a duplicate. On a bus, different tenants can have chosen the same one.</summary>
+    internal Guid UniqueId => Tenant is { } tenant && Delivery.Origin != CommandContext.OutboxOrigin
+        ? Tenant.Derive(tenant.Id, Envelope.Id)
+        : Envelope.Id;
+
     internal CommandContext Describe(Guid commandId) => new()
     {
         CommandId = commandId,

@@ -89,7 +89,7 @@ internal sealed class HandlerSuccessRecorder(
     }
 
     private static InboxKey KeyOf(ArrivedEvent arrived, string handler) =>
-        new($"succeeded {handler}", arrived.Envelope.Id) { Caller = arrived.Delivery.Sender };
+        new($"succeeded {handler}", arrived.UniqueId) { Caller = arrived.Delivery.Sender };
 
     private static async Task<bool> IsRecordedAsync(
         IInboxStore inbox, InboxKey key, CancellationToken cancellationToken)

@@ -31,8 +31,9 @@ internal sealed class InProcessMessageBus(
     {
         using Activity? activity = MessageTrace.Start(envelope, "catga");
         int attempt = ((envelope as OutboxMessage)?.Attempts ?? 0) + 1;
-        using IDisposable? scope =
-            WorkLogScope.OfDelivery(envelope.Id, envelope.Name, CommandContext.OutboxOrigin, attempt).Begin(logger);
+        using IDisposable? scope = WorkLogScope
+            .OfDelivery(envelope.Id, envelope.Name, CommandContext.OutboxOrigin, attempt, envelope.Headers)
+            .Begin(logger);
         try
         {
             INotification notification =

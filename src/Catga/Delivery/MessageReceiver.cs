@@ -36,7 +36,8 @@ internal sealed class MessageReceiver(
             envelope = envelope with { Name = registry.GetName(renamed) };
         using Activity? activity = MessageTrace.Start(envelope, delivery.System);
         using IDisposable? scope = WorkLogScope
-            .OfDelivery(envelope.Id, envelope.Name, delivery.Origin, delivery.FailedAttempts + 1).Begin(logger);
+            .OfDelivery(envelope.Id, envelope.Name, delivery.Origin, delivery.FailedAttempts + 1, envelope.Headers)
+            .Begin(logger);
         try
         {
             CatgaResult<Unit> result = await HandleAsync(envelope, delivery, cancellationToken).ConfigureAwait(false);
@@ -95,7 +96,8 @@ internal sealed class MessageReceiver(
             using IDisposable? ofCommand =
                 await deliveries.EnterAsync(delivery.Origin, name: null, [command], cancellationToken)
                     .ConfigureAwait(false);
-            ArrivedMessage received = new(envelope, delivery, headers.Choose(envelope));
+            ArrivedMessage received =
+                new(envelope, delivery, headers.Choose(envelope)) { Tenant = headers.Tenants?.Find(envelope.Headers) };
             return await SubmitAsync(command, message, received, cancellationToken).ConfigureAwait(false);
         }
 
@@ -104,6 +106,7 @@ internal sealed class MessageReceiver(
             await deliveries.EnterAsync(delivery.Origin, name: null, targets, cancellationToken).ConfigureAwait(false);
         ArrivedEvent arrived = new(envelope, delivery, headers.Choose(envelope), (INotification)message)
         {
+            Tenant = headers.Tenants?.Find(envelope.Headers),
             MayBeRepeat = delivery.FailedAttempts > 0,
             OutlivesProcess = true,
         };

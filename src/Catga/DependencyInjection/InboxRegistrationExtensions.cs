@@ -20,7 +20,7 @@ public static class InboxRegistrationExtensions
     public static IServiceCollection AddInMemoryInbox(this IServiceCollection services)
     {
         services.AddMessaging();
-        services.TryAddSingleton<IIdempotencyKeyOwners, CommandCallerResolver>();
+        services.TryAddSingleton<CommandCallerResolver>();
         services.TryAddSingleton<IInboxStore, InMemoryInboxStore>();
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<InMemoryInboxOptions>, CoreOptionsValidator>());

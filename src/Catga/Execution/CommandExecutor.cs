@@ -35,7 +35,7 @@ internal sealed class CommandExecutor(
         // The command does not belong to the transaction of the code that has submitted it.
         commands.Context = new()
         {
-            Headers = context.Headers ?? commands.Context.Headers,
+            Headers = context.Headers ?? commands.Headers,
             IsDelivery = context.Envelope is not null || received.Run is not null || context.IsDelivery,
             Run = received.Run,
             Fence = received.Owner is { IsFenced: true } owner ? owner.Fence.WithSender(context.Fence) : context.Fence,

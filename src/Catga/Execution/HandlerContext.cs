@@ -40,6 +40,9 @@ internal sealed record HandlerContext
     /// <summary>The headers to propagate; null if there are none.</summary>
     internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 
+    /// <summary>The tenant of the HTTP request, which applies if <see cref="Headers"/> has none.</summary>
+    internal RequestTenant? RequestTenant { get; init; }
+
     /// <summary>The user who sent the idempotency key of the HTTP request.</summary>
     internal Inbox.IdempotencyKeyOwner? IdempotencyKeyOwner { get; init; }
 
@@ -54,6 +57,9 @@ internal sealed record HandlerContext
 
     /// <summary>The attempt of a stored run. Its type belongs to the jobs.</summary>
     internal object? Run { get; init; }
+
+    /// <summary>The run in this process that has sent the command, and waits for it.</summary>
+    internal object? SendingRun { get; init; }
 
     /// <summary>Records which node handles a request.</summary>
     internal HandlingTrace? Trace { get; init; }

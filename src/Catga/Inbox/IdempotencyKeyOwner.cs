@@ -23,10 +23,3 @@ internal abstract class IdempotencyKeyOwner
     protected static string NameOf(Guid id, string user) =>
         $"{Prefix}{id:N}:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)), 0, 16)}";
 }
-
-/// <summary>Finds the owners of idempotency keys for an inbox that compares no other callers.</summary>
-internal interface IIdempotencyKeyOwners
-{
-    /// <summary>Returns the caller of a message whose id is an idempotency key; null for other messages.</summary>
-    string? OwnerOf(Guid messageId);
-}

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using Catga.Cluster;
 using Catga.Messaging;
 using Microsoft.Extensions.Options;
 
@@ -17,12 +19,14 @@ internal sealed class InMemoryInboxStore(
     IOptions<InMemoryInboxOptions> options,
     IOptions<MessageSerializerOptions> messageOptions,
     TimeProvider clock,
-    IIdempotencyKeyOwners? owners = null)
+    CommandCallerResolver? caller = null)
     : IInboxStore
 {
+    private static readonly byte[] NoContent = new byte[SHA256.HashSizeInBytes];
+
     private readonly Lock _lock = new();
     private readonly InboxKeyLocks _locks = new();
-    private readonly Dictionary<InboxKey, object> _replies = [];
+    private readonly Dictionary<InboxKey, (object Value, ReadOnlyMemory<byte> Digest)> _replies = [];
     private readonly Queue<(InboxKey Key, long RecordedAt)> _recordedKeys = [];
     private readonly InMemoryInboxOptions _options = options.Value;
     private readonly MessageSerializerOptions _messages = messageOptions.Value;
@@ -30,9 +34,9 @@ internal sealed class InMemoryInboxStore(
     public async ValueTask<InboxTurn<TResponse>> BeginAsync<TResponse>(
         InboxKey key, CancellationToken cancellationToken = default)
     {
-        // This store does not compare contents, so all callers with the same key wait for each other.
+        // All callers with the same key wait for each other. The digest is compared afterward.
         _ = await _locks.TakeAsync(key with { Digest = default }, cancellationToken).ConfigureAwait(false);
-        object? reply;
+        (object Value, ReadOnlyMemory<byte> Digest) reply;
         lock (_lock)
         {
             RemoveExpiredReplies();
@@ -41,7 +45,8 @@ internal sealed class InMemoryInboxStore(
         }
 
         _locks.End(key);
-        return InboxTurn<TResponse>.Repeat(Read<TResponse>(reply));
+        return InboxTurn<TResponse>.Repeat(
+            key.CheckDigest(reply.Digest.Span) is { } reused ? reused : Read<TResponse>(reply.Value));
     }
 
     // The cancellation token is ignored on purpose: the handler has done its work, and recording takes no time.
@@ -52,7 +57,7 @@ internal sealed class InMemoryInboxStore(
         object written = Write(reply);
         lock (_lock)
         {
-            _replies[key] = written;
+            _replies[key] = (written, key.Digest);
             _recordedKeys.Enqueue((key, clock.GetTimestamp()));
             RemoveExpiredReplies();
         }
@@ -68,7 +73,8 @@ internal sealed class InMemoryInboxStore(
         return ValueTask.CompletedTask;
     }
 
-    internal InboxKey AddOwner(InboxKey key) => key with { Caller = owners?.OwnerOf(key.MessageId) };
+    /// <summary>Adds the caller, the context headers and the user. This store does not compare contents.</summary>
+    internal InboxKey Complete(InboxKey key) => caller?.Complete(key with { Digest = NoContent }) ?? key;
 
     private object Write<TResponse>(CatgaResult<TResponse> reply)
     {

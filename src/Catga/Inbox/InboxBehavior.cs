@@ -1,3 +1,4 @@
+using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Redelivery;
 using Microsoft.Extensions.Logging;
@@ -19,9 +20,9 @@ namespace Catga.Inbox;
 /// or a bus, because its retries must reach the handler.
 /// </para>
 /// <para>
-/// Two messages with the same type and ID count as the same message. Their content and callers are compared only if the
-/// store provides an <see cref="IInboxKeys"/>, as the replicated store does. A handler must not resend its own message
-/// with the same ID, because it would wait for itself forever.
+/// Two messages with the same type and ID count as the same message. Their content is compared only if the store
+/// provides an <see cref="IInboxKeys"/>, as the replicated store does. A handler must not resend its own message with
+/// the same ID, because it would wait for itself forever.
 /// </para>
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
@@ -29,9 +30,13 @@ namespace Catga.Inbox;
 /// <param name="store">Stores the replies.</param>
 /// <param name="logger">Logs duplicate messages.</param>
 /// <param name="keys">Adds the values that the store compares in addition to the ID; null when there are none.</param>
+/// <param name="tenant">Separates the IDs of tenants; null if the application does not declare them.</param>
 [RequiresRegistration(typeof(IInboxStore), RequiresRegistrationAttribute.AnyStore)]
 public sealed class InboxBehavior<TRequest, TResponse>(
-    IInboxStore store, ILogger<InboxBehavior<TRequest, TResponse>>? logger = null, IInboxKeys? keys = null)
+    IInboxStore store,
+    ILogger<InboxBehavior<TRequest, TResponse>>? logger = null,
+    IInboxKeys? keys = null,
+    CurrentTenant? tenant = null)
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>, IIdentified
 {
@@ -50,7 +55,8 @@ public sealed class InboxBehavior<TRequest, TResponse>(
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
         InboxKey key = new(RecordedName, request.MessageId);
-        key = keys?.Complete(key, request) ?? (store as InMemoryInboxStore)?.AddOwner(key) ?? key;
+        key = keys?.Complete(key, request) ?? (store as InMemoryInboxStore)?.Complete(key) ?? key;
+        key = tenant?.Separate(key) ?? key;
         InboxTurn<TResponse> turn = await store.BeginAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
         if (turn.IsFirst)
             return await HandleFirstAsync(key, request, next, cancellationToken).ConfigureAwait(false);
@@ -60,6 +66,17 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         return turn.Reply;
     }
 
+    private async ValueTask<InboxTurn<TResponse>> FindAsync(InboxKey key, CancellationToken cancellationToken)
+    {
+        if (keys is IReplyLookup replies)
+            return await replies.FindAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
+
+        InboxTurn<TResponse> turn = await store.BeginAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
+        if (turn.IsFirst)
+            await store.AbandonAsync(key, CancellationToken.None).ConfigureAwait(false);
+        return turn;
+    }
+
     private async ValueTask<CatgaResult<TResponse>> HandleFirstAsync<TNext>(
         InboxKey key, TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
@@ -67,8 +84,15 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         bool isRecorded = false;
         try
         {
+            if (key.Alternate is { } alternate
+                && await FindAsync(alternate, cancellationToken).ConfigureAwait(false) is { IsFirst: false } found
+                && found.Reply.Error?.Code != ClusterErrorCodes.IdReused)
+            {
+                return found.Reply;
+            }
+
             // Earlier releases have recorded the replies to idempotency keys without a caller.
-            if (IdempotencyKeyOwner.IsOwner(key.Caller) && keys is IReplyLookup replies
+            if (tenant is null && IdempotencyKeyOwner.IsOwner(key.Caller) && keys is IReplyLookup replies
                 && await replies.FindAsync<TResponse>(key with { Caller = null }, cancellationToken)
                     .ConfigureAwait(false) is { IsFirst: false } earlier)
             {

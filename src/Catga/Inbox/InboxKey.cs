@@ -8,7 +8,9 @@ namespace Catga.Inbox;
 /// <param name="MessageName">
 /// The name that identifies the message outside this process. Messages with different names can have the same ID.
 /// </param>
-/// <param name="MessageId">The ID that the sender chose.</param>
+/// <param name="MessageId">
+/// The ID that the sender chose. If the application declares tenants, it is derived from that ID and the tenant.
+/// </param>
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct InboxKey(string MessageName, Guid MessageId)
 {
@@ -27,6 +29,14 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     /// The type and the JSON that <see cref="Digest"/> is calculated from; null if they are not known.
     /// </summary>
     internal (Type Type, ReadOnlyMemory<byte> Json)? Content { get; init; }
+
+    /// <summary>
+    /// The key that the message had before the application declared tenants. A reply under that key can belong to
+    /// another tenant, so it counts only if its digest matches.
+    /// </summary>
+    internal InboxKey? Alternate => AlternateId is { } id ? this with { MessageId = id, AlternateId = null } : null;
+
+    private Guid? AlternateId { get; init; }
 
     private Requester Requester { get; init; }
 
@@ -68,6 +78,16 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
             Digest = requester is { Headers: null or 0, User: null or 0 } ? Digest : requester.Toggle(Digest.Span),
         };
     }
+
+    /// <summary>Gives the message an ID that no other tenant has.</summary>
+    /// <param name="tenant">The tenant; null for code without one, whose replies are separate too.</param>
+    /// <param name="isOfRequest">
+    /// Whether an HTTP request has sent the command. If it has no tenant header, it can come from a replica that does
+    /// not declare tenants yet. It then keeps its ID, so that a retry with the tenant finds its reply.
+    /// </param>
+    internal InboxKey ForTenant(string? tenant, bool isOfRequest) => tenant is null && isOfRequest
+        ? this with { AlternateId = Tenancy.Tenant.Derive(tenant, MessageId) }
+        : this with { MessageId = Tenancy.Tenant.Derive(tenant, MessageId), AlternateId = MessageId };
 
     /// <summary>Adds the JSON of the message, and its digest.</summary>
     internal InboxKey WithContent(Type type, ReadOnlyMemory<byte> json) =>

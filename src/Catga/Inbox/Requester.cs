@@ -21,6 +21,9 @@ internal readonly record struct Requester(ulong? Headers, ulong? User)
 
     private const int UserOffset = ContentLength + sizeof(ulong);
 
+    /// <summary>The hash that the headers had before the tenant was declared; null if it is not declared.</summary>
+    internal ulong? HeadersWithoutTenant { get; init; }
+
     internal static ulong Hash(string text) =>
         BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
@@ -37,7 +40,8 @@ internal readonly record struct Requester(ulong? Headers, ulong? User)
 
     /// <summary>Returns an error if a recorded digest of the same content has another requester.</summary>
     internal CatgaError? Check(ReadOnlySpan<byte> recorded, ReadOnlySpan<byte> content, string message) =>
-        !Matches(Headers, Read(recorded, ContentLength) ^ Read(content, ContentLength))
+        (Read(recorded, ContentLength) ^ Read(content, ContentLength)) is var headers
+        && !Matches(Headers, headers) && headers != HeadersWithoutTenant
             ? new(
                 ClusterErrorCodes.IdReused,
                 $"{message} was sent before with the same ID and other context headers. Use a new ID for a new "

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Catga.Jobs;
 
 /// <summary>The stored form of a job, which is a command with a schedule.</summary>
@@ -21,6 +23,11 @@ public sealed record JobRecord
 
     /// <summary>Whether the job was created at run time instead of being declared in application code.</summary>
     public bool IsCreatedAtRunTime { get; init; }
+
+    /// <summary>The tenant that has saved the job. Only <c>IJobScheduler.ReadJobsAsync</c> populates it.</summary>
+    /// <value>Null if the job has no tenant, and empty if it comes from an HTTP request that lacked one.</value>
+    [JsonIgnore]
+    public string? Tenant { get; init; }
 
     /// <summary>Whether an operator has paused the job.</summary>
     public bool IsPaused { get; init; }

@@ -132,6 +132,11 @@ public sealed record JobRun
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public RunProgress? Progress { get; init; }
 
+    /// <summary>The tenant of the run. Only the methods that find runs populate it.</summary>
+    /// <value>Null if the run has no tenant, and empty if it comes from an HTTP request that lacked one.</value>
+    [JsonIgnore]
+    public string? Tenant { get; init; }
+
     /// <summary>The run's trace ID; null if it has no trace.</summary>
     [JsonIgnore]
     public string? TraceId => TraceParent?.Split('-') is [_, var id, ..] ? id : null;

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Encodings.Web;
+using System.Text.Json.Serialization;
+using Catga.Tenancy;
 
 namespace Catga.Jobs;
 
@@ -27,6 +29,10 @@ public sealed record RunSearch
     /// </summary>
     public string? Text { get; init; }
 
+    /// <summary>The tenant of the runs. Code that runs as a tenant finds only its own runs in any case.</summary>
+    [JsonIgnore]
+    public string? Tenant { get; init; }
+
     /// <summary>The number of runs to skip, for paging.</summary>
     /// <value>0 to 10,000. Default: 0.</value>
     public int Skip { get; init; }
@@ -41,7 +47,16 @@ public sealed record RunSearch
     /// <summary>Whether the search is one of those that together find the runs of all states.</summary>
     internal bool IsPart { get; init; }
 
-    internal bool IsNewestFirst => IsPart || State is not (JobRunState.Waiting or JobRunState.Running);
+    /// <summary>The form of <see cref="Tenant"/> that stores use.</summary>
+    internal Tenant? Owner { get; init; }
+
+    /// <summary>The name under which the <see cref="Owner"/> has stored a job with the <see cref="Name"/>.</summary>
+    internal string? OwnersJob { get; init; }
+
+    internal bool IsOldestFirst { get; init; }
+
+    internal bool IsNewestFirst =>
+        IsPart || !(IsOldestFirst || State is JobRunState.Waiting or JobRunState.Running);
 
     /// <summary>
     /// Returns the text as it appears in JSON, which escapes letters such as ü and symbols such as +. The escapes of ü
@@ -64,7 +79,8 @@ public sealed record RunSearch
         && (State is null || State == run.State)
         && (IsRetried is null || IsRetried == run.IsRetried)
         && (Queue is null || Queue == run.Queue)
-        && (Name is null || Name == run.Message || Name == run.Job)
+        && (Name is null || Name == run.Message || Name == run.Job || OwnersJob == run.Job)
+        && (Owner is null || Owner.IsIn(run.Headers))
         && !(run.StartAt > Until)
         && (Text is null || HasText(run.Message, Text) || HasText(run.Job, Text) || HasText(run.Error, Text)
             || HasText(run.Content, Text) || (run.Content.Contains('\\', StringComparison.Ordinal)

@@ -1,4 +1,5 @@
 using System.Text;
+using Catga.Tenancy;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Messaging;
@@ -7,10 +8,12 @@ namespace Catga.Messaging;
 /// <param name="named">The header names that the application has registered.</param>
 /// <param name="changing">The names of the headers that can differ between the attempts of a command.</param>
 /// <param name="registered">Finds the application's hooks.</param>
+/// <param name="tenants">The declaration of the tenant, whose header is always propagated.</param>
 internal sealed class ContextHeaders(
     IEnumerable<ContextHeaderName> named,
     IEnumerable<ChangingHeaderName> changing,
-    IServiceProviderIsService? registered = null)
+    IServiceProviderIsService? registered = null,
+    TenantDeclaration? tenants = null)
 {
     internal const int MaxCount = 32;
     internal const int MaxBytes = 8 * 1024;
@@ -26,6 +29,11 @@ internal sealed class ContextHeaders(
     private readonly bool _hasHooks = registered?.IsService(typeof(IContextHook)) == true;
     private readonly HashSet<string> _changing =
         new(Ids.Concat(changing.Select(each => each.Name)), StringComparer.OrdinalIgnoreCase);
+
+    private readonly string[] _propagated =
+        [.. Ids, .. named.Select(each => each.Name), .. tenants is null ? [] : (string[])[tenants.Header]];
+
+    internal TenantDeclaration? Tenants => tenants;
 
     internal IReadOnlyList<string> Names { get; } =
         [.. named.Select(each => each.Name).Distinct(StringComparer.OrdinalIgnoreCase)];
@@ -105,11 +113,8 @@ internal sealed class ContextHeaders(
         Dictionary<string, string> chosen = new(StringComparer.OrdinalIgnoreCase);
         foreach ((string name, string value) in envelope.Headers)
         {
-            if (Ids.Concat(Names).FirstOrDefault(each => name.Equals(each, StringComparison.OrdinalIgnoreCase))
-                is { } known)
-            {
+            if (Array.Find(_propagated, each => name.Equals(each, StringComparison.OrdinalIgnoreCase)) is { } known)
                 chosen[known] = value;
-            }
         }
 
         if (CheckSize(chosen) is { } problem)
@@ -119,12 +124,16 @@ internal sealed class ContextHeaders(
         return chosen;
     }
 
+    /// <summary>Whether a header can differ between the attempts of a command.</summary>
+    internal bool MayChange(string name) => _changing.Contains(name);
+
     /// <summary>Lists the headers that count as content; null if the application has none.</summary>
     /// <remarks>Stores keep a hash of this text, so its format must not change.</remarks>
-    internal string? Describe(IReadOnlyDictionary<string, string> headers)
+    internal string? Describe(IReadOnlyDictionary<string, string> headers, string? except = null)
     {
         string text = headers.Count == 0 ? "" : string.Join('\n', headers
-            .Where(header => !_changing.Contains(header.Key) && !IsReserved(header.Key))
+            .Where(header => !MayChange(header.Key) && !IsReserved(header.Key)
+                && !header.Key.Equals(except, StringComparison.OrdinalIgnoreCase))
             .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value.Length} {header.Value}")
             .Order(StringComparer.Ordinal));
         return text.Length > 0 || _hasHooks || Names.Count > 0 ? text : null;

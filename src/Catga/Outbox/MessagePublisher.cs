@@ -92,8 +92,8 @@ internal sealed class MessagePublisher(
             : RedeliveryPolicy.Event.IsFinal(thrown) ? AttemptOutcomeKind.PermanentFailure
             : AttemptOutcomeKind.Failed;
         TimeSpan? retryAfter = Policy.Decide(outcome, message.Id, message.Attempts).RetryAfter;
-        using IDisposable? scope =
-            WorkLogScope.OfDelivery(message.Id, message.Name, CommandContext.OutboxOrigin, attempts).Begin(logger);
+        using IDisposable? scope = WorkLogScope
+            .OfDelivery(message.Id, message.Name, CommandContext.OutboxOrigin, attempts, message.Headers).Begin(logger);
         if (retryAfter is { } delay)
             OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);
         else

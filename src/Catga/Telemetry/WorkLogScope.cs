@@ -4,13 +4,22 @@ using System.Globalization;
 namespace Catga.Telemetry;
 
 /// <summary>The log scope of one attempt of a run or a delivery. Its names are those of the telemetry's tags.</summary>
-internal sealed class WorkLogScope(Guid id, string nameTag, string name, string sourceTag, string source, int attempt)
+internal sealed class WorkLogScope(
+    Guid id,
+    string nameTag,
+    string name,
+    string sourceTag,
+    string source,
+    int attempt,
+    IReadOnlyDictionary<string, string>? headers)
     : IReadOnlyList<KeyValuePair<string, object?>>
 {
     private const string Attempt = "catga.attempt";
+    private const string TenantId = "catga.tenant.id";
 
     private WorkLogScopes? _scopes;
     private WorkLogScope? _outer;
+    private string? _tenant;
 
     public int Count => Visible.Length;
 
@@ -21,6 +30,7 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
         new(nameTag, name),
         new(sourceTag, source),
         new(Attempt, attempt.ToString(CultureInfo.InvariantCulture)),
+        .. _tenant is null ? [] : (KeyValuePair<string, object?>[])[new(TenantId, _tenant)],
     ];
 
     // Some providers merge all scopes into one dictionary, so a scope omits the names that an inner one has.
@@ -30,14 +40,17 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
 
     public KeyValuePair<string, object?> this[int index] => Visible[index];
 
-    internal static WorkLogScope OfRun(Guid id, string command, string queue, int attempt) =>
-        new(id, CatgaTelemetry.RequestName, command, CatgaTelemetry.QueueName, queue, attempt);
+    internal static WorkLogScope OfRun(
+        Guid id, string command, string queue, int attempt, IReadOnlyDictionary<string, string>? headers) =>
+        new(id, CatgaTelemetry.RequestName, command, CatgaTelemetry.QueueName, queue, attempt, headers);
 
-    internal static WorkLogScope OfDelivery(Guid id, string message, string origin, int attempt) =>
-        new(id, CatgaTelemetry.MessageName, message, CatgaTelemetry.DeliveryOrigin, origin, attempt);
+    internal static WorkLogScope OfDelivery(
+        Guid id, string message, string origin, int attempt, IReadOnlyDictionary<string, string> headers) =>
+        new(id, CatgaTelemetry.MessageName, message, CatgaTelemetry.DeliveryOrigin, origin, attempt, headers);
 
     internal IDisposable? Begin<TCategory>(WorkLogger<TCategory> logger)
     {
+        _tenant = logger.Tenants?.Find(headers)?.Id is { Length: > 0 } tenant ? tenant : null;
         if (logger.BeginScope(this) is not { } scope)
             return null;
 
@@ -51,9 +64,10 @@ internal sealed class WorkLogScope(Guid id, string nameTag, string name, string 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     // The name of a received message comes from its sender, and must not begin a new log line.
-    public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{name} {id} ({source}, attempt {attempt})")
-            .ReplaceLineEndings(" ");
+    public override string ToString() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{name} {id} ({source}, attempt {attempt}{(_tenant is null ? "" : $", tenant {_tenant}")})")
+        .ReplaceLineEndings(" ");
 
     private bool Encloses(WorkLogScope? other) => other?._outer is { } outer && (outer == this || Encloses(outer));
 

@@ -1,3 +1,4 @@
+using Catga.Tenancy;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Telemetry;
@@ -6,9 +7,12 @@ namespace Catga.Telemetry;
 /// <remarks>
 /// It ignores the exceptions of log providers, because they must not strand, fail or repeat work, and cannot be logged.
 /// </remarks>
-internal sealed class WorkLogger<TCategory>(WorkLogScopes scopes, ILogger<TCategory>? inner = null) : ILogger<TCategory>
+internal sealed class WorkLogger<TCategory>(
+    WorkLogScopes scopes, ILogger<TCategory>? inner = null, TenantDeclaration? tenants = null) : ILogger<TCategory>
 {
     internal WorkLogScopes Scopes => scopes;
+
+    internal TenantDeclaration? Tenants => tenants;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull

@@ -46,7 +46,6 @@ public sealed class SecondarySecretTests
     [InlineData(HttpNodeWithFakeRaft.Secret, "a third secret of many letters", false)]
     [InlineData(null, HttpNodeWithFakeRaft.Secret, false)]
     [InlineData("", "", false)]
-    [InlineData("none", "none", false)]
     public async Task The_endpoints_for_commands_and_backups_accept_only_a_configured_secret(string? secondary, string used, bool isAccepted)
     {
         await using HttpNodeWithFakeRaft node = await StartAsync(secondary);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.AspNetCore;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
 using Catga.Messaging;
@@ -19,6 +20,8 @@ internal sealed class EmailQueueTestApplication(WebApplication application, stri
     public MailServer Server => application.Services.GetRequiredService<MailServer>();
 
     public IJobScheduler Jobs => application.Services.GetRequiredService<IJobScheduler>();
+
+    public CurrentTenant Tenant => application.Services.GetRequiredService<CurrentTenant>();
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -43,6 +46,8 @@ internal sealed class EmailQueueTestApplication(WebApplication application, stri
             .AddCatgaEntityFramework<MailContext>()
             .AddOutboxRelay()
             .AddJobs();
+        if (builder.Configuration["hasTenants"] is not null)
+            builder.Services.AddTenantFromHeader();
 
         WebApplication application = builder.Build();
         await using (AsyncServiceScope scope = application.Services.CreateAsyncScope())

@@ -15,6 +15,31 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
 
     [Fact]
     [Trait("Suite", "Full")]
+    public async Task An_operator_sees_the_tenant_of_each_run_and_searches_by_it()
+    {
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync("--hasTenants=true");
+        var id = Guid.NewGuid();
+        foreach (string tenant in (string[])["north", "south", "<b>North</b>"])
+        {
+            using IDisposable visit = mailroom.Tenant.Enter(tenant);
+            (await mailroom.Jobs.EnqueueAsync(new SendInvoice("north", 1), id, TestToken)).GetValueOrThrow();
+            (await mailroom.Jobs.SaveJobAsync("yearly", new WriteReport(1), new("0 0 1 7 *"), TestToken)).GetValueOrThrow();
+        }
+
+        await using BrowserWindow window = await browser.OpenAsync(mailroom.Page);
+        await Expect(window.Link("yearly (tenant south)")).ToBeVisibleAsync();
+        await window.Link("3 runs failed").ClickAsync();
+        await Expect(window.Items().Filter(new() { HasText = "tenant: <b>North</b>" })).ToHaveCountAsync(1);
+        await window.SearchAsync("tenant:north");
+        await Expect(window.Items()).ToHaveCountAsync(1);
+        await window.Link("SendInvoice").ClickAsync();
+
+        await Expect(window.Page.Locator("#opened-facts")).ToContainTextAsync("Tenantnorth");
+        Assert.Empty(window.Errors);
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
     public async Task An_operator_finds_the_failed_run_of_one_customer_among_a_thousand_reads_why_and_retries_it()
     {
         const long Number = 9_007_199_254_740_993; // A browser would round it.

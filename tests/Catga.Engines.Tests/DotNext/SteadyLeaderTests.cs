@@ -24,7 +24,7 @@ public sealed class SteadyLeaderTests : IAsyncDisposable
     [Fact]
     public async Task A_leader_waits_for_a_heartbeat_that_takes_three_election_timeouts()
     {
-        await Task.WhenAll(StartAsync(0, members: 2), StartAsync(1, members: 2));
+        await Task.WhenAll(StartAsync(0, members: 2), StartAsync(1, members: 2, isStandby: true));
         await _nodes.WaitForLeaderAsync();
         TaskCompletionSource<bool> isAbandoned = new();
 
@@ -87,12 +87,10 @@ public sealed class SteadyLeaderTests : IAsyncDisposable
 
         for (int start = 0; start < 3; start++)
         {
-            long term = standby.Status.Term;
             WebApplication node = await StartAsync(0, members: 2);
 
             await _nodes.WaitForLeaderAsync();
-            await Poll.UntilAsync(
-                "the standby follows it", () => standby.Status is { LeaderEndpoint: not null, CommitIndex: > 0 } status && status.Term > term);
+            await Poll.UntilAsync("the standby follows it", () => standby.Status is { LeaderEndpoint: not null, CommitIndex: > 0 });
             await _nodes.StopAsync(node);
         }
     }

@@ -71,11 +71,11 @@ public sealed class ApplicationStateLockIsolationTests
     [InlineData("store first")]
     [InlineData("store last")]
     [InlineData("DotNext")]
-    public async Task A_state_that_cannot_get_the_log_causes_a_warning(string setup)
+    public async Task A_state_that_cannot_get_the_log_fails_the_startup(string setup)
     {
         await using ManuallyStartedTestCluster nodes = new();
 
-        await nodes.StartAsync(0, members: 1, builder =>
+        Task start = nodes.StartAsync(0, members: 1, builder =>
         {
             if (setup == "store first")
                 builder.Services.AddReplicatedStore();
@@ -83,7 +83,7 @@ public sealed class ApplicationStateLockIsolationTests
             _ = setup == "DotNext" ? builder.Services.AddDotNextEngine() : builder.Services.AddReplicatedStore();
         });
 
-        Assert.Single(nodes.Log.Lines, line => line.Contains("CATGA7945"));
+        Assert.StartsWith("CATGA7945", (await Assert.ThrowsAsync<InvalidOperationException>(() => start)).Message);
     }
 
     private static void Register(IServiceCollection services, bool acceptsAll) =>

@@ -18,7 +18,7 @@ public sealed partial class DocumentedEngineFeatureTableTests(EngineServersFixtu
     // Add a new setting or method here only if the code that it affects is the same for all engines. Otherwise, add a row
     // to the table in docs/reference/engines.md, and a limit to each engine that lacks it.
     private const string Everywhere = """
-        Cluster:Secret Cluster:SecondarySecret Cluster:AcceptsShortSecondarySecret
+        Cluster:Secret Cluster:SecondarySecret
         Cluster:AllowedPort Cluster:HandOverTimeout Cluster:MapHealth Cluster:Broadcast:Timeout Cluster:Locks:TimeToLive
         Cluster:Forwarding:AttemptTimeout Cluster:Forwarding:MaxConcurrentRequests Cluster:Forwarding:MaxRecordedBytes
         Cluster:Forwarding:MaxRecordedReplies Cluster:Forwarding:MaxReplyBytes Cluster:Forwarding:MaxRequestBytes

@@ -98,8 +98,9 @@ public abstract class UserGuideProgramTests : IAsyncDisposable
             addStore(services);
             services.AddRequestHandler<Announce, Unit, AnnounceHandler>().AddForwardToLeaderBehavior<Announce, Unit>()
                 .AddPipelineBehavior<Announce, Unit, TransactionalBehavior<Announce, Unit>>(BehaviorOrder.Transaction)
+                .AddPipelineBehavior<Announce, Unit, OutboxBehavior<Announce, Unit>>(BehaviorOrder.Outbox)
                 .AddNotificationHandler<Announced, AnnouncedHandler>();
-            services.AddSingletonTask<OutboxProcessor>();
+            services.AddInProcessMessageBus().AddSingletonTask<OutboxProcessor>();
         });
 
         foreach (string text in (string[])["before a failover", "after a failover"])

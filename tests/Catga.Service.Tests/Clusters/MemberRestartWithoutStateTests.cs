@@ -1,5 +1,4 @@
 using Catga.Cluster;
-using Catga.Service.Tests.OneCall;
 using Catga.Service.Tests.Shop;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
@@ -30,8 +29,8 @@ public sealed class MemberRestartWithoutStateTests(TestDatabaseFixture databases
         await Record.ExceptionAsync(lone.StartAsync);
         await Poll.UntilAsync("the stop", () => lone.Services.Get<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
         Assert.False(lone.Services.Get<IClusterCoordinator>().IsLeader);
-        Assert.Equal(1, lone.CountWarnings("This node runs alone, but"));
-        Assert.Equal(0, other.CountWarnings("This node runs alone, but"));
+        Assert.Contains("This node runs alone, but", lone.Warnings);
+        Assert.DoesNotContain("This node runs alone, but", other.Warnings);
         await Record.ExceptionAsync(() => lone.DisposeAsync().AsTask());
     }
 

@@ -1,8 +1,11 @@
+using Catga.Tenancy;
+
 namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Remembers the IDs that this node has sent with an unknown outcome, so that no resend runs again.</summary>
 /// <remarks>A transaction needs no such memory, because any leader finds the reply that it records.</remarks>
-internal sealed class UnknownOutcomes(IOptions<RaftClusterConfiguration> cluster, TimeProvider clock)
+internal sealed class UnknownOutcomes(
+    IOptions<RaftClusterConfiguration> cluster, TimeProvider clock, TenantDeclaration? tenants = null)
 {
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly Lock _lock = new();
@@ -37,8 +40,10 @@ internal sealed class UnknownOutcomes(IOptions<RaftClusterConfiguration> cluster
     private static bool Applies(ForwardedCommand command) =>
         command is { SendId: not null, RecordedSince: null, IsRepeatable: false, IsClientCommandForLeader: true };
 
-    private static (string, Guid, string?) KeyOf(ForwardedCommand command) =>
-        (command.Message, command.CommandId, command.Caller);
+    private (string, Guid, string?) KeyOf(ForwardedCommand command) => (
+        command.Message,
+        tenants?.Find(command.Headers) is { } tenant ? Tenant.Derive(tenant.Id, command.CommandId) : command.CommandId,
+        command.Caller);
 
     private void ForgetOld()
     {

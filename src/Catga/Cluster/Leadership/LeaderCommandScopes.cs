@@ -29,7 +29,8 @@ internal sealed class LeaderCommandScopes(
         TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TResponse>
     {
-        commands.Context = commands.Context with { OutboxSession = null, Run = null };
+        HandlerContext outer = commands.Context;
+        commands.Context = outer with { OutboxSession = null, Run = null, SendingRun = outer.Run ?? outer.SendingRun };
         AsyncServiceScope scope = scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {

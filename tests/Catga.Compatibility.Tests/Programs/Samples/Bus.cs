@@ -41,8 +41,10 @@ class Bus(Uri broker, IConnection connection, IChannel channel, string database)
         return app;
     }
 
-    public ValueTask PublishAsync(string type, string content, Guid? id = null) => channel.BasicPublishAsync(
-        Name, type, mandatory: true, new BasicProperties { MessageId = $"{id ?? Guid.NewGuid()}" }, Encoding.UTF8.GetBytes(content));
+    public ValueTask PublishAsync(string type, string content, Guid? id = null, Dictionary<string, object?>? headers = null) =>
+        channel.BasicPublishAsync(
+            Name, type, mandatory: true, new BasicProperties { MessageId = $"{id ?? Guid.NewGuid()}", Headers = headers },
+            Encoding.UTF8.GetBytes(content));
 
     public ValueTask DisposeAsync() => connection.DisposeAsync();
 }

@@ -86,9 +86,12 @@ internal sealed record RecordedHttpExchange(
             run.Remove("key");
         }
 
-        // A job that the code declares has the attempts of its handler, like any other run of a queue.
+        // A job that the code declares has the attempts of its handler, and the catch-up time of today's declaration.
         foreach (JsonObject job in objects.Where(each => (bool?)each["isCreatedAtRunTime"] == false))
+        {
             job.Remove("maxAttempts");
+            job.Remove("catchUpWithin");
+        }
 
         if (FindQueue("") is not { } unqueued || FindQueue(BackgroundAttribute.DefaultQueue) is not { } target)
             return;

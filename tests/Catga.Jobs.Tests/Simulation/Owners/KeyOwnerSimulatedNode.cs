@@ -101,6 +101,7 @@ internal sealed class KeyOwnerSimulatedNode : SimulatedClusterNode
             .AddSingleton<IRecordsReplies, KeyOwnerSimulatedTransactions>()
             .AddSingleton<IReadsStoredReplies, KeyOwnerSimulatedTransactions>()
             .AddSingleton<IRunStore, KeyOwnerSimulatedJobStore>()
+            .AllowHeadersToChange(OwnershipInvariantChecker.Header)
             .AddCatgaCluster()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton(Options.Create(new RaftClusterConfiguration()))

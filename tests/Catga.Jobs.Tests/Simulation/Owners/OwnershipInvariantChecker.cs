@@ -9,7 +9,7 @@ namespace Catga.Jobs.Tests.Simulation.Owners;
 internal sealed class OwnershipInvariantChecker(SimulationContext world, SimulationCoverageStatistics<KeyOwnerCoverageCounter> tally)
 {
     // A resent command must have the same body, so a header tells its sends apart.
-    private const string Header = "send";
+    internal const string Header = "send";
 
     private readonly List<Send> _sends = [];
     private readonly List<KeyOwnerState> _owners = [];

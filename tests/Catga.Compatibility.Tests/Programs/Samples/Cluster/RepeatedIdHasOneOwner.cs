@@ -14,7 +14,8 @@ WebApplication store = await LaunchAsync(builder => builder.Services.AddCatga().
 
 foreach ((string route, WebApplication first, WebApplication second) in routes)
 {
-    foreach (string path in (string[])["/book", "/unrecorded", "/plain", "/local"])
+    // The store records no reply to a transaction that changes nothing.
+    foreach (string path in first == store ? ["/book", "/plain", "/local"] : (string[])["/book", "/unrecorded", "/plain", "/local"])
     {
         await cases.RunAsync($"{path} on {route}", async () =>
         {

@@ -28,7 +28,10 @@ foreach (string store in new[] { "sqlite", "postgres", "replicated", "memory" })
         Assert.Equal(tickets, await Task.WhenAll(users.Select(user => app.TicketAsync(path, user, key: path))));
     }
 
-    Assert.Equal(await app.TicketAsync("/derived", "ann", "a"), await app.TicketAsync("/derived", "bob", "b"));
+    // An ID that is not the key belongs to the first user who sends it.
+    Assert.Equal(await app.TicketAsync("/derived", "ann", "a"), await app.TicketAsync("/derived", "ann", "b"));
+    Assert.Equal("500", await app.PostAsync("/derived", "bob", "b"));
+    Assert.NotEqual(0, Logged("Another user has sent Buy"));
     if (store == "memory")
         continue;
 

@@ -12,7 +12,7 @@ const string Expected = """
     queue, transaction                stored  new     new     new     new!    new!
     delayed, transaction              stored  new     new     new     new!    new!
     client, no transaction            new     new     new     new     new     new
-    custom source, no transaction     stored  stored  stored  stored  stored  stored
+    custom source, no transaction     stored  same    same    stored  stored  stored
     broker, no transaction            stored  new     new     new     new     new
     queue, no transaction             stored  new     new     new     new!    new!
     delayed, no transaction           stored  new     new     new     new!    new!

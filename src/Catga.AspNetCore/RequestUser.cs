@@ -2,9 +2,9 @@ using Catga.Inbox;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http.Features.Authentication;
 
-namespace Catga.Cluster.Forwarding.Sending;
+namespace Catga.AspNetCore;
 
-/// <inheritdoc cref="IRequestUser"/>
+/// <summary>Finds the user of the current HTTP request. The cluster package compiles this file too.</summary>
 internal sealed class RequestUser(IHttpContextAccessor http, IOptions<AuthenticationOptions> authentication)
     : IRequestUser
 {

@@ -1,0 +1,74 @@
+using Catga.Cluster;
+using Catga.Execution;
+using Catga.Inbox;
+using Catga.Messaging;
+using Catga.Tenancy;
+
+namespace Catga;
+
+/// <summary>The tenant for which the current code runs. Inject it into a handler or a <c>DbContext</c>.</summary>
+/// <remarks>
+/// <c>AddTenantFromClaim</c>, <c>AddTenantFromHeader</c> and <c>AddTenantFromService</c> register this service. The
+/// value flows with the asynchronous call, so one instance serves the whole container.
+/// </remarks>
+public sealed class CurrentTenant
+{
+    private readonly CommandScope _commands;
+    private readonly TenantDeclaration _tenants;
+
+    /// <summary>Creates an instance without a tenant, for tests and design-time tools.</summary>
+    public CurrentTenant()
+        : this(new(), new(TenantDeclaration.DefaultHeader, TenantSource.Header))
+    {
+    }
+
+    internal CurrentTenant(CommandScope commands, TenantDeclaration tenants) =>
+        (_commands, _tenants) = (commands, tenants);
+
+    /// <summary>The tenant's ID. IDs are case-sensitive.</summary>
+    /// <value>Null if the code runs without a tenant.</value>
+    public string? Id => Tenant.FindId(_commands.Context.Headers, _tenants.Header) is { Length: > 0 } id ? id
+        : _commands.Context.RequestTenant?.Id is { Length: > 0 } own ? own
+        : null;
+
+    /// <summary>Runs the following code, and all the work that it causes, as a tenant.</summary>
+    /// <param name="id">The tenant's ID, with 1 to 256 characters.</param>
+    /// <returns>An object that restores the previous tenant when you dispose of it.</returns>
+    /// <exception cref="InvalidOperationException">The tenant comes from a service of the application.</exception>
+    public IDisposable Enter(string id)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(id.Length, TenantDeclaration.MaxLength, nameof(id));
+        return _tenants.Source != TenantSource.Service ? Change(id) : throw new InvalidOperationException(
+            "The tenant comes from the service that you passed to AddTenantFromService. Create a scope, and set the "
+            + "tenant in that service.");
+    }
+
+    /// <summary>Runs the following code without a tenant, so that it sees the work of all tenants.</summary>
+    /// <remarks>A tenant that is set in the service of <c>AddTenantFromService</c> still applies.</remarks>
+    /// <returns>An object that restores the previous tenant when you dispose of it.</returns>
+    public IDisposable EnterAll() => Change(id: null);
+
+    /// <summary>Separates the key of a message that the current code sends from those of other tenants.</summary>
+    internal InboxKey Separate(InboxKey key) =>
+        key.ForTenant(_tenants.Find(_commands.Headers)?.Id, _commands.Running?.Context.User is not null);
+
+    private Visit Change(string? id)
+    {
+        HandlerContext before = _commands.Context;
+        Dictionary<string, string> headers = ContextHeaders.Join(before.Headers);
+        if (id is null)
+            headers.Remove(_tenants.Header);
+        else
+            headers[_tenants.Header] = id;
+
+        _commands.Context = before with { Headers = headers, RequestTenant = null };
+        return new(_commands, before);
+    }
+
+    private sealed class Visit(CommandScope commands, HandlerContext before) : IDisposable
+    {
+        public void Dispose() =>
+            commands.Context = commands.Context with { Headers = before.Headers, RequestTenant = before.RequestTenant };
+    }
+}

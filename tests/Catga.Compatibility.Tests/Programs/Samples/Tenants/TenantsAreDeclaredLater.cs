@@ -1,0 +1,51 @@
+// A running service declares its tenants, and still finds its replies, runs, timers, batches and saved jobs.
+// Uses: Cases
+// Uses: Logins
+// Uses: TenantShop
+using static TenantShop;
+
+using Cases cases = new();
+foreach (bool hadHeader in (bool[])[true, false])
+{
+    foreach (string store in (string[])[await NewPostgresAsync(), NewFolder()])
+        await cases.RunAsync($"{store}, with a header: {hadHeader}", () => CheckAsync(store, hadHeader));
+}
+
+static async Task CheckAsync(string store, bool hadHeader)
+{
+    string address = NewAddresses(1)[0];
+    string[] node = [$"urls={address}", $"Cluster:LocalNodeEndpoint={address}"];
+    WebApplication before = await (hadHeader
+        ? OpenAsync(store, services => services.AddContextHeaders("x-tenant-id"), [.. node, "readsHeaders=1"])
+        : OpenAsync(store, _ => { }, node));
+    (Guid id, Guid batch) = (Guid.NewGuid(), Guid.NewGuid());
+    (string bought, string booked) = (await before.BuyAsync("north", "1"), await before.BookAsync("north", id));
+    (await before.JobsAsync("north", jobs => jobs.SendAtAsync(new Note("delayed"), Tomorrow, id))).GetValueOrThrow();
+    (await before.JobsAsync("north", jobs => jobs.SetTimerAsync("invoice/1", "due", new Note("timer"), Tomorrow))).GetValueOrThrow();
+    (await before.JobsAsync("north", jobs => jobs.EnqueueBatchAsync([new Note("item")], new Note("end"), batch))).GetValueOrThrow();
+    (await before.JobsAsync("north", jobs => jobs.SaveJobAsync("report", new Note("old"), new("0 0 1 7 *")))).GetValueOrThrow();
+    await before.StopAsync();
+
+    WebApplication app = await OpenAsync(store, services => services.AddTenantFromClaim("tenant"), node);
+    IJobScheduler operators = app.Services.GetRequiredService<IJobScheduler>();
+    Assert.Equal((bought, booked), (await app.BuyAsync("north", "1"), await app.BookAsync("north", id)));
+    Assert.EndsWith(" south", await app.BookAsync("south", id, hadHeader ? "ann" : "bob"));
+
+    (await app.JobsAsync("north", jobs => jobs.SendAtAsync(new Note("delayed"), Tomorrow, id))).GetValueOrThrow();
+    Assert.Single((await operators.FindRunsAsync(new() { Text = "delayed" })).GetValueOrThrow());
+    Assert.Equal(!hadHeader, (await app.JobsAsync("south", jobs => jobs.FindRunAsync(id))).IsSuccess);
+    (await app.JobsAsync("north", jobs => jobs.CancelAsync(id))).GetValueOrThrow();
+    Assert.Equal(1, (await app.JobsAsync("north", jobs => jobs.GetBatchAsync(batch))).GetValueOrThrow().Total);
+
+    (await app.JobsAsync("north", jobs => jobs.SetTimerAsync("invoice/1", "due", new Note("moved timer"), Tomorrow))).GetValueOrThrow();
+    Assert.Contains("moved", Assert.Single((await operators.FindRunsAsync(new() { Text = "timer" })).GetValueOrThrow()).Content);
+    Assert.False((await app.JobsAsync("south", jobs => jobs.TryCancelTimerAsync("invoice/1", "due"))).GetValueOrThrow());
+    Assert.True((await app.JobsAsync("north", jobs => jobs.TryCancelTimerAsync("invoice/1", "due"))).GetValueOrThrow());
+
+    (await app.JobsAsync("north", jobs => jobs.PauseAsync("report"))).GetValueOrThrow();
+    (await app.JobsAsync("north", jobs => jobs.SaveJobAsync("report", new Note("new"), new("0 0 1 7 *")))).GetValueOrThrow();
+    Assert.True(Assert.Single((await operators.ReadJobsAsync()).GetValueOrThrow()) is { Tenant: "north", IsPaused: true, Content: """{"text":"new"}""" });
+}
+
+[ForwardToLeader]
+partial class BookHandler;
