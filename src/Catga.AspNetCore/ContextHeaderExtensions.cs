@@ -40,7 +40,8 @@ public static class ContextHeaderExtensions
                 headers.Remove(tenants.Header);
 
             commands.Headers = headers;
-            commands.Headers = ContextHeaders.Restore(context.RequestServices, commands.Headers);
+            if (named.HasHooks)
+                commands.Headers = ContextHeaders.Restore(context.RequestServices, commands.Headers);
             await next(context).ConfigureAwait(false);
         });
     }

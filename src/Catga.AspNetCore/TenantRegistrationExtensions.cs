@@ -4,7 +4,7 @@ using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Messaging;
 using Catga.Tenancy;
-using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.AspNetCore;
 
@@ -57,7 +57,9 @@ public static class TenantRegistrationExtensions
         return services
             .Declare(
                 header, TenantSource.Service, request => read(request.RequestServices.GetRequiredService<TService>()))
-            .AddSingleton(new TenantServiceAccessors<TService>(header, read, restore))
+            .AddSingleton(root => new TenantServiceAccessors<TService>(header, read, restore, root))
+            .Replace(ServiceDescriptor.Transient(
+                static scope => scope.GetRequiredService<TenantServiceAccessors<TService>>().CreateCurrent(scope)))
             .AddContextHook<TenantServiceHook<TService>>();
     }
 
@@ -84,8 +86,8 @@ public static class TenantRegistrationExtensions
         {
             [] => null,
             [var only] => only,
-            _ => throw new InvalidOperationException(
+            _ => throw new CatgaException(CatgaError.Forbidden(
                 $"The user has several values of the claim '{type}', so the tenant is ambiguous. Choose one with "
-                + "CurrentTenant.Enter, or declare the tenant with AddTenantFromService."),
+                + "CurrentTenant.Enter, or declare the tenant with AddTenantFromService.")),
         };
 }

@@ -9,7 +9,7 @@ namespace Catga;
 /// <summary>The tenant for which the current code runs. Inject it into a handler or a <c>DbContext</c>.</summary>
 /// <remarks>
 /// <c>AddTenantFromClaim</c>, <c>AddTenantFromHeader</c> and <c>AddTenantFromService</c> register this service. The
-/// value flows with the asynchronous call, so one instance serves the whole container.
+/// value flows with the asynchronous call. With <c>AddTenantFromService</c>, it is that of your service in the scope.
 /// </remarks>
 public sealed class CurrentTenant
 {
@@ -27,9 +27,10 @@ public sealed class CurrentTenant
 
     /// <summary>The tenant's ID. IDs are case-sensitive.</summary>
     /// <value>Null if the code runs without a tenant.</value>
-    public string? Id => Tenant.FindId(_commands.Context.Headers, _tenants.Header) is { Length: > 0 } id ? id
-        : _commands.Context.RequestTenant?.Id is { Length: > 0 } own ? own
-        : null;
+    public string? Id => (ReadService is not null ? ReadService() : ReadAmbient()) is { Length: > 0 } id ? id : null;
+
+    /// <summary>Reads the application's service; null if the tenant has another source.</summary>
+    internal Func<string?>? ReadService { get; init; }
 
     /// <summary>Runs the following code, and all the work that it causes, as a tenant.</summary>
     /// <param name="id">The tenant's ID, with 1 to 256 characters.</param>
@@ -38,20 +39,29 @@ public sealed class CurrentTenant
     public IDisposable Enter(string id)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(id.Length, TenantDeclaration.MaxLength, nameof(id));
+        if (!TenantDeclaration.IsValid(id))
+            throw new ArgumentException(TenantDeclaration.Rule, nameof(id));
+
         return _tenants.Source != TenantSource.Service ? Change(id) : throw new InvalidOperationException(
             "The tenant comes from the service that you passed to AddTenantFromService. Create a scope, and set the "
             + "tenant in that service.");
     }
 
     /// <summary>Runs the following code without a tenant, so that it sees the work of all tenants.</summary>
-    /// <remarks>A tenant that is set in the service of <c>AddTenantFromService</c> still applies.</remarks>
     /// <returns>An object that restores the previous tenant when you dispose of it.</returns>
-    public IDisposable EnterAll() => Change(id: null);
+    /// <exception cref="InvalidOperationException">The service of <c>AddTenantFromService</c> has a tenant.</exception>
+    public IDisposable EnterAll() => ReadService is null || Id is null
+        ? Change(id: null)
+        : throw new InvalidOperationException(
+            "The service that you passed to AddTenantFromService has a tenant. Clear it, or use a new scope.");
 
     /// <summary>Separates the key of a message that the current code sends from those of other tenants.</summary>
     internal InboxKey Separate(InboxKey key) =>
         key.ForTenant(_tenants.Find(_commands.Headers)?.Id, _commands.Running?.Context.User is not null);
+
+    private string? ReadAmbient() => Tenant.FindId(_commands.Context.Headers, _tenants.Header) is { Length: > 0 } id
+        ? id
+        : _commands.Context.RequestTenant?.Id;
 
     private Visit Change(string? id)
     {

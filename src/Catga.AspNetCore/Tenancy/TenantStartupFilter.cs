@@ -2,7 +2,6 @@ using System.Runtime.ExceptionServices;
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Tenancy;
-using Microsoft.AspNetCore.Http;
 
 namespace Catga.AspNetCore.Tenancy;
 
@@ -12,6 +11,10 @@ internal sealed class TenantStartupFilter(
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
         application => next(application.Use(InvokeAsync));
+
+    /// <summary>Returns a tenant ID unless it is invalid.</summary>
+    internal static string Require(string id) =>
+        TenantDeclaration.IsValid(id) ? id : throw new CatgaException(CatgaError.Invalid(TenantDeclaration.Rule));
 
     private async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
@@ -40,7 +43,7 @@ internal sealed class TenantStartupFilter(
             get
             {
                 lock (_lock)
-                    return _read() ?? "";
+                    return Require(_read() ?? "");
             }
         }
 

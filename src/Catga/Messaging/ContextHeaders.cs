@@ -26,7 +26,6 @@ internal sealed class ContextHeaders(
     private static readonly string[] ReservedNames =
         ["CC", "BCC", "traceparent", "tracestate", "x-death", "x-delivery-count"];
 
-    private readonly bool _hasHooks = registered?.IsService(typeof(IContextHook)) == true;
     private readonly HashSet<string> _changing =
         new(Ids.Concat(changing.Select(each => each.Name)), StringComparer.OrdinalIgnoreCase);
 
@@ -34,6 +33,8 @@ internal sealed class ContextHeaders(
         [.. Ids, .. named.Select(each => each.Name), .. tenants is null ? [] : (string[])[tenants.Header]];
 
     internal TenantDeclaration? Tenants => tenants;
+
+    internal bool HasHooks { get; } = registered?.IsService(typeof(IContextHook)) == true;
 
     internal IReadOnlyList<string> Names { get; } =
         [.. named.Select(each => each.Name).Distinct(StringComparer.OrdinalIgnoreCase)];
@@ -136,7 +137,7 @@ internal sealed class ContextHeaders(
                 && !header.Key.Equals(except, StringComparison.OrdinalIgnoreCase))
             .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value.Length} {header.Value}")
             .Order(StringComparer.Ordinal));
-        return text.Length > 0 || _hasHooks || Names.Count > 0 ? text : null;
+        return text.Length > 0 || HasHooks || Names.Count > 0 ? text : null;
     }
 
     private static int SizeOf(KeyValuePair<string, string> header) =>

@@ -15,6 +15,11 @@ internal sealed record TenantDeclaration(string Header, TenantSource Source)
     internal const string DefaultHeader = "x-tenant-id";
     internal const int MaxLength = 256;
 
+    internal static string Rule { get; } =
+        $"A tenant ID has at most {MaxLength} characters, and neither begins nor ends with white space.";
+
+    internal static bool IsValid(string id) => id.Length <= MaxLength && id.AsSpan().Trim().Length == id.Length;
+
     /// <summary>Returns the tenant in some headers; null if they have none.</summary>
     internal Tenant? Find(IReadOnlyDictionary<string, string>? headers) =>
         Tenant.FindId(headers, Header) is { } id ? new(Header, id) : null;

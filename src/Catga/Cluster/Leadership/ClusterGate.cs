@@ -122,6 +122,9 @@ public sealed class ClusterGate
         GatedSend<TRequest, TNext> send =
             new(request, next, wrapped, type, CommandContext.Of(request, _timeout, _caller, _clock), canForward);
 
+        // An invalid tenant must throw here. In the forwarder, its exception would become an unknown outcome.
+        _ = _commands.Context.RequestTenant?.Id;
+
         // A former leader must still be able to release its locks.
         bool isInternal = _scopes.IsInternal(type);
         LeaderWork? work = isInternal ? null : _commands.ActiveLeaderWork;

@@ -82,21 +82,34 @@ async Task CheckAsync(string where, WebApplication app, WebApplication other)
         }
 
         Assert.NotEqual(0, (await InScopeAsync(app, (ISender sender) => sender.SendAsync(new CountRuns()).AsTask())).GetValueOrThrow());
-        Assert.True(await app.AsAsync(tenant: null, async (IJobScheduler jobs) =>
+        Assert.True(await app.AsAsync(tenant: null, async (IServiceProvider scope) =>
         {
-            using (app.Services.GetRequiredService<CurrentTenant>().EnterAll())
+            IJobScheduler jobs = scope.GetRequiredService<IJobScheduler>();
+            using (scope.GetRequiredService<CurrentTenant>().EnterAll())
                 return (await jobs.GetBatchAsync(batch)).IsSuccess && (await jobs.ReadQueuesAsync()).IsSuccess;
         }));
     });
     await cases.RunAsync($"Code outside a request, {where}", async () =>
     {
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
-        CurrentTenant tenant = app.Services.GetRequiredService<CurrentTenant>();
+        CurrentTenant tenant = scope.ServiceProvider.GetRequiredService<CurrentTenant>();
         OwnTenant? own = scope.ServiceProvider.GetService<OwnTenant>();
         own?.Id = "east";
         using (own is null ? tenant.Enter("east") : null)
+        {
+            Assert.Equal("east", tenant.Id);
             Assert.EndsWith(" east", (await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new Book(Guid.NewGuid()))).GetValueOrThrow());
-        Assert.Null(tenant.Id);
+        }
+
+        Assert.Equal(own?.Id, tenant.Id);
+    });
+    if (where.StartsWith("service"))
+        return;
+
+    await cases.RunAsync($"Invalid tenants, {where}", async () =>
+    {
+        foreach (string claims in where.StartsWith("claim") ? ["north&tenant=south", "%20north", new('x', 257)] : (string[])[])
+            await Assert.ThrowsAsync<CatgaException>(() => app.BookAsync(claims, Guid.NewGuid()));
     });
     await cases.RunAsync($"A task that outlives its request, {where}", async () =>
     {
