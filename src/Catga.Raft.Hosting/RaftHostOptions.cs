@@ -94,8 +94,8 @@ public sealed class RaftHostOptions
     public long SnapshotEveryBytes { get; set; } = 64L * 1024 * 1024;
 
     /// <summary>The size at which a new log file is started, in bytes.</summary>
-    /// <value>At least 64 KiB. Default: 64 MiB.</value>
-    public int SegmentBytes { get; set; } = 64 * 1024 * 1024;
+    /// <value>At least 64 KiB. Default: 16 MiB.</value>
+    public int SegmentBytes { get; set; } = 16 * 1024 * 1024;
 
     /// <summary>The maximum size of a command, in bytes.</summary>
     /// <value>From 1 byte to 512 MiB. Default: 1 MiB.</value>

@@ -67,6 +67,9 @@ public sealed record RaftSettings
     /// <value>At least 0. Default: 10,000.</value>
     public int EntriesKeptBehindSnapshot { get; init; } = 10_000;
 
+    /// <summary>The maximum size of the entries that are kept before a snapshot.</summary>
+    internal long BytesKeptBehindSnapshot { get; init; } = 16 * 1024 * 1024;
+
     /// <summary>The size of one chunk of a snapshot, in bytes.</summary>
     /// <value>At least 1. Default: 64 KiB.</value>
     public int SnapshotChunkBytes { get; init; } = 64 * 1024;

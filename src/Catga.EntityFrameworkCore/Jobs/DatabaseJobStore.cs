@@ -101,7 +101,9 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
 
     public ValueTask<IReadOnlyList<JobRun>> FindRunsAsync(
         JobRunState state, int max, CancellationToken cancellationToken = default) => FindQueuedAsync(
-            (_, runs) => runs.Where(run => run.State == (int)state).OrderBy(run => run.StartAt).Take(max),
+            // Only waiting runs can be retried. For the others, the second condition lets the index give the order.
+            (_, runs) => (state == JobRunState.Waiting ? runs : runs.Where(run => run.Retried == 0))
+                .Where(run => run.State == (int)state).OrderBy(run => run.StartAt).Take(max),
             cancellationToken);
 
     public ValueTask<IReadOnlyList<JobRun>> ReadHistoryAsync(

@@ -51,6 +51,24 @@ internal static class RunQueries
                     || run.Content.ToLower().Contains(capitals) || run.Content.ToLower().Contains(title))));
         }
 
+        if (search.OmitsContent)
+        {
+            runs = runs.Select(run => new WorkRow
+            {
+                Id = run.Id,
+                Queue = run.Queue,
+                Stage = run.Stage,
+                State = run.State,
+                DueAt = run.DueAt,
+                Job = run.Job,
+                Message = run.Message,
+                Content = "",
+                StartAt = run.StartAt,
+                Version = run.Version,
+                Headers = search.Owner == null ? null : run.Headers,
+            });
+        }
+
         return search.IsNewestFirst ? runs.OrderByDescending(run => run.StartAt) : runs.OrderBy(run => run.StartAt);
     }
 

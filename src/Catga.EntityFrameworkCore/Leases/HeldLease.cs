@@ -11,6 +11,7 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
 {
     private readonly CancellationTokenSource _lostSource = new();
     private long _confirmedAt = clock.GetTimestamp();
+    private bool _isFailing;
     private bool _isOver;
 
     public CancellationToken Ending => _lostSource.Token;
@@ -37,7 +38,7 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
         batch.Then(_ =>
         {
             if (rows.Any(row => row.Name == Resource && row.Token == token.Value && row.Time is not null))
-                _confirmedAt = start;
+                (_confirmedAt, _isFailing) = (start, false);
             else
                 Lose();
             return Task.CompletedTask;
@@ -46,7 +47,8 @@ internal sealed class HeldLease(WorkLease lease, FencingToken token, TimeProvide
 
     internal void RecordFailure(Exception failure, bool waitsForPooler)
     {
-        WorkLeaseLog.RenewalFailed(logger, failure, Resource);
+        if (!Interlocked.Exchange(ref _isFailing, value: true))
+            WorkLeaseLog.RenewalFailed(logger, failure, Resource);
 
         // Clocks can run at different speeds, so this process gives the lease up before another one takes over. But in
         // a full pooler, the other processes wait too, and the repeated work would fill the pooler again.

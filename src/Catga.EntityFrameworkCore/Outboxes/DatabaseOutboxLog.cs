@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.EntityFrameworkCore.Outboxes;
 
-/// <summary>Event IDs 4100 to 4199.</summary>
+/// <summary>Event IDs 4100 to 4189.</summary>
 internal static partial class DatabaseOutboxLog
 {
     [LoggerMessage(EventId = 4100, Level = LogLevel.Error,

@@ -68,16 +68,19 @@ internal static class DueMessageQueries
     private static async Task<OutboxRow[]> ReadAsync(
         IQueryable<OutboxRow> messages, DateTime now, int max, CancellationToken cancellationToken)
     {
-        OutboxRow[] found = await messages.AsNoTracking()
+        IQueryable<OutboxRow> due = messages.AsNoTracking()
             .Where(row => row.State == OutboxState.Ready)
             .OrderBy(row => row.Position)
             .Take(max)
             .Concat(messages
                 .Where(row => row.State == OutboxState.Waiting && row.DueAt <= now)
                 .OrderBy(row => row.DueAt).ThenBy(row => row.Position)
-                .Take(max))
-            .ToArrayAsync(cancellationToken).ConfigureAwait(false);
-        return [.. found.OrderBy(row => row.Position).Take(max)];
+                .Take(max));
+        return
+        [
+            .. (await FirstOutboxRows.ReadAsync(due.AsAsyncEnumerable(), cancellationToken).ConfigureAwait(false))
+                .Take(max),
+        ];
     }
 
     private static bool MustWait(OutboxRow row, Dictionary<string, long> failed) =>

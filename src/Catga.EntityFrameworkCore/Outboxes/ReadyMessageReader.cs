@@ -20,7 +20,7 @@ internal sealed class ReadyMessageReader(ApplicationDatabase database, PrimaryDa
         List<OutboxRow> rows = await database.RunAsync(
             async (context, cancelled) =>
                 await TrySendAsync(context, token.Value, max, cancelled).ConfigureAwait(false)
-                ?? await Query(context, token.Value, max).ToListAsync(cancelled).ConfigureAwait(false),
+                ?? await FirstOutboxRows.ReadAsync(Query(context, token.Value, max), cancelled).ConfigureAwait(false),
             cancellationToken).ConfigureAwait(false);
         return rows.Count == 0 || rows.Exists(row => !row.IsClaimed) ? null : rows;
     }
@@ -60,9 +60,9 @@ internal sealed class ReadyMessageReader(ApplicationDatabase database, PrimaryDa
             fences.Create(
                 dialect.FindNewerToken, (nameof(FenceRow.Resource), FenceName.Outbox), (nameof(FenceRow.Token), token)),
         ];
-        List<OutboxRow> rows = [];
+        FirstOutboxRows rows = new();
         return await _batcher.TrySendAsync(statements, ReadAsync, cancellationToken).ConfigureAwait(false)
-            ? rows
+            ? rows.ToList()
             : null;
 
         async Task ReadAsync(DbDataReader answer)
@@ -71,7 +71,7 @@ internal sealed class ReadyMessageReader(ApplicationDatabase database, PrimaryDa
                 rows.Add(OutboxRow.Read(messages, answer));
             await answer.NextResultAsync(CancellationToken.None).ConfigureAwait(false);
             if (answer.HasRows)
-                rows.Clear();
+                rows = new();
         }
     }
 }

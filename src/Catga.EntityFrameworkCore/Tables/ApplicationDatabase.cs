@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
+using Catga.Background;
+using Catga.Telemetry;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -12,8 +14,13 @@ namespace Catga.EntityFrameworkCore.Tables;
 /// <param name="contextType">The type that the application has registered.</param>
 /// <param name="sessionTag">Tags the transactions of this process.</param>
 /// <param name="options">Specify how long this process may be unresponsive.</param>
+/// <param name="logger">Logs outages.</param>
 internal sealed class ApplicationDatabase(
-    DatabaseScopes scopes, Type contextType, SessionTag sessionTag, IOptions<EntityFrameworkOptions> options)
+    DatabaseScopes scopes,
+    Type contextType,
+    SessionTag sessionTag,
+    IOptions<EntityFrameworkOptions> options,
+    WorkLogger<DatabaseOutages> logger) : IDisposable
 {
     private readonly ReadOnlyConnectionEvictor _readOnly = new();
     private readonly AsyncLocal<bool> _isRunningOwnWork = new();
@@ -30,6 +37,8 @@ internal sealed class ApplicationDatabase(
     internal bool IsRunningOwnWork => _isRunningOwnWork.Value;
 
     internal Type ContextType => contextType;
+
+    internal DatabaseOutages Outages { get; } = new(scopes, contextType, logger);
 
     /// <summary>The number that identifies this process in the database.</summary>
     internal long Process => sessionTag.Id;
@@ -62,9 +71,13 @@ internal sealed class ApplicationDatabase(
         }
     }
 
-    /// <summary>Discards the pooled connections if a failure shows that they are read-only.</summary>
+    public void Dispose() => Outages.Dispose();
+
+    /// <summary>Marks a failure as a possible outage. Discards the pooled connections if they are read-only.</summary>
     internal async Task HandleFailureAsync(Exception failure, CancellationToken cancellationToken)
     {
+        if (failure is DbException or { InnerException: DbException })
+            failure.Data[IServerOutages.DataKey] = Outages;
         if (!_readOnly.MustEnd(failure))
             return;
 

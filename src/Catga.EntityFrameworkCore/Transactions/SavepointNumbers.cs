@@ -4,7 +4,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <remarks>The nesting depth would not be unique, because an abandoned attempt stays open beside later ones.</remarks>
 internal sealed class SavepointNumbers
 {
-    private readonly List<int> _takenNumbers = [];
+    private readonly HashSet<int> _takenNumbers = [];
 
     internal int Take()
     {

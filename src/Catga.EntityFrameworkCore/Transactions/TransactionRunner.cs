@@ -196,6 +196,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         TState state,
         CancellationToken cancellationToken)
     {
+        await shared.Commands.Nest(requestType);
         _contexts.OnHandling?.Invoke(requestType);
         EntryValueSnapshot[]? before = SavesNested && shared.Inspector.UsesContext(requestType)
             ? await outer.NestedSaver.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)

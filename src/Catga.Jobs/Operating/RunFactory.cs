@@ -126,7 +126,7 @@ internal sealed class RunFactory(
     internal (CatgaResult<JobRun[]> Runs, object? Refused) CreateMany(
         object[] commands, Guid[]? ids, IServiceProvider services)
     {
-        long limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        long limit = MemoryBudget.OfCall;
         long needed = commands.Length * BytesPerRun;
         var runs = new JobRun[needed > limit ? 0 : commands.Length];
         for (int index = 0; index < runs.Length && needed <= limit; index++)
@@ -141,7 +141,7 @@ internal sealed class RunFactory(
 
         return needed <= limit ? (runs, null) : (new CatgaError(
             ClusterErrorCodes.TooLarge,
-            $"{commands.Length} commands need more than the {limit >> 20} MiB of memory that this process can use: "
+            $"{commands.Length} commands need more than {limit >> 20} MiB, which is half of this process's memory: "
             + $"{BytesPerRun} bytes each, plus twice their JSON. Nothing was enqueued. Split them into several calls."),
             commands[0]);
     }

@@ -78,6 +78,17 @@ internal sealed class RunReader(
         if (search.Id is { } id)
             return search.Page(
                 (await store.FindRunsAsync([id], cancellationToken).ConfigureAwait(false)).Where(search.Matches));
+
+        // The runs before a later page may not fit in memory.
+        if (search is { Skip: > 0, OmitsContent: false })
+        {
+            IReadOnlyList<JobRun> page =
+                await FindAsync(store, search with { OmitsContent = true }, cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<JobRun> whole =
+                await store.FindRunsAsync([.. page.Select(run => run.Id)], cancellationToken).ConfigureAwait(false);
+            return [.. page.Join(whole, run => run.Id, run => run.Id, (_, run) => run)];
+        }
+
         if (search.State is not null)
             return await store.SearchAsync(search, cancellationToken).ConfigureAwait(false);
 

@@ -146,6 +146,9 @@ internal sealed class MessageConsumer(
         BasicDeliverEventArgs delivery,
         CancellationToken cancellationToken)
     {
+        if (!subscription.TryHold(delivery.Body.Length))
+            return;
+
         // The content of the delivery is valid only until this method returns, so copy it.
         BasicDeliverEventArgs copy = new(
             delivery.ConsumerTag,
@@ -209,10 +212,13 @@ internal sealed class MessageConsumer(
                 await processor.ReportAsync(session, arrived, replacement).ConfigureAwait(false);
             }
 
+            // The acknowledgement lets the broker send the next message.
+            int bytes = arrived.Delivery.Body.Length;
+            subscription.Release(bytes);
             subscription.AcknowledgementBatcher.Add(arrived.Delivery.DeliveryTag, arrived.Delivery.Redelivered);
             if (arrived.Verdict != CrashVerdict.None)
                 await subscription.ConfirmAcknowledgementsAsync().ConfigureAwait(false);
-            if (prefetch.Complete(clock.GetElapsedTime(arrived.Time), arrived.Delivery.Redelivered))
+            if (prefetch.Complete(clock.GetElapsedTime(arrived.Time), arrived.Delivery.Redelivered, bytes))
                 subscription.Retire(prefetch.MaxHoldTime);
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)

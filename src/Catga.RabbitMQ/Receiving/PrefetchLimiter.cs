@@ -38,21 +38,30 @@ internal sealed class PrefetchLimiter(TimeSpan brokerTimeout, TimeSpan handlerTi
             (Prefetch, _quickInARow) = (int.Clamp(running, 1, int.Max(Prefetch / 2, 1)), 0);
     }
 
+    /// <summary>Reduces the prefetch count, so that messages of this size fill half of a reader's budget.</summary>
+    internal void Fit(int bytes)
+    {
+        lock (_lock)
+            (Prefetch, _quickInARow) = (int.Clamp(CountFitting(bytes), 1, int.Max(Prefetch / 2, 1)), 0);
+    }
+
     /// <summary>Counts a message as done.</summary>
     /// <param name="stay">The time since its delivery.</param>
     /// <param name="isRedelivered">
     /// Whether it was requeued before. A quorum queue puts requeued messages behind those that were requeued earlier,
     /// so no channel may close while there can be such messages.
     /// </param>
-    /// <returns>Whether <see cref="Prefetch"/> has risen, because many messages were quick.</returns>
-    internal bool Complete(TimeSpan stay, bool isRedelivered)
+    /// <param name="bytes">The size of its body.</param>
+    /// <returns>Whether <see cref="Prefetch"/> has risen, because many messages were quick and small.</returns>
+    internal bool Complete(TimeSpan stay, bool isRedelivered, int bytes = 0)
     {
         if (Prefetch == _maxPrefetch)
             return false;
 
         lock (_lock)
         {
-            _quickInARow = stay < MaxWait / 4 && !isRedelivered ? _quickInARow + 1 : 0;
+            bool mayRise = stay < MaxWait / 4 && !isRedelivered && CountFitting(bytes) >= 2 * Prefetch;
+            _quickInARow = mayRise ? _quickInARow + 1 : 0;
             if (_quickInARow < 4 * Prefetch)
                 return false;
 
@@ -60,4 +69,6 @@ internal sealed class PrefetchLimiter(TimeSpan brokerTimeout, TimeSpan handlerTi
             return true;
         }
     }
+
+    private static int CountFitting(int bytes) => (int)(MemoryBudget.OfReader / 2 / int.Max(bytes, 1));
 }

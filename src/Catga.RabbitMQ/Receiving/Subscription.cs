@@ -22,6 +22,7 @@ internal sealed class Subscription
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _runningCount;
+    private long _heldBytes;
 
     /// <summary>
     /// Prepares a new channel. The session ends if the broker closes the channel. <paramref name="receive"/> gets each
@@ -71,6 +72,20 @@ internal sealed class Subscription
         await _channel.BasicConsumeAsync(_queue.Queue, autoAck: false, _consumer, cancellationToken)
             .ConfigureAwait(false);
     }
+
+    /// <summary>Counts the body of a delivery, unless the earlier ones fill the budget of a reader.</summary>
+    /// <remarks>The subscription then retires, so that the broker requeues the deliveries in their order.</remarks>
+    internal bool TryHold(int bytes)
+    {
+        long held = Interlocked.Add(ref _heldBytes, bytes);
+        if (held - bytes < MemoryBudget.OfReader)
+            return true;
+
+        Retire(_queue.Prefetch.MaxHoldTime, () => _queue.Prefetch.Fit(bytes));
+        return false;
+    }
+
+    internal void Release(int bytes) => Interlocked.Add(ref _heldBytes, -bytes);
 
     /// <summary>Counts a message as running, unless the subscription has retired or ended.</summary>
     internal bool TryBegin()

@@ -100,6 +100,8 @@ internal sealed class NodeStorage : IRaftStorage
             _journal.StartAfter(start.Index, start.Term);
         }
 
+        // After a restart, the node sends no entry before its snapshot.
+        _journal.DropUpTo(start.Index);
         List<LogEntry> entries = _journal.Read(start.Index.Next, int.MaxValue, long.MaxValue);
         RaftEffect.PersistVote vote = _journal.LastVote.Term >= start.Term
             ? _journal.LastVote

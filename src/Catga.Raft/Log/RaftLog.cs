@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using Catga.Raft.Identity;
 using Catga.Raft.Invariants;
 using Catga.Raft.Membership;
@@ -13,6 +14,9 @@ namespace Catga.Raft.Log;
 internal sealed class RaftLog
 {
     private readonly int _maxBytesInMemory;
+
+    // The size of each entry after Start.
+    private readonly List<int> _sizes = [];
     private RunLengthEncodedTerms _terms;
     private LogTail _tail;
 
@@ -77,6 +81,7 @@ internal sealed class RaftLog
         Invariant.Holds(entry.Term >= LastTerm, "Terms rise along the log.");
         _terms.Append(entry.Term);
         _tail.Append(entry);
+        _sizes.Add(entry.SizeBytes);
         if (entry.Configuration is { } configuration)
             Configurations.Add(entry.Index, configuration);
     }
@@ -87,6 +92,7 @@ internal sealed class RaftLog
             throw new ReplacedEntriesException();
         _terms.TruncateFrom(index);
         _tail.TruncateFrom(index);
+        CollectionsMarshal.SetCount(_sizes, (int)(LastIndex.Value - Start.Value));
         Configurations.TruncateFrom(index);
         PersistedIndex = LogIndex.Min(PersistedIndex, LastIndex);
     }
@@ -109,16 +115,22 @@ internal sealed class RaftLog
     }
 
     /// <summary>Drops entries that a durable snapshot of this node's own state covers.</summary>
-    public void Compact(LogIndex snapshotIndex, int entriesKept, LogIndex keepsAfter)
+    public void Compact(LogIndex snapshotIndex, int entriesKept, long bytesKept, LogIndex keepsAfter)
     {
         Invariant.Holds(snapshotIndex <= CommitIndex, "A snapshot holds committed entries only (Raft §7).");
         if (snapshotIndex <= Snapshot.Index)
             return;
 
         Snapshot = new(snapshotIndex, TermAt(snapshotIndex)!.Value, Configurations.At(snapshotIndex));
-        LogIndex start = LogIndex.Min(LogIndex.Min(snapshotIndex, PersistedIndex) + -entriesKept, keepsAfter);
+        int dropped = (int)(LogIndex.Min(snapshotIndex, PersistedIndex).Value - Start.Value);
+        while (dropped > 0 && entriesKept-- > 0 && (bytesKept -= _sizes[dropped - 1]) >= 0)
+            dropped--;
+
+        LogIndex start = LogIndex.Min(Start + dropped, keepsAfter);
         if (start <= Start)
             return;
+
+        _sizes.RemoveRange(0, (int)(start.Value - Start.Value));
 
         _terms.MoveStart(start);
         _tail.ForgetBefore(start.Next);
@@ -139,6 +151,7 @@ internal sealed class RaftLog
         Snapshot = snapshot;
         _terms = new(snapshot.Index, snapshot.Term);
         _tail = new(snapshot.Index.Next);
+        _sizes.Clear();
         Configurations = new(snapshot.Index, snapshot.Configuration);
         CommitIndex = snapshot.Index;
         PersistedIndex = snapshot.Index;

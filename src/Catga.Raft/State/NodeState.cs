@@ -264,7 +264,7 @@ internal sealed class NodeState
     public void Compact(LogIndex snapshotIndex, LogIndex keepsAfter)
     {
         LogIndex start = Log.Start;
-        Log.Compact(snapshotIndex, Settings.EntriesKeptBehindSnapshot, keepsAfter);
+        Log.Compact(snapshotIndex, Settings.EntriesKeptBehindSnapshot, Settings.BytesKeptBehindSnapshot, keepsAfter);
         if (Log.Start > start)
             Perform(new RaftEffect.DropPrefix(Log.Start));
     }

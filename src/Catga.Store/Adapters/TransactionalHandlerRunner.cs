@@ -75,6 +75,8 @@ internal sealed class TransactionalHandlerRunner(
             return result;
         }
 
+        await commands.Nest(requestType);
+
         // A command that outlives the handler of its sender gets its own transaction.
         return await outer.Nested.RunAsync(requestType, HandleAsync, cancellationToken).ConfigureAwait(false)
             ?? await runner.RunAsync(requestType, (_, token) => handler(token), cancellationToken)

@@ -1,6 +1,7 @@
 namespace Catga.Background;
 
 /// <summary>Runs work in the background, logs each of its failures, and starts it again after a backoff.</summary>
+/// <remarks>If its server is unreachable, the work instead waits silently for the end of that outage.</remarks>
 /// <param name="firstDelay">The delay after the first failure. It grows to at most 30 times this.</param>
 /// <param name="logFailure">Logs a failure, and the delay that follows it.</param>
 /// <param name="clock">Measures the delays.</param>
@@ -42,6 +43,7 @@ internal sealed class RestartingTaskRunner(
             long start = clock.GetTimestamp();
             TPermit? permit = null;
             TimeSpan delay = TimeSpan.Zero;
+            Task? outage = null;
             try
             {
                 permit = await take(cancellationToken).ConfigureAwait(false);
@@ -60,21 +62,33 @@ internal sealed class RestartingTaskRunner(
                 failures = permit is not null && clock.GetElapsedTime(start) > _maxDelay ? 1 : failures + 1;
                 delay = ExponentialBackoff.Delay(failures, firstDelay, _maxDelay);
                 progress?.Fail(failure);
-                Log(failure, delay);
+                outage = await FindOutageAsync(failure, cancellationToken).ConfigureAwait(false);
+                if (outage is null)
+                    Log(failure, delay);
             }
 
             // Release the permit so that another process can try. A new leadership term skips the rest of the backoff.
             if (permit is not null)
                 await permit.DisposeAsync().ConfigureAwait(false);
-            await Task.Delay(delay, clock, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (outage?.WaitAsync(cancellationToken) ?? Task.Delay(delay, clock, end.Token))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ending.DisposeAsync().ConfigureAwait(false);
-            if (delay == TimeSpan.Zero || end.IsCancellationRequested)
+            if (outage is not null)
+            {
+                failures = 0;
+            }
+            else if (delay == TimeSpan.Zero || end.IsCancellationRequested)
             {
                 failures = 0;
                 progress?.MarkIdle();
             }
         }
     }
+
+    private static async Task<Task?> FindOutageAsync(Exception failure, CancellationToken cancellationToken) =>
+        failure.Data[IServerOutages.DataKey] is IServerOutages outages && !cancellationToken.IsCancellationRequested
+            ? await outages.FindOutageAsync().ConfigureAwait(false)
+            : null;
 
     private void Log(Exception failure, TimeSpan delay)
     {

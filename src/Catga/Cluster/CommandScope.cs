@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Catga.Execution;
 
 namespace Catga.Cluster;
@@ -6,6 +7,8 @@ namespace Catga.Cluster;
 /// <remarks>The value flows with the asynchronous call, so one instance serves the whole container.</remarks>
 public sealed class CommandScope
 {
+    private const int MaxDepth = 1_000;
+
     private readonly AsyncLocal<HandlerContext?> _context = new();
 
     /// <summary>The command's ID, deadline and caller; null unless a leader, bus or job command is running.</summary>
@@ -68,6 +71,20 @@ public sealed class CommandScope
     {
         get => Context.ServesOutbox;
         set => Context = Context with { ServesOutbox = value };
+    }
+
+    /// <summary>Counts a nested command until the caller's async method returns.</summary>
+    /// <returns>An awaitable that continues on a new stack if this one is nearly full.</returns>
+    internal ConfiguredTaskAwaitable Nest(Type requestType)
+    {
+        Context = Context.Depth < MaxDepth
+            ? Context with { Depth = Context.Depth + 1 }
+            : throw new InvalidOperationException(
+                $"{requestType.Name} is nested in {MaxDepth} other commands, which is the limit of a transaction. If a "
+                + "handler sends its own command again, use a loop instead.");
+        return Task.CompletedTask.ConfigureAwait(RuntimeHelpers.TryEnsureSufficientExecutionStack()
+            ? ConfigureAwaitOptions.None
+            : ConfigureAwaitOptions.ForceYielding);
     }
 
     /// <summary>Returns the current command if the transaction for this message type belongs to it.</summary>

@@ -22,6 +22,9 @@ internal sealed record HandlerContext
     /// <summary>The transaction, or the state that a query reads. Its type belongs to the store.</summary>
     internal object? Transaction { get; init; }
 
+    /// <summary>The number of nested commands in the transaction that enclose the work.</summary>
+    internal int Depth { get; init; }
+
     /// <summary>Whether the sender of a command for an owner is in a transaction, which can be its own.</summary>
     internal bool SenderHasTransaction { get; init; }
 

@@ -55,6 +55,9 @@ public sealed record RunSearch
 
     internal bool IsOldestFirst { get; init; }
 
+    /// <summary>Whether the caller needs only the ID, version and start time of each run.</summary>
+    internal bool OmitsContent { get; init; }
+
     internal bool IsNewestFirst =>
         IsPart || !(IsOldestFirst || State is JobRunState.Waiting or JobRunState.Running);
 

@@ -7,9 +7,13 @@ namespace Catga.Outbox;
 /// <param name="identified">The request if it has an ID; otherwise null.</param>
 internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, Type? request, IIdentified? identified)
 {
+    // The memory that a message needs until it is stored, excluding its payload.
+    private const long BytesPerMessage = 2_000;
+
     private readonly Lock _lock = new();
     private List<EnqueuedMessage> _messages = [];
     private (List<EnqueuedMessage>? List, int Count, Dictionary<string, string> Names) _keyIndex;
+    private long _bytes;
     private bool _isClosed;
 
     internal OutboxSession? Outer => outer;
@@ -68,6 +72,15 @@ internal sealed class OutboxSession(OutboxBuffer outbox, OutboxSession? outer, T
             {
                 throw new InvalidOperationException(
                     "The handler has already returned, so the message cannot be stored. Enqueue it earlier.");
+            }
+
+            _bytes = (_messages.Count == 0 ? 0 : _bytes) + BytesPerMessage + (2L * message.Envelope.Payload.Length);
+            if (_bytes > MemoryBudget.OfCall)
+            {
+                throw new CatgaException(new CatgaError(
+                    Cluster.ClusterErrorCodes.TooLarge,
+                    $"The {_messages.Count + 1} messages of one handler need more than {MemoryBudget.OfCall >> 20} "
+                    + "MiB, which is half of this process's memory. Split the work into several commands."));
             }
 
             _messages.Add(message);

@@ -39,7 +39,8 @@ internal sealed class RelayLookAhead(
     internal async ValueTask<CatgaError?> FetchAsync(CancellationToken cancellationToken)
     {
         (long start, int added) = (clock.GetTimestamp(), 0);
-        if (((2 * options.BatchSize) - queue.Count) / CapacityDivisor is > 0 and var room)
+        if (((2 * options.BatchSize) - queue.Count) / CapacityDivisor is > 0 and var room
+            && queue.Bytes < 2 * MemoryBudget.OfReader)
         {
             // The claim also returns the already queued messages whose keys and lanes are not saturated.
             (SaturatedKeys saturated, int others) = queue.FindSaturated();

@@ -145,7 +145,8 @@ internal sealed class RelayLoop(
     }
 
     private RelayConditions ReadConditions() => new(
-        queue.Count, options.BatchSize, queue.HasOutcome, queue.IsNearlyIdle, _storeMayHaveMore,
+        queue.Count, queue.Bytes > MemoryBudget.OfReader / 2 ? 1 : options.BatchSize, queue.HasOutcome,
+        queue.IsNearlyIdle, _storeMayHaveMore,
         SignalsChanges: _relayedOutbox is not null, IsReportDue: MillisecondsUntilReport == 0,
         IsLookAheadDue: _lookAhead is { IsDue: true });
 
@@ -167,8 +168,13 @@ internal sealed class RelayLoop(
             return error;
 
         queue.Add(messages);
-        _storeMayHaveMore = messages.Count == max;
-        if (_storeMayHaveMore && messages.Sum(message => (long)message.Payload.Length) < LargeBatchBytes)
+
+        // A store can return fewer messages than it has, because they have filled the budget.
+        long bytes = messages.Sum(message => (long)message.Payload.Length);
+        _storeMayHaveMore = messages.Count == max || bytes >= MemoryBudget.OfReader;
+        if (bytes >= MemoryBudget.OfReader)
+            _batchSize = int.Max(messages.Count / 2, 1);
+        else if (_storeMayHaveMore && bytes < LargeBatchBytes)
             _batchSize = int.Min(_batchSize * 2, options.BatchSize);
         return null;
     }
@@ -230,7 +236,7 @@ internal sealed class RelayLoop(
 
 /// <summary>What the relay knows at the start of a pass. It decides without a clock, a queue or a store.</summary>
 /// <param name="QueuedCount">The messages in the queue, including finished ones that are not reported yet.</param>
-/// <param name="BatchSize">The most messages that a claim returns.</param>
+/// <param name="BatchSize">The most messages that a claim returns; 1 if those in the queue are large.</param>
 /// <param name="HasOutcome">A message was published or has failed, and the store does not know that yet.</param>
 /// <param name="IsNearlyIdle">Only a few messages in the queue are unfinished.</param>
 /// <param name="StoreMayHaveMore">The last claim was full or long ago, or the store has changed since.</param>

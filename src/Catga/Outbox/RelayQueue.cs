@@ -36,6 +36,7 @@ internal sealed class RelayQueue(
 
     // The messages that may have been published, and that the store still has.
     private int _begunCount;
+    private long _bytes;
     private bool _isClosed;
 
     /// <summary>Fires when a message was published or has failed.</summary>
@@ -49,6 +50,9 @@ internal sealed class RelayQueue(
                 return _messages.Count;
         }
     }
+
+    /// <summary>The size of the messages' payloads.</summary>
+    internal long Bytes => Interlocked.Read(ref _bytes);
 
     /// <summary>How many messages have no outcome yet.</summary>
     internal int UnfinishedCount => Count - Outcomes;
@@ -65,6 +69,8 @@ internal sealed class RelayQueue(
 
     /// <summary>Whether there are outcomes that the store does not know.</summary>
     internal bool HasOutcome => Outcomes > 0;
+
+    private bool HasRoom => !_isClosed && _messages.Count < options.BatchSize && _bytes < MemoryBudget.OfReader;
 
     private int Outcomes
     {
@@ -117,9 +123,11 @@ internal sealed class RelayQueue(
             return false;
         lock (_lock)
         {
-            return !_isClosed && _messages.Count < options.BatchSize
-                && _messages.TryAdd(message.Envelope.Id, new(message.Envelope) { CreatedAt = now, IsFirst = true })
-                && _reservedIds.Add(message.Envelope.Id);
+            if (!HasRoom || _messages.ContainsKey(message.Envelope.Id))
+                return false;
+
+            Keep(new(message.Envelope) { CreatedAt = now, IsFirst = true });
+            return _reservedIds.Add(message.Envelope.Id);
         }
     }
 
@@ -139,7 +147,7 @@ internal sealed class RelayQueue(
     {
         lock (_lock)
         {
-            if (_isClosed || _messages.Count >= options.BatchSize
+            if (!HasRoom
                 || (_keys.TryGetValue(message.Envelope.Key!, out Queue<OutboxMessage>? behind) && behind is null))
             {
                 return false;
@@ -169,7 +177,7 @@ internal sealed class RelayQueue(
             if (!_reservedIds.Remove(messageId))
                 return true;
             if (!isStored || _isClosed)
-                _messages.Remove(messageId);
+                Forget(messageId);
             else if (!_batcher.TryHold(_messages[messageId], StartGathered))
                 _lanes.Add(_messages[messageId]);
             StartPublishers();
@@ -194,10 +202,10 @@ internal sealed class RelayQueue(
         lock (_lock)
         {
             foreach (OutboxMessage message in outcome.Published)
-                _messages.Remove(message.Id);
+                Forget(message.Id);
             foreach ((OutboxMessage message, OutboxFailure failure) in outcome.Failed)
             {
-                _messages.Remove(message.Id);
+                Forget(message.Id);
                 if (message.Key is not null && failure.RetryAfter is not null)
                     _keys.Remove(message.Key);
             }
@@ -231,16 +239,28 @@ internal sealed class RelayQueue(
         }
     }
 
+    private void Keep(OutboxMessage message)
+    {
+        _messages.Add(message.Id, message);
+        _bytes += message.Payload.Length;
+    }
+
+    private void Forget(Guid messageId)
+    {
+        if (_messages.Remove(messageId, out OutboxMessage? message))
+            _bytes -= message.Payload.Length;
+    }
+
     private void AddInOrder(OutboxMessage message)
     {
         if (message.Key is null || _keys.TryAdd(message.Key, []))
         {
-            _messages.Add(message.Id, message);
+            Keep(message);
             _lanes.Add(message);
         }
         else if (_keys[message.Key] is { } behind)
         {
-            _messages.Add(message.Id, message);
+            Keep(message);
             behind.Enqueue(message);
         }
     }
@@ -318,7 +338,7 @@ internal sealed class RelayQueue(
         if (isHeldBack)
         {
             foreach (OutboxMessage message in behind)
-                _messages.Remove(message.Id);
+                Forget(message.Id);
             _keys[key] = null;
         }
         else if (behind.TryDequeue(out OutboxMessage? next))

@@ -18,6 +18,11 @@ internal sealed class HttpClusterForwarder(
     TimeProvider clock)
     : IClusterForwarder, IHasForwardabilityValidator
 {
+    // Heartbeats and the renewals of locks are smaller, and must not be refused.
+    private const int SmallCommandBytes = 4_096;
+
+    private long _bytesInFlight;
+
     public IForwardabilityValidator Check => values;
 
     public Task<CatgaResult<TResponse>> ForwardAsync<TRequest, TResponse>(
@@ -48,9 +53,18 @@ internal sealed class HttpClusterForwarder(
         if (activity is { IdFormat: ActivityIdFormat.W3C })
             command = command with { TraceParent = activity.Id };
         long start = clock.GetTimestamp();
+        int size = command.Body.Length;
         ForwardedCommandResponse? response = null;
         try
         {
+            if (Interlocked.Add(ref _bytesInFlight, size) > long.Max(MemoryBudget.OfForwarding, size)
+                && size > SmallCommandBytes)
+            {
+                return CatgaError.Unavailable(
+                    $"This node is waiting for responses to {MemoryBudget.OfForwarding >> 20} MiB of commands, which "
+                    + "is an eighth of its memory. The command was not sent. Try again later.");
+            }
+
             response = await sender.SendAsync(command, destination, cancellationToken).ConfigureAwait(false);
             return MayBeDuplicateWithoutOwner(request, command, response)
                 && await replies.FindAsync<TResponse>(command, cancellationToken).ConfigureAwait(false) is { } reply
@@ -59,6 +73,7 @@ internal sealed class HttpClusterForwarder(
         }
         finally
         {
+            Interlocked.Add(ref _bytesInFlight, -size);
             ForwardTrace.Complete(activity, response);
 
             // A command that this node runs itself was not forwarded.

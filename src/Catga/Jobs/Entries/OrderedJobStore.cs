@@ -111,7 +111,8 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
                 .Where(entry => search.Queue is null || search.Queue == entry.Value.TrimStart('!'))
                 .Select(entry => entry.Key);
             return (isNewestFirst ? keys.Reverse() : keys)
-                .Select(key => entries.RunOf(key)).Where(search.Matches).Take(search.Reach);
+                .Select(key => entries.RunOf(key)).Where(search.Matches).Take(search.Reach)
+                .Select(run => search.OmitsContent ? run with { Content = "", StackTrace = null } : run);
         }
 
         IEnumerable<JobRun> found = search.IsRetried == true ? [] : Find(isRetried: false);

@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Catga.EntityFrameworkCore;
+using Catga.Jobs;
+using Catga.TestKit.Databases;
+using Catga.TestKit.Logs;
+using Catga.TestKit.Network;
+using Catga.TestKit.Processes;
+using Catga.TestKit.Waiting;
+using Microsoft.Extensions.Logging;
+
+namespace Catga.Service.Tests.Limits;
+
+/// <summary>PostgreSQL crashes, and returns. The output has the time until all work has resumed.</summary>
+[Trait("Kind", "RealTime")]
+public sealed class DatabaseOutageTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("catga-outage-").FullName;
+    private readonly LogLineRecorder _log = new();
+    private readonly ConcurrentQueue<string> _handled = [];
+
+    private static CancellationToken TestToken => TestContext.Current.CancellationToken;
+
+    public void Dispose() => TemporaryFolder.Delete(_folder);
+
+    [Theory]
+    [InlineData(8, true)]
+    [InlineData(30, false, Explicit = true)]
+    [InlineData(30, true, Explicit = true)]
+    [InlineData(160, true, Explicit = true)]
+    public async Task An_outage_is_logged_in_a_few_lines_and_all_work_resumes(int seconds, bool hasCluster)
+    {
+        await using PostgresServer server = new(_folder);
+        await server.StartAsync();
+        await using WebApplication app = await StartAsync($"{server.Connection};Database=shop", hasCluster);
+        await WorkAsync(app, "before");
+        int before = _log.Lines.Length;
+
+        await server.CrashAsync();
+        await Poll.LastAsync(TimeSpan.FromSeconds(seconds));
+        await server.ContinueAsync();
+        var watch = Stopwatch.StartNew();
+        await WorkAsync(app, "after");
+        await Poll.UntilAsync("the process listens again", () => IsListeningAsync(app));
+
+        string[] lines = _log.Lines[before..];
+        string[] warnings = [.. lines.Where(line => !line.StartsWith("Information", StringComparison.Ordinal))];
+        TestContext.Current.TestOutputHelper!.WriteLine($"{watch.Elapsed.TotalSeconds:F1} s, {warnings.Length} warnings");
+        Assert.True(warnings.Length <= 10, string.Join('\n', warnings));
+        Assert.Single(lines, line => line.Contains("The database is unreachable"));
+        Assert.Single(lines, line => line.Contains("The database is back"));
+        await app.StopAsync(TestToken);
+    }
+
+    private static async Task<bool> IsListeningAsync(WebApplication app)
+    {
+        await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
+        return await scope.ServiceProvider.GetRequiredService<OutageContext>().Database
+            .SqlQueryRaw<int>("SELECT pid AS \"Value\" FROM pg_stat_activity WHERE query LIKE 'LISTEN%'").AnyAsync(TestToken);
+    }
+
+    /// <summary>Enqueues a command whose handler enqueues an event.</summary>
+    private async Task WorkAsync(WebApplication app, string text)
+    {
+        IJobScheduler jobs = app.Services.GetRequiredService<IJobScheduler>();
+        var id = Guid.NewGuid();
+
+        // The pool can still have a broken connection.
+        await Poll.UntilAsync("the command is stored", async () => await Record.ExceptionAsync(
+            async () => (await jobs.EnqueueAsync(new Announce(text), id, TestToken)).GetValueOrThrow()) is null);
+        await Poll.UntilAsync("the event is handled", () => _handled.Contains(text));
+    }
+
+    private async Task<WebApplication> StartAsync(string connection, bool hasCluster)
+    {
+        string address = $"http://127.0.0.1:{FreePorts.Choose(1)[0]}";
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder([$"--urls={address}"]);
+        builder.Logging.ClearProviders().AddProvider(_log).AddFilter("Microsoft", LogLevel.None);
+        builder.Services.AddSingleton(_handled).AddDbContext<OutageContext>(options => options.UseNpgsql(connection))
+            .AddRequestHandler<Announce, Unit, Handler>().AddNotificationHandler<Announced, Handler>()
+            .WithDatabase<OutageContext>();
+        if (hasCluster)
+            builder.Services.UseLeader();
+
+        WebApplication app = builder.Build();
+        await using (AsyncServiceScope scope = app.Services.CreateAsyncScope())
+            await scope.ServiceProvider.GetRequiredService<OutageContext>().Database.EnsureCreatedAsync(TestToken);
+        await app.StartAsync(TestToken);
+        return app;
+    }
+
+    internal sealed record Announce(string Text) : ICommand;
+
+    internal sealed record Announced(string Text) : INotification;
+
+    internal sealed class OutageContext(DbContextOptions<OutageContext> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseCatga();
+    }
+
+    [NotRegistered]
+    internal sealed class Handler(ConcurrentQueue<string> handled, IOutbox outbox) : IRequestHandler<Announce, Unit>, INotificationHandler<Announced>
+    {
+        public ValueTask<CatgaResult<Unit>> HandleAsync(Announce request, CancellationToken cancellationToken)
+        {
+            outbox.Enqueue(new Announced(request.Text));
+            return new(Unit.Value);
+        }
+
+        public ValueTask HandleAsync(Announced notification, CancellationToken cancellationToken)
+        {
+            handled.Enqueue(notification.Text);
+            return ValueTask.CompletedTask;
+        }
+    }
+}
