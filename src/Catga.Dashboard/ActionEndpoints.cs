@@ -96,5 +96,5 @@ internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStati
             context.Response.Headers.XContentTypeOptions = "nosniff"; // The text can contain names from users.
             if (result.Error is { } error)
                 await context.Response.WriteAsync(error.Message, context.RequestAborted).ConfigureAwait(false);
-        }).WithMetadata(this);
+        });
 }

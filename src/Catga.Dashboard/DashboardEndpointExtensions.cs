@@ -21,8 +21,8 @@ public static class DashboardEndpointExtensions
     /// <summary>Maps a live page that shows runs, messages, jobs, requests and nodes.</summary>
     /// <remarks>
     /// In the Development environment, anyone can open the page. In other environments, it rejects all requests until
-    /// you call <c>RequireAuthorization</c> on the result. Endpoints that you add to the result are protected in the
-    /// same way.
+    /// you call <c>RequireAuthorization</c> on the result, with a named policy or one that needs more than a login.
+    /// Endpoints that you add to the result are protected in the same way.
     /// </remarks>
     /// <param name="endpoints">The application's endpoints, with or without a cluster.</param>
     /// <param name="pattern">The path of the page.</param>
@@ -53,6 +53,7 @@ public static class DashboardEndpointExtensions
         group.MapGet("", page.WritePageAsync);
         group.MapGet("dashboard/{file}", DashboardPage.WriteFileAsync);
         group.MapGet("dashboard/events", events.WriteAsync);
+        group.MapGet("dashboard/session", EventStream.ConfirmSessionAsync);
         MapWork(group, services, queries, statistics);
         return group;
     }
@@ -79,8 +80,6 @@ public static class DashboardEndpointExtensions
         TimeProvider clock = services.GetRequiredService<TimeProvider>();
         ViewerLinks links = new(services.GetService<IConfiguration>());
         ActionEndpoints actions = new(page, statistics);
-        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted
-            .Register(() => _ = WriteAuthorizationPolicy.CheckAsync(services, actions));
         if (services.GetService<Cluster.IClusterControl>() is { } control)
             actions.MapCluster(control);
         if (services.GetService<IJobScheduler>() is { } registered)

@@ -1,5 +1,7 @@
 using Catga.Cluster;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Dashboard;
 
@@ -7,6 +9,7 @@ namespace Catga.Dashboard;
 internal sealed class DashboardGuard(
     IHostEnvironment environment, ILogger<DashboardGuard> logger, IClusterCoordinator? coordinator = null)
 {
+    private const string ClosedMessage = "Access to this page is denied. See the application log for how to allow it.";
     private const string ForgeryMessage =
         "The request was rejected because it came from another website. If it came from this "
         + "page behind a proxy, configure the proxy to forward the Host header, including the port.";
@@ -16,29 +19,43 @@ internal sealed class DashboardGuard(
     public void Protect(EndpointBuilder endpoint)
     {
         RequestDelegate next = endpoint.RequestDelegate!;
-        endpoint.RequestDelegate = context =>
+        endpoint.RequestDelegate = async context =>
         {
-            if (!IsOpen(context))
+            if (!environment.IsDevelopment() && !await IsRestrictedAsync(context).ConfigureAwait(false))
             {
                 if (Interlocked.Increment(ref _refusals) == 1)
                     DashboardLog.IsClosed(logger, environment.EnvironmentName);
-                return RefuseAsync(context, "Access to this page is denied. See the application log for how to allow "
-                    + "it.");
+                await RefuseAsync(context, ClosedMessage).ConfigureAwait(false);
+                return;
             }
 
-            return IsForged(context.Request)
-                ? RefuseAsync(context, ForgeryMessage)
-                : next(context);
+            await (IsForged(context.Request) ? RefuseAsync(context, ForgeryMessage) : next(context))
+                .ConfigureAwait(false);
         };
     }
 
-    // AllowAnonymous overrides a policy. It may be meant for a whole endpoint group, so it grants no access.
-    public static bool HasPolicy(EndpointMetadataCollection metadata) =>
-        metadata.GetMetadata<IAllowAnonymous>() is null
-        && metadata.Any(each => each is IAuthorizeData or AuthorizationPolicy);
+    /// <summary>Whether the endpoint has a named policy, or one that needs more than a login.</summary>
+    /// <remarks>A login and <c>AllowAnonymous</c> can be meant for a whole group, so neither grants access.</remarks>
+    private static async Task<bool> IsRestrictedAsync(HttpContext context)
+    {
+        if (context.GetEndpoint()?.Metadata is not { } metadata || metadata.GetMetadata<IAllowAnonymous>() is not null)
+            return false;
 
-    private bool IsOpen(HttpContext context) =>
-        environment.IsDevelopment() || (context.GetEndpoint() is { } endpoint && HasPolicy(endpoint.Metadata));
+        IReadOnlyList<IAuthorizeData> attributes = metadata.GetOrderedMetadata<IAuthorizeData>();
+        IReadOnlyList<AuthorizationPolicy> policies = metadata.GetOrderedMetadata<AuthorizationPolicy>();
+        if (attributes.Count + policies.Count == 0)
+            return false;
+        if (attributes.Any(each => !string.IsNullOrWhiteSpace(each.Policy))
+            || metadata.GetMetadata<IAuthorizationRequirementData>() is not null)
+        {
+            return true;
+        }
+
+        AuthorizationPolicy? policy = await AuthorizationPolicy.CombineAsync(
+            context.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>(), attributes, policies)
+            .ConfigureAwait(false);
+        return policy?.Requirements.Any(each => each is not DenyAnonymousAuthorizationRequirement) == true;
+    }
 
     // Browsers report the origin of a request, and scripts cannot change these headers. Other clients send neither.
     private bool IsForged(HttpRequest request)

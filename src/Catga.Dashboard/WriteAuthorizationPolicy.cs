@@ -27,49 +27,6 @@ internal sealed class WriteAuthorizationPolicy(string name)
         return (await evaluator.AuthorizeAsync(policy, user, context, context).ConfigureAwait(false)).Succeeded;
     }
 
-    /// <summary>Warns if the actions require only a login, including through an enclosing route group.</summary>
-    public static async Task CheckAsync(IServiceProvider services, ActionEndpoints actions)
-    {
-        ILogger logger = services.GetRequiredService<ILogger<WriteAuthorizationPolicy>>();
-        WarningFilter warnings = new(services);
-        try
-        {
-            if (await AsksOnlyForLoginAsync(services, actions).ConfigureAwait(false)
-                && warnings.Allows(WarningCode.DashboardOpenToUsers))
-            {
-                DashboardLog.AnyUserMayChange(logger);
-            }
-        }
-        catch (Exception failure)
-        {
-            if (warnings.Allows(WarningCode.DashboardPolicyNotChecked))
-                DashboardLog.PolicyNotChecked(logger, failure);
-        }
-    }
-
-    private static async Task<bool> AsksOnlyForLoginAsync(IServiceProvider services, ActionEndpoints actions)
-    {
-        // The provider of the application can be scoped, so resolve it in a scope.
-        AsyncServiceScope scope = services.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
-        {
-            if (scope.ServiceProvider.GetService<IAuthorizationPolicyProvider>() is not { } provider
-                || services.GetService<EndpointDataSource>()?.Endpoints.Select(endpoint => endpoint.Metadata)
-                    .FirstOrDefault(each => each.Contains(actions)) is not { } metadata
-                || !DashboardGuard.HasPolicy(metadata)
-                || metadata.GetMetadata<IAuthorizationRequirementData>() is not null)
-            {
-                return false;
-            }
-
-            AuthorizationPolicy? policy = await AuthorizationPolicy.CombineAsync(
-                provider,
-                metadata.GetOrderedMetadata<IAuthorizeData>(),
-                metadata.GetOrderedMetadata<AuthorizationPolicy>()).ConfigureAwait(false);
-            return policy?.Requirements.All(each => each is DenyAnonymousAuthorizationRequirement) == true;
-        }
-    }
-
     public void Apply(EndpointBuilder endpoint)
     {
         bool onlyReads = endpoint.Metadata.OfType<IHttpMethodMetadata>().LastOrDefault()?.HttpMethods

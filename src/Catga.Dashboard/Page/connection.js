@@ -3,6 +3,7 @@ import { byId, setText } from "./elements.js";
 
 const silenceTimeout = 4000;
 const longestSearch = 2500;
+const sessionInterval = 2000;
 const usualTimeout = 15000;
 const longestRead = 35000; // The node gives up before that, and says why.
 const loggedOut = "You are no longer logged in, or you do not have permission. Reload the page.";
@@ -15,6 +16,7 @@ let origin = location.origin;
 let origins = [origin];
 let nextSearch;
 let alarm;
+let sessionCheck;
 let telling;
 let show;
 let showLoss;
@@ -40,6 +42,11 @@ function open(address) {
     origin = address;
     receive(addNames(addAddress(JSON.parse(event.data))));
   };
+  source.addEventListener("session", () => sessionCheck ??= setInterval(checkSession, sessionInterval));
+  source.addEventListener("renew", () => {
+    close(source);
+    open(address);
+  });
   source.onerror = () => {
     close(source);
     if (sources.size > 0)
@@ -47,6 +54,16 @@ function open(address) {
     markAsOld();
     searchAfter(500);
   };
+}
+
+// An open stream does not notice that its user has signed out.
+async function checkSession() {
+  const answer = await send(`${folder}session`, { method: "GET", redirect: "manual", timeout: sessionInterval });
+  if (answer?.type !== "opaqueredirect" && answer?.status !== 401 && answer?.status !== 403)
+    return;
+  sources.forEach(close);
+  [nextSearch, alarm, sessionCheck].forEach(timer => clearTimeout(timer));
+  showConnection("Signed out. Reload the page to sign in", "lost");
 }
 
 function close(source) {
@@ -111,12 +128,13 @@ function addNames(snapshot) {
 
 // Sends a request to the node that the page is connected to, or to another address. It returns null if the node has
 // failed, or if the whole response has not arrived within the timeout, which is in milliseconds.
-export async function send(path, { method = "POST", body, address = origin, headers, timeout, signal } = {}) {
+export async function send(path, { method = "POST", body, address = origin, headers, timeout, signal, redirect } = {}) {
   const limit = new AbortController();
   const timer = timeout && setTimeout(() => limit.abort(), timeout);
   try {
     const answer = await fetch(new URL(path, address), {
       method,
+      redirect,
       credentials: "include",
       signal: signal ? AbortSignal.any([signal, limit.signal]) : limit.signal,
       headers: { ...body && { "Content-Type": "application/json" }, ...headers },

@@ -99,8 +99,6 @@ internal enum WarningCode
 
     // Jobs and the dashboard
     JobsInMemory = 4503,
-    [LogOnly] DashboardOpenToUsers = 5002,
-    [LogOnly] DashboardPolicyNotChecked = 5003,
     UnusedQueueLimit = 7601,
     [LogOnly] EnqueuedBeforeSave = 7603,
     [LogOnly] TimerAlreadyRunning = 7608,

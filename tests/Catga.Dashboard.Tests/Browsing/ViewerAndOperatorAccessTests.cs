@@ -44,14 +44,30 @@ public sealed class ViewerAndOperatorAccessTests(SharedBrowser browser)
                 application.Log.Lines.SingleOrDefault(line => line.Contains("on the dashboard")))));
     }
 
+    [Fact]
+    public async Task An_open_page_stops_when_its_user_signs_out()
+    {
+        await using DashboardTestApplication application = await StartAsync();
+        await using BrowserWindow window = await browser.OpenAsync(new(application.Http.BaseAddress!, "login/Bob"));
+        ILocator connection = window.Page.Locator("#connection");
+        await Expect(connection).ToContainTextAsync("Live");
+
+        await window.Page.Context.ClearCookiesAsync();
+
+        await Expect(connection).ToHaveTextAsync("Signed out. Reload the page to sign in");
+        await Poll.UntilAsync("the stream has ended", () => application.Log.Lines.Any(
+            line => line.Contains("Request finished") && line.Contains("/catga/dashboard/events")));
+    }
+
     private static Task<DashboardTestApplication> StartAsync() => DashboardTestApplication.StartAsync(
         "Production",
-        page => page.RequireAuthorization().RequireAuthorizationForChanges("operators"),
+        page => page.RequireAuthorization("users").RequireAuthorizationForChanges("operators"),
         services => services
             .AddSingleton<Repairs>()
             .AddNotificationHandler<PartBroken, PartBrokenHandler>()
             .Configure<OutboxRelayOptions>(options => options.MaxAttempts = 1)
-            .AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireUserName("Ann")),
+            .AddAuthorizationBuilder().AddPolicy("users", policy => policy.RequireAuthenticatedUser())
+            .AddPolicy("operators", policy => policy.RequireUserName("Ann")),
         app =>
         {
             app.MapGet("/login/{name}", (string name, HttpResponse response) =>

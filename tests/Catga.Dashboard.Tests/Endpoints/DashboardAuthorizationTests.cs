@@ -1,6 +1,10 @@
 using System.Net;
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Catga.Dashboard.Tests.Endpoints;
 
@@ -52,24 +56,67 @@ public sealed class DashboardAuthorizationTests
     }
 
     [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 0)]
-    public async Task Startup_warns_if_any_logged_in_user_can_make_changes(bool needsRole, int warnings)
+    [InlineData("login", HttpStatusCode.Forbidden)]
+    [InlineData("login policy", HttpStatusCode.Forbidden)]
+    [InlineData("changes", HttpStatusCode.Forbidden)]
+    [InlineData("role", HttpStatusCode.OK)]
+    [InlineData("named", HttpStatusCode.OK)]
+    [InlineData("default policy", HttpStatusCode.OK)]
+    public async Task A_login_alone_opens_the_page_only_through_a_named_policy(string protection, HttpStatusCode expected)
     {
+        AuthorizationPolicy staff = new AuthorizationPolicyBuilder().RequireRole("staff").Build();
         await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Production",
-            needsRole ? page => page.RequireAuthorization(policy => policy.RequireRole("operator")) : null,
-            mapParent: app => app.MapGroup("/api").RequireAuthorization());
+            page => _ = protection switch
+            {
+                "login policy" => page.RequireAuthorization(policy => policy.RequireAuthenticatedUser()),
+                "changes" => page.RequireAuthorizationForChanges("users"),
+                "role" => page.RequireAuthorization(staff),
+                "named" => page.RequireAuthorization("users"),
+                _ => page,
+            },
+            services => services.AddAuthorization(options =>
+            {
+                options.AddPolicy("users", policy => policy.RequireAuthenticatedUser());
+                options.DefaultPolicy = protection == "default policy" ? staff : options.DefaultPolicy;
+            }),
+            app =>
+            {
+                app.MapGet("/login", () => Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Role, "staff")], "test"))));
+                return app.MapGroup("/api").RequireAuthorization();
+            });
+        using HttpResponseMessage login = await application.Http.GetAsync("/login", TestToken);
 
-        Assert.Equal(warnings, application.Log.Lines.Count(line => line.Contains("Warning: CATGA5002: Any logged-in user")));
+        using HttpResponseMessage response = await application.Http.GetAsync("/api/catga/dashboard/lists/outbox?state=failed", TestToken);
+
+        Assert.Equal(expected, response.StatusCode);
     }
 
     [Fact]
-    public async Task Startup_warns_about_a_policy_that_does_not_exist()
+    public async Task The_stream_ends_when_the_session_expires()
     {
-        await using DashboardTestApplication application =
-            await DashboardTestApplication.StartAsync("Production", page => page.RequireAuthorization("misspelled"));
+        FakeTimeProvider clock = new(DateTimeOffset.UtcNow);
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
+            "Development",
+            configure: services => services.AddSingleton<TimeProvider>(clock),
+            mapParent: app =>
+            {
+                app.MapGet("/login", () => Results.SignIn(new(new ClaimsIdentity("test")), new() { ExpiresUtc = clock.GetUtcNow().AddSeconds(20) }));
+                return app;
+            });
+        using HttpResponseMessage login = await application.Http.GetAsync("/login", TestToken);
+        DateTimeOffset start = clock.GetUtcNow();
+        using StreamReader stream = new(await application.Http.GetStreamAsync("/catga/dashboard/events", TestToken));
 
-        Assert.Single(application.Log.Lines, line => line.Contains("Warning: CATGA5003: Catga cannot read the dashboard's authorization policy"));
+        string? last = null;
+        while (await stream.ReadLineAsync(TestToken) is { } line)
+        {
+            last = line.StartsWith("event", StringComparison.Ordinal) ? line : last;
+            if (line.StartsWith("data: {", StringComparison.Ordinal))
+                clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal("event: renew", last);
+        Assert.InRange((clock.GetUtcNow() - start).TotalSeconds, 19, 21);
     }
 }
