@@ -1,7 +1,6 @@
 using Catga.Cluster;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Infrastructure;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Dashboard;
 

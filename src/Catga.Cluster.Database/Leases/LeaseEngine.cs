@@ -49,9 +49,11 @@ internal sealed class LeaseEngine
 
     public string? FencingRefusal => null;
 
-    public EngineStatus Status => _elector.Status is { LeaderNodeId: null } status && Problem is { } problem
-        ? status with { Problem = problem }
-        : _elector.Status;
+    public EngineStatus Status =>
+        _elector.Status is ({ LeaderNodeId: null } or { Role: ClusterRole.Leader }) and var status
+        && Problem is { } problem
+            ? status with { Problem = problem }
+            : _elector.Status;
 
     public EngineLeadership? Leadership => _elector.Leadership;
 

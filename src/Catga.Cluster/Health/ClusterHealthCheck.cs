@@ -119,7 +119,8 @@ internal sealed class ClusterHealthCheck(
                 HealthCheckResult.Degraded($"This node cannot forward commands to the leader. {problem}", data: facts),
             { LeaderNodeId: not null } => HealthCheckResult.Healthy("Cluster has a leader", facts),
             { HasQuorum: true } => HealthCheckResult.Degraded("Leadership is being handed over", data: facts),
-            { HasLostQuorum: true } => HealthCheckResult.Unhealthy("The leader has no quorum", data: facts),
+            { HasLostQuorum: true } => HealthCheckResult.Unhealthy(
+                engine.Status.Problem ?? "The leader has no quorum", data: facts),
             { MissingMembers: { } missing } => HealthCheckResult.Unhealthy(missing, data: facts),
             _ when drained is { IncludesSelf: true } => HealthCheckResult.Unhealthy(
                 "No leader elected in cluster. This node is drained; resume it so that it can lead", data: facts),

@@ -3,10 +3,13 @@ using Catga.EntityFrameworkCore.Tables;
 namespace Catga.EntityFrameworkCore.Outboxes;
 
 /// <summary>Keeps the first rows of a query by position, until they fill the budget of a reader.</summary>
-/// <remarks>The rows can arrive in any order, because a database may lack the memory to sort large ones.</remarks>
+/// <remarks>
+/// The rows can arrive in any order, because a database may lack the memory to sort large ones. Rows that were read
+/// without their position keep their order.
+/// </remarks>
 internal sealed class FirstOutboxRows
 {
-    private readonly List<OutboxRow> _rows = [];
+    private List<OutboxRow> _rows = [];
     private long _bytes;
     private long _firstDropped = long.MaxValue;
 
@@ -21,7 +24,7 @@ internal sealed class FirstOutboxRows
 
     internal void Add(OutboxRow row)
     {
-        if (row.Position > _firstDropped)
+        if (row.Position >= _firstDropped)
             return;
 
         _rows.Add(row);
@@ -31,7 +34,7 @@ internal sealed class FirstOutboxRows
 
     internal List<OutboxRow> ToList()
     {
-        _rows.Sort(static (one, other) => one.Position.CompareTo(other.Position));
+        _rows = [.. _rows.OrderBy(static row => row.Position)];
         while (_rows is [.., var last] && _bytes - last.Payload.Length >= MemoryBudget.OfReader)
         {
             (_bytes, _firstDropped) = (_bytes - last.Payload.Length, last.Position);

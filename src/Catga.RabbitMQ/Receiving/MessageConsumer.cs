@@ -212,10 +212,7 @@ internal sealed class MessageConsumer(
                 await processor.ReportAsync(session, arrived, replacement).ConfigureAwait(false);
             }
 
-            // The acknowledgement lets the broker send the next message.
-            int bytes = arrived.Delivery.Body.Length;
-            subscription.Release(bytes);
-            subscription.AcknowledgementBatcher.Add(arrived.Delivery.DeliveryTag, arrived.Delivery.Redelivered);
+            int bytes = subscription.Acknowledge(arrived.Delivery);
             if (arrived.Verdict != CrashVerdict.None)
                 await subscription.ConfirmAcknowledgementsAsync().ConfigureAwait(false);
             if (prefetch.Complete(clock.GetElapsedTime(arrived.Time), arrived.Delivery.Redelivered, bytes))

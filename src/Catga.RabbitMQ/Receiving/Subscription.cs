@@ -85,7 +85,14 @@ internal sealed class Subscription
         return false;
     }
 
-    internal void Release(int bytes) => Interlocked.Add(ref _heldBytes, -bytes);
+    /// <summary>Acknowledges a delivery that <see cref="TryHold"/> has counted, and returns its size.</summary>
+    internal int Acknowledge(BasicDeliverEventArgs delivery)
+    {
+        // The acknowledgement lets the broker send the next message, so make room first.
+        Interlocked.Add(ref _heldBytes, -delivery.Body.Length);
+        AcknowledgementBatcher.Add(delivery.DeliveryTag, delivery.Redelivered);
+        return delivery.Body.Length;
+    }
 
     /// <summary>Counts a message as running, unless the subscription has retired or ended.</summary>
     internal bool TryBegin()

@@ -135,7 +135,7 @@ internal sealed class StoreTransaction(
     /// <summary>Adds messages to the outbox when the transaction commits.</summary>
     internal void Add(IReadOnlyList<EnqueuedMessage> messages)
     {
-        // This transaction commits before that of its sender, to which a nested command can have added a message.
+        // This transaction commits before that of its sender, to which a nested command may have added a message.
         foreach (EnqueuedMessage message in messages)
         {
             if (message is { Delay.Ticks: 0, Envelope.Key: { } key } && Sender?.FindMessage(key) is { } earlier)
@@ -327,7 +327,7 @@ internal sealed class StoreTransaction(
         bool wasWritten = _writes.TryGetValue(key, out byte[]? before);
         return () =>
         {
-            // The sender can have replaced the value in the meantime.
+            // The sender may have replaced the value in the meantime.
             if (!_writes.TryGetValue(key, out byte[]? current) || current != value)
                 return;
 

@@ -95,7 +95,7 @@ public sealed class DashboardAuthorizationTests
     [Fact]
     public async Task The_stream_ends_when_the_session_expires()
     {
-        FakeTimeProvider clock = new(DateTimeOffset.UtcNow);
+        FakeTimeProvider clock = new(TimeProvider.System.GetUtcNow());
         await using DashboardTestApplication application = await DashboardTestApplication.StartAsync(
             "Development",
             configure: services => services.AddSingleton<TimeProvider>(clock),

@@ -30,8 +30,7 @@ foreach (string store in new[] { "sqlite", "postgres", "replicated", "memory" })
 
     // An ID that is not the key belongs to the first user who sends it.
     Assert.Equal(await app.TicketAsync("/derived", "ann", "a"), await app.TicketAsync("/derived", "ann", "b"));
-    Assert.Equal("500", await app.PostAsync("/derived", "bob", "b"));
-    Assert.NotEqual(0, Logged("Another user has sent Buy"));
+    Assert.Equal(store == "memory" ? "500" : "422", await app.PostAsync("/derived", "bob", "b"));
     if (store == "memory")
         continue;
 

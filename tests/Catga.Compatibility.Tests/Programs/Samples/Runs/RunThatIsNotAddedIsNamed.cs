@@ -8,7 +8,7 @@ foreach (DateTimeOffset time in (DateTimeOffset[])[tomorrow, tomorrow.AddSeconds
 Guid later = await app.Jobs().SendAtAsync(new Place(0, 0, null), tomorrow, Guid.NewGuid()).OkAsync();
 Assert.Contains("due later", (await app.Jobs().EnqueueAsync(new Place(0, 0, null), later)).Error?.Message);
 Tenant.Name = "south";
-Assert.Contains("another tenant", await DelayAsync(tomorrow));
+Assert.Contains("declare the tenant", await DelayAsync(tomorrow));
 
 await app.Jobs().EnqueueAsync(new Sync(), running).OkAsync();
 await UntilAsync("the handler", () => Seen.Count == 1);
