@@ -97,6 +97,7 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     public async Task The_replicated_store_keeps_its_jobs_and_delayed_commands(Release release)
     {
         await release.UnpackAsync("jobs-in-store", _folder);
+        StartBeforeRunsExpire();
 
         await using UpgradableNode node = await StartAsync("Agenda");
 
@@ -108,6 +109,7 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
     public async Task A_database_keeps_its_jobs_delayed_commands_and_leases_after_the_missing_tables_are_added(Release release)
     {
         await release.UnpackAsync("jobs-in-database", _folder);
+        StartBeforeRunsExpire();
         _settings["Database"] = "Data Source=agenda.db";
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync("Agenda"));
         Assert.Contains("CatgaWork, CatgaWorkers", refusal.Message, StringComparison.Ordinal);
@@ -311,6 +313,13 @@ public sealed class ReleasedStorageFormatTests(RecordedNodeAddressFixture addres
         Assert.NotEmpty(exchanges);
         foreach ((int index, RecordedHttpExchange exchange) in exchanges.Index())
             await exchange.RepeatAsync(nodes[index % nodes.Length].Http);
+    }
+
+    // A delayed command is removed some time after its success, and the releases wrote their data on different days.
+    private void StartBeforeRunsExpire()
+    {
+        _settings["Now"] = "2026-12-30T00:00:00Z";
+        _settings["Catga__Jobs__IdWindow"] = "7.00:00:00";
     }
 
     private Task RepeatResultsAsync(Release release, string name)

@@ -30,7 +30,7 @@ public sealed class FailoverDisplayTests(SharedBrowser browser)
         JsonNode snapshot = await ReadSnapshotAsync(application);
         await using BrowserWindow window = await browser.OpenAsync(new("about:blank"));
         await window.Page.AddInitScriptAsync(
-            "EventSource = class { constructor() { window.stream = this; } close() {} };");
+            "EventSource = class extends EventTarget { constructor() { super(); window.stream = this; } close() {} };");
         await window.Page.GotoAsync(new Uri(application.Http.BaseAddress!, "/catga#nodes").AbsoluteUri);
 
         foreach ((string? leader, string? role, string heading, string card) in moments)

@@ -16,6 +16,8 @@ using Microsoft.Extensions.Logging;
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 ConfigurationManager settings = builder.Configuration;
 builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
+if (settings.GetValue<DateTimeOffset?>("Now") is { } now)
+    builder.Services.AddSingleton<TimeProvider>(new ShiftedClock(now));
 builder.Services.AddCatga();
 builder.Services.AddCatgaCluster();
 builder.Services.AddOutboxProcessor();
