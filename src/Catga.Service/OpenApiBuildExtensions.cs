@@ -8,12 +8,6 @@ internal static class OpenApiBuildExtensions
 {
     private const string Tool = "GetDocument.Insider";
 
-    private static readonly string[] Packages =
-    [
-        "Catga", "Catga.Cluster", "Catga.Cluster.Database", "Catga.EntityFrameworkCore", "Catga.Jobs", "Catga.RabbitMQ",
-        "Catga.Raft.Hosting", "Catga.Store",
-    ];
-
     /// <summary>Removes the hosted services that Catga has registered so far, if this process is that tool.</summary>
     internal static IServiceCollection IdleDuringBuild(this IServiceCollection services)
     {
@@ -28,6 +22,5 @@ internal static class OpenApiBuildExtensions
     private static bool IsWorkOfCatga(ServiceDescriptor service) =>
         !service.IsKeyedService
         && (service.ServiceType == typeof(IHostedService) || service.ServiceType == typeof(IStartupFilter))
-        && (service.ImplementationType ?? service.ImplementationFactory?.Method.DeclaringType) is { } owner
-        && Packages.Contains(owner.Assembly.GetName().Name, StringComparer.Ordinal);
+        && CatgaPackages.Contain(service.ImplementationType ?? service.ImplementationFactory?.Method.DeclaringType);
 }

@@ -1,5 +1,4 @@
 using Catga.Cluster;
-using Catga.Execution;
 using Catga.Inbox;
 using Catga.Messaging;
 using Catga.Tenancy;
@@ -57,28 +56,28 @@ public sealed class CurrentTenant
 
     /// <summary>Separates the key of a message that the current code sends from those of other tenants.</summary>
     internal InboxKey Separate(InboxKey key) =>
-        key.ForTenant(_tenants.Find(_commands.Headers)?.Id, _commands.Running?.Context.User is not null);
+        key.ForTenant(_tenants.Find(_commands.Headers)?.Id, _commands.Ambient.RunsForUser);
 
-    private string? ReadAmbient() => Tenant.FindId(_commands.Context.Headers, _tenants.Header) is { Length: > 0 } id
+    private string? ReadAmbient() => Tenant.FindId(_commands.Ambient.Headers, _tenants.Header) is { Length: > 0 } id
         ? id
-        : _commands.Context.RequestTenant?.Id;
+        : _commands.Ambient.RequestTenant?.Id;
 
     private Visit Change(string? id)
     {
-        HandlerContext before = _commands.Context;
-        Dictionary<string, string> headers = ContextHeaders.Join(before.Headers);
+        AmbientContext before = _commands.Ambient;
+        Dictionary<string, string> headers = MessageHeaders.Join(before.Headers);
         if (id is null)
             headers.Remove(_tenants.Header);
         else
             headers[_tenants.Header] = id;
 
-        _commands.Context = before with { Headers = headers, RequestTenant = null };
+        _commands.Ambient = before with { Headers = headers, RequestTenant = null };
         return new(_commands, before);
     }
 
-    private sealed class Visit(CommandScope commands, HandlerContext before) : IDisposable
+    private sealed class Visit(CommandScope commands, AmbientContext before) : IDisposable
     {
         public void Dispose() =>
-            commands.Context = commands.Context with { Headers = before.Headers, RequestTenant = before.RequestTenant };
+            commands.Ambient = commands.Ambient with { Headers = before.Headers, RequestTenant = before.RequestTenant };
     }
 }

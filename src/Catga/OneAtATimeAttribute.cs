@@ -32,7 +32,7 @@ public sealed class OneAtATimeAttribute(string member) : Attribute
 public sealed class OneAtATimeBehavior<TRequest, TResponse>(IServiceProvider services)
     : IPipelineBehavior<TRequest, TResponse>
 {
-    private readonly KeyedLockTable _locks = KeyedLockTable.Of(services);
+    private readonly IKeyedLocks _locks = IKeyedLocks.Of(services);
     private readonly LockKeyReader _key =
         LockKeyReader.OfRequest(services.GetRequiredService<RouteCatalog>(), typeof(TRequest));
 

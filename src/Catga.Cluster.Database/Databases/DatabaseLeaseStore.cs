@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Leadership;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Leases;

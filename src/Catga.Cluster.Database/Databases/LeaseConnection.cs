@@ -1,7 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using System.Text.Json;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Leadership;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;

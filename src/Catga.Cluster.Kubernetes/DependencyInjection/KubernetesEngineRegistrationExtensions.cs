@@ -1,6 +1,7 @@
 using Catga.Cluster.Database;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Kubernetes.Leases;
+using Catga.Cluster.Leases;
 using k8s;
 
 namespace Catga.Cluster.Kubernetes;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using k8s.Models;
 
 namespace Catga.Cluster.Kubernetes.Leases;

@@ -1,4 +1,4 @@
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using k8s;
 using k8s.Models;
 

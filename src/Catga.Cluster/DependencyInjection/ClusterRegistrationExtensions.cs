@@ -92,6 +92,7 @@ public static class ClusterRegistrationExtensions
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
         services.TryAddSingleton<LeaderCommandScopes>();
         services.TryAddSingleton(CreateGate);
+        services.TryAddSingleton<IClusterGate>(static provider => provider.GetRequiredService<ClusterGate>());
         services.AddForwarding();
         services.AddMessenger();
         services.AddLocks();

@@ -146,7 +146,6 @@ public static class EngineRegistrationExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ListeningStartupFilter>());
         services.AddHostedService<ListeningCheck>();
         services.AddHostedService<StateFolderOwnerCheck>();
-        services.AddHostedService<JitProfile>();
         services.AddHostedService<RejoinWarmup>();
         services.AddHostedService(static provider => new StateSizeGauge(
             provider.GetRequiredService<IClusterEngine>(),

@@ -11,6 +11,10 @@ internal sealed class ClusterSettingsInUse(IServiceProvider services)
     public bool IsRegistered<TService>() =>
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(TService)) == true;
 
+    /// <summary>Whether a package reads a subsection of the cluster's settings.</summary>
+    public bool IsRead(string name) => services.GetServices<Catga.Settings.SettingsSection>()
+        .Any(section => section.Path == $"{RaftClusterConfiguration.SectionName}:{name}");
+
     /// <summary>Returns a limit if the application has registered this service.</summary>
     public IEnumerable<EngineLimit> Ignore<TService>(string? warning = null) =>
         IsRegistered<TService>() ? [new EngineLimit(typeof(TService).Name, warning)] : [];

@@ -158,7 +158,7 @@ internal sealed record ForwardedCommand
         Origin = Origin,
         Fence = Fence,
         IsDelivery = IsDelivery,
-        Headers = Headers is null ? MessageHeaders.None : ContextHeaders.Join(Headers),
+        Headers = Headers is null ? MessageHeaders.None : MessageHeaders.Join(Headers),
         Attempt = Delivery?.Attempt ?? 1,
         Envelope = Delivery is null ? null : new()
         {

@@ -133,10 +133,9 @@ internal sealed class HealthStartupFilter(
     }
 
     // Decide by assembly, not by name, because an application can have its own "rabbitmq" check.
-    private static bool IsOfCatga(string name, IServiceProvider scope) =>
+    private static bool IsOfCatga(string name, IServiceProvider scope) => CatgaPackages.Contain(
         scope.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations
-            .FirstOrDefault(check => check.Name == name)?.Factory(scope).GetType().Assembly.GetName().Name
-            is "Catga" or "Catga.Cluster" or "Catga.RabbitMQ" or "Catga.Service" or "Catga.Store";
+            .FirstOrDefault(check => check.Name == name)?.Factory(scope).GetType());
 
     // Other checks can add values of any type.
     private static JsonNode? Describe(object value) => value switch

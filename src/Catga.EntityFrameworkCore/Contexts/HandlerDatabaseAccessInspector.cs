@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 using Catga.Dispatch;
+using Catga.Jobs;
 using Catga.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -21,20 +22,18 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
     /// <summary>Leaves out the contexts, and the mediator, which reports each message that it dispatches.</summary>
     private ServiceGraph OtherServices => field ??= new(catalog.Services, static service =>
         TakesNoContext(service) || ContextCreationObserver.IsObserved(service)
-        || service.ServiceType.IsAssignableFrom(typeof(IMediator)) || service.ServiceType.Name == "IJobScheduler");
+        || service.ServiceType.IsAssignableFrom(typeof(IMediator))
+        || service.ServiceType == typeof(IJobScheduler));
 
     /// <summary>Whether a service provides connections outside a handler's transaction.</summary>
     internal static bool OpensSeparateConnections(Type service) =>
         service.IsAssignableTo(typeof(DbDataSource)) || service.IsAssignableTo(typeof(IDbConnection))
         || (service.IsGenericType && service.GetGenericTypeDefinition() == typeof(IDbContextFactory<>));
 
-    internal static bool IsBuiltIn(Type behavior) => behavior.Assembly.GetName().Name
-        is "Catga" or "Catga.Behaviors" or "Catga.FluentValidation" or "Catga.EntityFrameworkCore";
-
     /// <summary>Lists the behaviors of the application that run inside the transaction of a request.</summary>
     internal static IEnumerable<Type> InnerBehaviors(BehaviorPart[] chain) => chain
         .Where(part => part.Order > BehaviorOrder.Transaction).Select(part => part.Type)
-        .Where(type => type.Assembly != typeof(IMediator).Assembly
+        .Where(type => type.Assembly != typeof(IMediator).Assembly && type.Assembly != typeof(OutboxBuffer).Assembly
             && type.Assembly != typeof(HandlerDatabaseAccessInspector).Assembly);
 
     /// <summary>Whether the transaction of a message opens its connection only when it is first needed.</summary>
@@ -68,9 +67,7 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
         .Where(IsOfApplication).Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type);
 
     internal static bool IsOfApplication(Type type) =>
-        type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true
-        && type.Assembly.GetName().Name is not ("Catga" or "Catga.EntityFrameworkCore" or "Catga.Jobs"
-            or "Catga.Cluster" or "Catga.Cluster.Database" or "Catga.RabbitMQ");
+        type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true && !CatgaPackages.Contain(type);
 
     private static bool TakesNoContext(ServiceDescriptor service) =>
         service.ServiceType == typeof(IOutbox) || service.ServiceType == typeof(IAfterCommit)

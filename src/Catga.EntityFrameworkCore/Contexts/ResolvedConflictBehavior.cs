@@ -42,7 +42,7 @@ internal static class ResolvedConflictBehavior
             DependsOnChain = true,
             Applies = route => !route.IsInternal && catalog.BehaviorsOf(route, declaredOnly: true).Reverse()
                 .SkipWhile(part => !part.Is(typeof(TransactionalBehavior<,>)))
-                .Any(part => !HandlerDatabaseAccessInspector.IsBuiltIn(part.Type)),
+                .Any(part => !CatgaPackages.Contain(part.Type)),
         });
     }
 }

@@ -48,7 +48,7 @@ internal sealed class StoredCommandReader(
             Attempt = run.Failures + 1,
             Headers = envelope is not null ? headers.Choose(envelope)
                 : run.Headers is { } all && MessageRunConverter.WithoutOwnHeaders(all) is { Count: > 0 } own
-                    ? ContextHeaders.Join(own)
+                    ? MessageHeaders.Join(own)
                     : null,
         };
     }

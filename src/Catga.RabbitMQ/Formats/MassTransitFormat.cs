@@ -102,7 +102,7 @@ internal sealed class MassTransitFormat(
             Payload = content.Message,
             Key = delivery.BasicProperties.ReadText(HeaderNames.Key),
             TraceParent = content.TraceParent ?? delivery.BasicProperties.ReadText(MassTransitEnvelope.ActivityId),
-            Headers = ContextHeaders.Join(delivery.BasicProperties.ReadHeaders(), content.Headers),
+            Headers = MessageHeaders.Join(delivery.BasicProperties.ReadHeaders(), content.Headers),
         };
         MessageEnvelope[]? found = Find(NamesOf)
             ?? Find(message => [_options.NameOf?.Invoke(message.Type) ?? MassTransitNames.WithoutUrn(message.Type)]);

@@ -1,4 +1,3 @@
-using Catga.Execution;
 using Catga.Messaging;
 
 namespace Catga.Cluster;
@@ -28,7 +27,7 @@ public sealed record CommandContext
     public string? Origin { get; init; }
 
     /// <summary>
-    /// The headers to propagate with the command, such as its tenant. Set them for <see cref="ICommandReceiver"/>,
+    /// The headers to propagate with the command, such as its tenant. Set them for <c>ICommandReceiver</c>,
     /// which cannot call the context hooks of your scope.
     /// </summary>
     /// <value>Default: null, which means the headers that the calling code is already propagating.</value>
@@ -51,25 +50,4 @@ public sealed record CommandContext
 
     /// <summary>The key of the keyed task on another node that has sent the command.</summary>
     internal KeyFence? Fence { get; init; }
-
-    /// <summary>Checks the headers of a custom source, and makes their names case-insensitive.</summary>
-    /// <exception cref="ArgumentException">The headers cannot be propagated.</exception>
-    internal static CommandContext CheckHeaders(CommandContext context) =>
-        context is not { Headers: { } headers, Envelope: null } ? context
-        : ContextHeaders.Check(headers) is { } problem ? throw new ArgumentException(problem, nameof(context))
-        : context with { Headers = ContextHeaders.Join(headers) };
-
-    /// <summary>Creates the context of a request that does not have one yet.</summary>
-    internal static CommandContext Of(
-        object? request, TimeSpan timeout, CommandCallerResolver caller, TimeProvider clock)
-    {
-        Guid? messageId = WrappedMessage.FindIdentified(request)?.MessageId;
-        return new()
-        {
-            CommandId = messageId is { } id && id != Guid.Empty ? id : Guid.CreateVersion7(clock.GetUtcNow()),
-            Timeout = timeout,
-            Caller = messageId is null ? caller.Name : caller.NameFor(messageId.Value),
-            User = caller.User,
-        };
-    }
 }

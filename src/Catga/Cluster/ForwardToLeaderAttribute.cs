@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Catga.Cluster.Leadership;
 using Catga.Dispatch;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -26,8 +25,8 @@ public sealed class ForwardToLeaderAttribute : Attribute;
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="gate">Decides whether the request may run on this node.</param>
 [Lifetime(ServiceLifetime.Singleton)]
-[RequiresRegistration(typeof(ClusterGate), RequiresRegistrationAttribute.Cluster, StopsDevelopment = true)]
-public sealed class ForwardToLeaderBehavior<TRequest, TResponse>(ClusterGate gate)
+[RequiresRegistration(typeof(IClusterGate), RequiresRegistrationAttribute.Cluster, StopsDevelopment = true)]
+public sealed class ForwardToLeaderBehavior<TRequest, TResponse>(IClusterGate gate)
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
@@ -35,7 +34,7 @@ public sealed class ForwardToLeaderBehavior<TRequest, TResponse>(ClusterGate gat
     /// <exception cref="InvalidOperationException">Always thrown. The message identifies the missing call.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ForwardToLeaderBehavior()
-        : this(ClusterGate.Missing("ForwardToLeader"))
+        : this(IClusterGate.Missing("ForwardToLeader"))
     {
     }
 

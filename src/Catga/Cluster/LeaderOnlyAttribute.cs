@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Catga.Cluster.Leadership;
 using Catga.Dispatch;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -27,15 +26,15 @@ public sealed class LeaderOnlyAttribute : Attribute;
 /// <typeparam name="TResponse">The type of the response.</typeparam>
 /// <param name="gate">Decides whether the request may run on this node.</param>
 [Lifetime(ServiceLifetime.Singleton)]
-[RequiresRegistration(typeof(ClusterGate), RequiresRegistrationAttribute.Cluster, StopsDevelopment = true)]
-public sealed class LeaderOnlyBehavior<TRequest, TResponse>(ClusterGate gate) : IPipelineBehavior<TRequest, TResponse>
+[RequiresRegistration(typeof(IClusterGate), RequiresRegistrationAttribute.Cluster, StopsDevelopment = true)]
+public sealed class LeaderOnlyBehavior<TRequest, TResponse>(IClusterGate gate) : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>
 {
     /// <summary>The constructor that is used if the application has no cluster.</summary>
     /// <exception cref="InvalidOperationException">Always thrown. The message identifies the missing call.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public LeaderOnlyBehavior()
-        : this(ClusterGate.Missing("LeaderOnly"))
+        : this(IClusterGate.Missing("LeaderOnly"))
     {
     }
 

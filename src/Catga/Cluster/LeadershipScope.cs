@@ -7,15 +7,13 @@ namespace Catga.Cluster;
 [RequiresRegistration(typeof(LeadershipScope), RequiresRegistrationAttribute.Cluster)]
 public sealed class LeadershipScope
 {
-    private readonly CommandScope _commands;
-
     /// <summary>Creates a scope for tests, which changes only through <see cref="Enter"/>.</summary>
-    public LeadershipScope() => _commands = new();
+    public LeadershipScope() => Commands = new();
 
-    internal LeadershipScope(CommandScope commands) => _commands = commands;
+    internal LeadershipScope(CommandScope commands) => Commands = commands;
 
     /// <summary>The leadership term; null outside leader-only handlers and tasks.</summary>
-    public LeadershipTerm? LeadershipTerm => _commands.Leadership;
+    public LeadershipTerm? LeadershipTerm => Commands.Leadership;
 
     /// <summary>A token that other systems can use to reject a former leader.</summary>
     /// <exception cref="InvalidOperationException">The handler is not restricted to the leader.</exception>
@@ -23,27 +21,21 @@ public sealed class LeadershipScope
         "No fencing token is available in this scope. Mark the handler [LeaderOnly] or "
         + "[ForwardToLeader].")).FencingToken;
 
+    internal CommandScope Commands { get; }
+
     /// <summary>Sets the current leadership term until the returned object is disposed.</summary>
     /// <param name="leadershipTerm">The leadership term.</param>
     /// <returns>An object that restores the previous value when disposed.</returns>
     public IDisposable Enter(LeadershipTerm leadershipTerm)
     {
         ArgumentNullException.ThrowIfNull(leadershipTerm);
-        Entry entry = new(_commands, _commands.Context.Leadership);
-        _commands.Context = _commands.Context with { Leadership = leadershipTerm };
+        Entry entry = new(Commands, Commands.Ambient.Leadership);
+        Commands.Ambient = Commands.Ambient with { Leadership = leadershipTerm };
         return entry;
-    }
-
-    /// <summary>Marks the calls that follow as application code that runs on the leader.</summary>
-    internal LeaderWork BeginWork(LeadershipTerm leadershipTerm, string name)
-    {
-        LeaderWork work = new(leadershipTerm, name);
-        _commands.Context = _commands.Context with { LeaderWork = work };
-        return work;
     }
 
     private sealed class Entry(CommandScope commands, LeadershipTerm? before) : IDisposable
     {
-        public void Dispose() => commands.Context = commands.Context with { Leadership = before };
+        public void Dispose() => commands.Ambient = commands.Ambient with { Leadership = before };
     }
 }

@@ -11,6 +11,20 @@ public interface IInboxKeys
     InboxKey Complete<TRequest>(InboxKey key, TRequest request);
 }
 
+/// <summary>A store that separates callers without a registered <see cref="IInboxKeys"/>.</summary>
+internal interface IIdentifiesCallers
+{
+    /// <summary>Adds the caller, the context headers and the user, but not the content.</summary>
+    InboxKey Complete(InboxKey key);
+}
+
+/// <summary>Recognizes the digests that earlier versions of a message had.</summary>
+internal interface IEarlierDigests
+{
+    /// <summary>Returns the digest that begins with the given bytes; null if no version has it.</summary>
+    byte[]? FindEarlierDigest(ReadOnlySpan<byte> start, Type type, ReadOnlySpan<byte> json);
+}
+
 /// <summary>Lets the inbox ask a store's key provider about the origin of the current request.</summary>
 internal interface IDeliveryOriginProvider
 {

@@ -55,7 +55,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
         InboxKey key = new(RecordedName, request.MessageId);
-        key = keys?.Complete(key, request) ?? (store as InMemoryInboxStore)?.Complete(key) ?? key;
+        key = keys?.Complete(key, request) ?? (store as IIdentifiesCallers)?.Complete(key) ?? key;
         key = tenant?.Separate(key) ?? key;
         InboxTurn<TResponse> turn = await store.BeginAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
         if (turn.IsFirst)
@@ -101,7 +101,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
 
             CatgaResult<TResponse> reply = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
             if (reply.FindError(typeof(TRequest)) is not { } error
-                || RedeliveryPolicy.InboxRecords(error, keys is IDeliveryOriginProvider { IsDelivery: true }))
+                || TerminalErrors.InboxRecords(error, keys is IDeliveryOriginProvider { IsDelivery: true }))
             {
                 await store.RecordAsync(key, reply, cancellationToken).ConfigureAwait(false);
                 isRecorded = true;

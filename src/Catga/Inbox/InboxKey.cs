@@ -53,7 +53,7 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     /// <summary>Returns an error unless a recorded digest belongs to this message. An empty one always does.</summary>
     /// <param name="recorded">The digest of the first message with this key.</param>
     /// <param name="values">Recognizes the digests of earlier versions of the message; null if there are none.</param>
-    internal CatgaError? CheckDigest(ReadOnlySpan<byte> recorded, Messaging.Values.ValueSerializer? values = null)
+    internal CatgaError? CheckDigest(ReadOnlySpan<byte> recorded, IEarlierDigests? values = null)
     {
         if (recorded.IsEmpty || Digest.IsEmpty || recorded.SequenceEqual(Digest.Span))
             return null;

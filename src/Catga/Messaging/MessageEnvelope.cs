@@ -1,5 +1,3 @@
-using Catga.Messaging.Values;
-
 namespace Catga.Messaging;
 
 /// <summary>A message that is sent between processes: its content and the metadata that the receiver needs.</summary>
@@ -16,7 +14,7 @@ public record MessageEnvelope
 
     /// <summary>The format of <see cref="Payload"/>.</summary>
     /// <value>Default: <c>application/json</c>.</value>
-    public string ContentType { get; init; } = MessageSerializer.ContentType;
+    public string ContentType { get; init; } = System.Net.Mime.MediaTypeNames.Application.Json;
 
     /// <summary>
     /// Messages with the same key keep their order. For example, use one key for all messages about the same order.
@@ -35,7 +33,7 @@ public record MessageEnvelope
     public IReadOnlyDictionary<string, string> Headers { get; init; } = MessageHeaders.None;
 
     /// <summary>What another release needs to read the payload; null if it needs nothing.</summary>
-    internal string? Notes => Headers.GetValueOrDefault(ValueNotes.Header);
+    internal string? Notes => Headers.GetValueOrDefault(MessageHeaders.Notes);
 
     /// <summary>Whether this application has written the message to its outbox.</summary>
     internal virtual bool IsOfOutbox => false;
@@ -48,5 +46,5 @@ public record MessageEnvelope
         new Dictionary<string, string>(Headers, StringComparer.Ordinal) { [name] = value };
 
     internal MessageEnvelope WithNotes(string? notes) =>
-        notes is null ? this : this with { Headers = HeadersWith(ValueNotes.Header, notes) };
+        notes is null ? this : this with { Headers = HeadersWith(MessageHeaders.Notes, notes) };
 }

@@ -21,6 +21,22 @@ public static class MessageHeaders
     /// </summary>
     public const string ConversationId = "catga-conversation-id";
 
+    /// <summary>What another release needs to read the payload.</summary>
+    internal const string Notes = "catga-value-notes";
+
     /// <summary>No headers.</summary>
     public static IReadOnlyDictionary<string, string> None => ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Copies headers, so that their names ignore case. Later ones replace earlier ones.</summary>
+    internal static Dictionary<string, string> Join(params ReadOnlySpan<IReadOnlyDictionary<string, string>?> parts)
+    {
+        Dictionary<string, string> all = new(StringComparer.OrdinalIgnoreCase);
+        foreach (IReadOnlyDictionary<string, string>? part in parts)
+        {
+            foreach ((string name, string value) in part ?? None)
+                all[name] = value;
+        }
+
+        return all;
+    }
 }

@@ -1,4 +1,3 @@
-using Catga.Background;
 using Catga.Dispatch;
 
 namespace Catga.Outbox;
@@ -23,7 +22,7 @@ namespace Catga.Outbox;
 /// <param name="outbox">The outbox of the scope.</param>
 /// <param name="store">Stores the messages.</param>
 [RequiresRegistration(typeof(IOutboxStore), RequiresRegistrationAttribute.AnyStore)]
-public sealed class OutboxBehavior<TRequest, TResponse>(OutboxBuffer outbox, IOutboxStore store)
+public sealed class OutboxBehavior<TRequest, TResponse>(IOutboxSessions outbox, IOutboxStore store)
     : IPipelineBehavior<TRequest, TResponse>
 {
     /// <inheritdoc/>
@@ -31,18 +30,15 @@ public sealed class OutboxBehavior<TRequest, TResponse>(OutboxBuffer outbox, IOu
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
     {
-        OutboxSession session = outbox.StartSession(typeof(TRequest), request as IIdentified);
+        IOutboxSession session = outbox.Start(typeof(TRequest), request as IIdentified);
         try
         {
             CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
             session.Close();
-            if (result.FindError(typeof(TRequest)) is not null || session.TakeMessages() is not [_, ..] messages)
-                return result;
-
-            // A handler without a transaction has saved its changes, so store its messages even if the caller cancels.
-            using CommitGracePeriod grace = new(wasCancelled: false, leadershipLost: null, cancellationToken);
-            CatgaResult<Unit> stored = await store.AppendAsync(messages, grace.Token).ConfigureAwait(false);
-            return stored.IsSuccess ? result : stored.Error;
+            return result.FindError(typeof(TRequest)) is null
+                && await session.StoreAsync(store, cancellationToken).ConfigureAwait(false) is { } error
+                    ? error
+                    : result;
         }
         finally
         {

@@ -1,6 +1,6 @@
 namespace Catga.Redelivery;
 
-/// <summary>Classifies errors for <see cref="RedeliveryPolicy"/>.</summary>
+/// <summary>Decides which errors are recorded as the reply to a command.</summary>
 internal static class TerminalErrors
 {
     /// <summary>The error detail that marks the rejection of a key's former holder. The next may succeed.</summary>
@@ -17,6 +17,11 @@ internal static class TerminalErrors
             or CatgaErrorCodes.Forbidden or CatgaErrorCodes.Uninitialized or NoLeader or NotLeader or OutcomeUnknown
             or NoOwner or StateLost)
         && error?.Details?.ContainsKey(FormerHolder) != true;
+
+    /// <summary>Whether the inbox stores an error, so that a duplicate gets it too.</summary>
+    /// <param name="error">The error.</param>
+    /// <param name="isDelivery">Whether a queue or a bus retries the command, and must reach the handler again.</param>
+    internal static bool InboxRecords(CatgaError error, bool isDelivery) => !isDelivery && IsTerminal(error);
 
     // The packages for clusters define these codes. A handler returns them when a request that it has sent needed a
     // leader or an owner.

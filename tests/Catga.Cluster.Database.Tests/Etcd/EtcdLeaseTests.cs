@@ -1,5 +1,5 @@
 using Catga.Cluster.Database.Etcd;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Database.Tests.Leases;
 using Catga.Cluster.Database.Tests.Servers;
 using Microsoft.Extensions.Logging.Abstractions;

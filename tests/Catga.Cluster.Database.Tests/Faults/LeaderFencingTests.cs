@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.Cluster.Database.Databases;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Database.Tests.Keys;
 using Catga.Cluster.Database.Tests.Leases;
 using Catga.Cluster.Database.Tests.Notes;

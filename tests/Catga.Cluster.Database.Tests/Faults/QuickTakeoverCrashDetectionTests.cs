@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Catga.Cluster.Database.Databases;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Database.Tests.Leases;
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.Cluster.Database.Tests.Servers;

@@ -1,4 +1,4 @@
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 
 namespace Catga.Cluster.Database.Tests.Leases;
 

@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Net.Sockets;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Engines;
 using Catga.TestKit.Clocks;
 

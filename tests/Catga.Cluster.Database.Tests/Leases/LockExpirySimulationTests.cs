@@ -1,4 +1,4 @@
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Locks;
 using Catga.TestKit.Clocks;

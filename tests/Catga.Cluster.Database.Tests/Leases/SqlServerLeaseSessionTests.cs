@@ -1,5 +1,5 @@
 using System.Data;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.Database.Tests.Faults;
 using Catga.Cluster.Database.Tests.Notes;
 using Catga.EntityFrameworkCore.Tables;

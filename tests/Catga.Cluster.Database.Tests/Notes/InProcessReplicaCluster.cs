@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Catga.Cluster.Database.Leases;
+using Catga.Cluster.Leases;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
 using Catga.TestKit.Databases;

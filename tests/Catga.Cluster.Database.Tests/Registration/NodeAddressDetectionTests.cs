@@ -1,5 +1,5 @@
 using System.Net;
-using Catga.Cluster.Database.Addresses;
+using Catga.Cluster.Addresses;
 using Microsoft.Extensions.Configuration;
 
 namespace Catga.Cluster.Database.Tests.Registration;

@@ -37,8 +37,7 @@ internal sealed class StoredReplyFinder(
 
     private static bool IsApplicationBehaviorOnOwner(BehaviorPart behavior) =>
         behavior.Order is >= BehaviorOrder.ForwardToOwner and <= BehaviorOrder.Transaction
-        && behavior.Type.Assembly.GetName().Name
-            is not ("Catga" or "Catga.Behaviors" or "Catga.Cluster" or "Catga.EntityFrameworkCore" or "Catga.Testing");
+        && !CatgaPackages.Contain(behavior.Type);
 
     // The scope has the same headers and user as on the owner, because they can select a tenant's database.
     private async Task<CatgaResult<TResponse>?> ReadAsync<TResponse>(
