@@ -67,8 +67,8 @@ public sealed class ForwardingOptions
     public int MaxRecordedReplies { get; set; } = 100_000;
 
     /// <summary>The maximum total size of the retained replies. The oldest are removed first.</summary>
-    /// <value>At least 1 KiB, in bytes. Default: 64 MiB.</value>
-    public long MaxRecordedBytes { get; set; } = 64L * 1024 * 1024;
+    /// <value>At least 1 KiB, in bytes. Default: 64 MiB, or an eighth of the memory if that is less.</value>
+    public long MaxRecordedBytes { get; set; } = long.Min(64L * 1024 * 1024, MemoryBudget.OfForwarding);
 
     /// <summary>
     /// Whether the authenticated user is forwarded with a command, so that <c>IHttpContextAccessor</c> returns the same

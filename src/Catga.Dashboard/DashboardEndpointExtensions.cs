@@ -91,8 +91,7 @@ public static class DashboardEndpointExtensions
 
         OutboxActionExecutor executor = ActivatorUtilities.CreateInstance<OutboxActionExecutor>(services);
         actions.MapDeadLetters(executor);
-        if (DeadLetterList.Choose(services.GetService<IOutboxOperations>(), services.GetService<IOutboxDeadLetters>())
-            is { } outbox)
+        if (DeadLetterList.Choose(services) is { } outbox)
         {
             MapList("outbox", new OutboxList(outbox, executor, clock));
             page.MapGet("dashboard/dead-letters/{id:guid}", context => MessageContentResponder.WriteAsync(
@@ -101,7 +100,7 @@ public static class DashboardEndpointExtensions
                     is { State: MessageState.Failed } dead ? dead.Message : null));
         }
 
-        if (services.GetService<IFailedDeliveries>() is { } deliveries)
+        if (IRestrictedFailedDeliveries.Unwrap(services.GetService<IFailedDeliveries>()) is { } deliveries)
         {
             FailedDeliveryList received = new(deliveries, queries);
             actions.MapReceived(deliveries, received, queries);

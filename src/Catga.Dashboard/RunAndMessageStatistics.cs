@@ -26,10 +26,10 @@ internal sealed class RunAndMessageStatistics
             Queues = new(queries, clock, jobs.ReadQueuesAsync, stopping);
         }
 
-        IOutboxOperations? operations = services.GetService<IOutboxOperations>();
-        if (DeadLetterList.Choose(operations, services.GetService<IOutboxDeadLetters>()) is { } list)
+        IOutboxOperations? operations = TenantOutboxOperations.Unrestricted(services.GetService<IOutboxOperations>());
+        if (DeadLetterList.Choose(services) is { } list)
             Outbox = new(queries, clock, new OutboxReader(list, operations).ReadAsync, stopping);
-        if (services.GetService<IFailedDeliveries>() is { } deliveries
+        if (IRestrictedFailedDeliveries.Unwrap(services.GetService<IFailedDeliveries>()) is { } deliveries
             && services.GetService<IMessageReceiver>() is not { Messages.Count: 0 })
         {
             Received = new(queries, clock, new FailedDeliveryReader(deliveries).ReadAsync, stopping);

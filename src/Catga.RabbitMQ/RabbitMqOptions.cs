@@ -107,9 +107,9 @@ public sealed class RabbitMqOptions
     public TimeSpan HandlerTimeout { get; set; } = TimeSpan.FromMinutes(20);
 
     /// <summary>
-    /// The broker's <c>consumer_timeout</c>, which a client cannot read. The service fetches only as many messages as
-    /// it can handle in this time. If the broker's timeout is shorter, the service loses its connection once and then
-    /// adapts to that timeout.
+    /// How long the broker waits for an acknowledgment. The service fetches only as many messages as it can handle in
+    /// this time. RabbitMQ before 3.12 uses its <c>consumer_timeout</c> instead. If that is shorter, the service loses
+    /// its connection once, and then adapts to it.
     /// </summary>
     /// <value>1 s to 7 days. Default: 30 min.</value>
     public TimeSpan AcknowledgementTimeout { get; set; } = TimeSpan.FromMinutes(30);

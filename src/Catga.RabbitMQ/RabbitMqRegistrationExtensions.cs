@@ -70,7 +70,8 @@ public static class RabbitMqRegistrationExtensions
         services.AddSingleton<IBrokerSessionParticipant, MessageConsumer>();
         services.AddSingleton<FailedMessageDescriber>();
         services.AddSingleton<FailedQueue>();
-        services.AddSingleton<IFailedDeliveries, FailedMessageOperations>();
+        services.AddSingleton<FailedMessageOperations>();
+        services.AddTransient<IFailedDeliveries, TenantFailedDeliveries>();
         services.AddSingleton<BrokerConnection>();
         services.AddHostedService(static provider => provider.GetRequiredService<BrokerConnection>());
         return services.Replace(ServiceDescriptor.Singleton<IMessageBus, RabbitMqBus>());

@@ -73,8 +73,7 @@ public static class StoreRegistrationExtensions
         services.TryAddSingleton<MissingOutboxRelayDetector>();
         services.TryAddSingleton<StoreOutbox>();
         services.TryAddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<StoreOutbox>());
-        services.TryAddSingleton<IOutboxOperations>(static provider => provider.GetRequiredService<StoreOutbox>());
-        services.TryAddSingleton<IOutboxDeadLetters>(static provider => provider.GetRequiredService<StoreOutbox>());
+        TenantOutboxOperations.AddTo<StoreOutbox>(services);
         services.TryAddSingleton<IOutboxStatistics>(static provider => provider.GetRequiredService<StoreOutbox>());
         services.TryAddSingleton<IInboxStore, StoreInbox>();
         services.AddSingleton<IRunStore, ReplicatedJobStore>();

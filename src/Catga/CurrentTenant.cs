@@ -54,6 +54,9 @@ public sealed class CurrentTenant
         : throw new InvalidOperationException(
             "The service that you passed to AddTenantFromService has a tenant. Clear it, or use a new scope.");
 
+    /// <summary>Returns the tenant whose work the current code can see; null if it can see all work.</summary>
+    internal Tenant? Find() => Id is { } id ? new(_tenants.Header, id) : _tenants.Find(_commands.Headers);
+
     /// <summary>Separates the key of a message that the current code sends from those of other tenants.</summary>
     internal InboxKey Separate(InboxKey key) =>
         key.ForTenant(_tenants.Find(_commands.Headers)?.Id, _commands.Ambient.RunsForUser);

@@ -101,15 +101,17 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
     }
 
     [Theory]
-    [InlineData("Catga.AspNetCore", "Catga")]
-    [InlineData("Catga.Cluster", "Catga")]
+    [InlineData("Catga.AspNetCore", "Catga.Runtime")]
+    [InlineData("Catga.Cluster", "Catga.Runtime")]
     [InlineData("Catga.Cluster", "Catga.Raft.Hosting")]
     [InlineData("Catga.Cluster.Database", "Catga.EntityFrameworkCore")]
-    [InlineData("Catga.Cluster.Kubernetes", "Catga.Cluster.Database")]
+    [InlineData("Catga.Cluster.Etcd", "Catga.Cluster")]
+    [InlineData("Catga.Cluster.Kubernetes", "Catga.Cluster")]
     [InlineData("Catga.Dashboard", "Catga.Cluster")]
-    [InlineData("Catga.EntityFrameworkCore", "Catga")]
-    [InlineData("Catga.Jobs", "Catga")]
-    [InlineData("Catga.RabbitMQ", "Catga")]
+    [InlineData("Catga.EntityFrameworkCore", "Catga.Jobs")]
+    [InlineData("Catga.Jobs", "Catga.Runtime")]
+    [InlineData("Catga.RabbitMQ", "Catga.Runtime")]
+    [InlineData("Catga.Runtime", "Catga")]
     [InlineData("Catga.Store", "Catga.Cluster")]
     public void Packages_that_share_internal_types_ask_for_the_same_version(string packageId, string dependency)
     {
@@ -119,16 +121,19 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
     }
 
     [Theory]
-    [InlineData("Catga.EntityFrameworkCore")]
-    [InlineData("Catga.Jobs")]
-    [InlineData("Catga.RabbitMQ")]
-    public void A_service_without_a_cluster_gets_no_package_of_the_cluster(string packageId)
+    [InlineData("Catga.EntityFrameworkCore", "Catga.Jobs")]
+    [InlineData("Catga.Jobs", "Catga.Runtime")]
+    [InlineData("Catga.RabbitMQ", "Catga.Runtime")]
+    [InlineData("Catga.Runtime", "Catga")]
+    [InlineData("Catga.Cluster.Etcd", "Catga.Cluster")]
+    [InlineData("Catga.Cluster.Kubernetes", "Catga.Cluster")]
+    public void A_package_installs_neither_a_cluster_nor_a_database_that_it_does_not_need(string packageId, string only)
     {
         IEnumerable<string> own = Dependencies(packageId)
             .Select(element => (string)element.Attribute("id")!)
             .Where(id => id.StartsWith("Catga", StringComparison.Ordinal));
 
-        Assert.Equal("Catga", Assert.Single(own));
+        Assert.Equal(only, Assert.Single(own));
     }
 
     private IEnumerable<XElement> Dependencies(string packageId = "Catga") =>

@@ -11,7 +11,7 @@ internal sealed class ChangeWaitingMessageHandler(IOutboxOperations? outbox = nu
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(ChangeWaitingMessage request, CancellationToken cancellationToken)
     {
-        if (outbox is not IListedOutbox { List: var list })
+        if (TenantOutboxOperations.Unrestricted(outbox) is not IListedOutbox { List: var list })
             return new(CatgaError.Invalid("This outbox cannot change waiting messages."));
         return request.Stops
             ? list.StopAsync(request.Id, cancellationToken)

@@ -50,7 +50,8 @@ internal sealed class ReplayDeadLetterHandler(IOutboxDeadLetters? deadLetters = 
     : IRequestHandler<ReplayDeadLetter>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(ReplayDeadLetter request, CancellationToken cancellationToken) =>
-        deadLetters?.ReplayAsync(request.Id, cancellationToken) ?? new(CatgaError.NotFound("outbox with dead letters"));
+        TenantOutboxOperations.Unrestricted(deadLetters)?.ReplayAsync(request.Id, cancellationToken)
+        ?? new(CatgaError.NotFound("outbox with dead letters"));
 }
 
 [MessageName("catga.dead_letter.discard.v1")]
@@ -65,15 +66,17 @@ internal sealed class DeadLettersHandler(IOutboxOperations? outbox = null)
 {
     private static readonly CatgaError NoOutbox = CatgaError.NotFound("outbox with dead letters");
 
+    private readonly IOutboxOperations? _outbox = TenantOutboxOperations.Unrestricted(outbox);
+
     public ValueTask<CatgaResult<Unit>> HandleAsync(DiscardDeadLetter request, CancellationToken cancellationToken) =>
-        outbox?.DiscardAsync(request.Id, cancellationToken) ?? new(NoOutbox);
+        _outbox?.DiscardAsync(request.Id, cancellationToken) ?? new(NoOutbox);
 
     public async ValueTask<CatgaResult<Unit>> HandleAsync(
         ReplayDeadLetters request, CancellationToken cancellationToken)
     {
-        if (outbox is null)
+        if (_outbox is null)
             return NoOutbox;
-        CatgaResult<int> replayed = await outbox.ReplayAllAsync(cancellationToken).ConfigureAwait(false);
+        CatgaResult<int> replayed = await _outbox.ReplayAllAsync(cancellationToken).ConfigureAwait(false);
         return replayed.Error is { } error ? error : Unit.Value;
     }
 }

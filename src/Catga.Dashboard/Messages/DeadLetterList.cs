@@ -8,8 +8,8 @@ internal sealed class DeadLetterList(IOutboxDeadLetters deadLetters) : IOutboxLi
     public const int MaxCount = 1_000;
 
     /// <summary>Returns the best list that the outbox has; null if there is no outbox.</summary>
-    public static IOutboxList? Choose(IOutboxOperations? operations, IOutboxDeadLetters? deadLetters) =>
-        (operations ?? deadLetters) switch
+    public static IOutboxList? Choose(IServiceProvider services) => TenantOutboxOperations.Unrestricted(
+        services.GetService<IOutboxOperations>() ?? services.GetService<IOutboxDeadLetters>()) switch
         {
             null => null,
             IListedOutbox listed => listed.List,

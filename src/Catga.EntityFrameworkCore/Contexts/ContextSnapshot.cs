@@ -17,9 +17,7 @@ internal sealed class ContextSnapshot : IDisposable
     internal ContextSnapshot(DbContext context, object? request)
     {
         (Context, _tracker) = (context, context.ChangeTracker);
-        EntityEntry[] entries = [.. _tracker.Entries()];
-        _entities = TrackedEntries.WithoutDetection(
-            context, () => Array.ConvertAll(entries, static entry => new EntitySnapshot(entry)));
+        _entities = SnapshotCache.Capture(context);
         foreach (var carried in request is null ? [] : RequestEntityFinder.Find(request, context.Model))
             _carriedObjects.Add(carried.Entity, new(carried.Entity, carried.Type));
         _tracker.Tracked += OnTracked;

@@ -18,7 +18,6 @@ internal sealed class EntitySnapshot
     private readonly INavigationBase[] _loadedNavigations;
     private readonly IComplexProperty[] _modifiedCollections;
 
-    // Each command takes a snapshot of each tracked entity, so this allocates only what it keeps.
     internal EntitySnapshot(EntityEntry entry)
     {
         (_entity, _type, _state) = (entry.Entity, entry.Metadata, entry.State);
@@ -45,6 +44,28 @@ internal sealed class EntitySnapshot
     }
 
     internal object Entity => _entity;
+
+    /// <summary>Whether <see cref="Matches"/> also means that change detection would find nothing.</summary>
+    /// <remarks>The dependents of a principal can change and be saved while its own state stays the same.</remarks>
+    internal bool ProvesNoChange => !_shape.NeedsDetection;
+
+    /// <summary>Whether the entity was unchanged, and is still as it was.</summary>
+    internal bool Matches(EntityEntry entry)
+    {
+        if (_state != EntityState.Unchanged || entry.State != _state || !_object.IsCurrent())
+            return false;
+
+        foreach (int index in _shape.OutsideFields)
+        {
+            IProperty property = _values[index].Property;
+            object? current = entry.AsUpdateEntry().GetCurrentValue(property);
+            if (!property.GetValueComparer().Equals(current, _values[index].Current))
+                return false;
+        }
+
+        return _shape.Navigations.Length == 0
+            || FindLoaded(entry, _shape.Navigations).SequenceEqual(_loadedNavigations);
+    }
 
     /// <summary>
     /// Deleted entities come first, so that no deletion cascades again. Then come the join entities of many-to-many
@@ -111,6 +132,21 @@ internal sealed class EntitySnapshot
         internal INavigationBase[] Navigations { get; } = [.. type.GetNavigations(), .. type.GetSkipNavigations()];
 
         internal bool HasComplexCollections { get; } = type.GetComplexProperties().Any(part => part.IsCollection);
+
+        internal bool NeedsDetection { get; } = type.GetSkipNavigations().Any()
+            || type.GetNavigations().Any(each => !each.IsOnDependent || each.FieldInfo is null)
+            || type.GetComplexProperties().Any(part => part.IsCollection);
+
+        /// <summary>The indexes of the properties that can change while the entity's fields stay the same.</summary>
+        internal int[] OutsideFields { get; } =
+            [.. type.GetFlattenedProperties().Index().Where(each => !IsInField(each.Item)).Select(each => each.Index)];
+
+        private static bool IsInField(IProperty property) =>
+            property is { FieldInfo.FieldType: var field, DeclaringType: IEntityType }
+            && property.GetPropertyAccessMode() is PropertyAccessMode.PreferField or PropertyAccessMode.Field
+            && (Nullable.GetUnderlyingType(field) ?? field) is var value
+            && (value.IsEnum || value == typeof(string)
+                || (value is { IsValueType: true, IsGenericType: false } && value.Assembly == typeof(object).Assembly));
     }
 
     private readonly record struct Value(

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 
@@ -41,6 +42,22 @@ internal sealed class ObjectSnapshot
             // It is the default value of a struct, such as ImmutableArray, or another thread changes it.
             return null;
         }
+    }
+
+    /// <summary>Whether the fields have the same bits and references, and the collections the same items.</summary>
+    internal bool IsCurrent()
+    {
+        for (int index = 0; index < _fields.Length; index++)
+        {
+            if (!RuntimeHelpers.Equals(_fields[index].GetValue(_target), _values[index]))
+                return false;
+        }
+
+        return Array.TrueForAll(
+                _collections,
+                static each => ItemsOf(each.Collection) is { } now && now.Length == each.Items.Length
+                    && now.Zip(each.Items, RuntimeHelpers.Equals).All(isSame => isSame))
+            && Array.TrueForAll(_parts, static part => part.IsCurrent());
     }
 
     /// <summary>Makes <see cref="Restore"/> skip the fields that change from now on.</summary>

@@ -48,7 +48,14 @@ internal sealed class ScopeContexts
         }
     }
 
-    internal static bool HasChanges(DbContext context) => IsAlive(context) && context.ChangeTracker.HasChanges();
+    internal static bool HasChanges(DbContext context)
+    {
+        if (!IsAlive(context))
+            return false;
+
+        SnapshotCache.DetectChanges(context);
+        return TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
+    }
 
     internal void Add(DbContext context)
     {

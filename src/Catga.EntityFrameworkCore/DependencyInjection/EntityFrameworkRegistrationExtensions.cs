@@ -66,8 +66,8 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<RelayStatements>();
         services.AddSingleton<DatabaseOutbox>();
         services.AddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<DatabaseOutbox>());
-        services.AddSingleton<IOutboxOperations>(static provider => provider.GetRequiredService<DatabaseOutbox>());
-        services.AddSingleton<IOutboxDeadLetters>(static provider => provider.GetRequiredService<DatabaseOutbox>());
+        services.RemoveAll<IOutboxOperations>().RemoveAll<IOutboxDeadLetters>();
+        TenantOutboxOperations.AddTo<DatabaseOutbox>(services);
         services.AddSingleton<IInboxStore, DatabaseInbox>();
         services.AddSingleton<IInboxKeys, DatabaseInboxKeyBuilder>();
         services.AddSingleton<IRunStore, DatabaseJobStore>();

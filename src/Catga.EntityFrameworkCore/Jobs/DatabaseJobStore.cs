@@ -47,7 +47,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireTables(context);
         EnqueueAndClaimBatcher? batcher = new BatchingCapabilities(context).CanShareSession ? new(database) : null;
-        _insertion = new(database, current, primary, batcher, _claims = new(database, current, batcher));
+        _insertion = new(database, current, primary, batcher, _claims = new(database, current, batcher, clock));
         Queues = new DatabaseQueueStore(database, current, _claims)
         {
             Dialect = context.Dialect(),

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.EntityFrameworkCore.Transactions;
@@ -42,18 +43,34 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
     public async ValueTask<IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)>> PeekAsync(
         string queue, IReadOnlyList<string> except, CancellationToken cancellationToken)
     {
+        DateTimeOffset? from = claims.Backlogs.FindEnd(queue, except);
+        long start = Stopwatch.GetTimestamp();
         RepeatedQuery peek = new(
-            string.Join('\n', ["peek", queue, .. except]),
+            from is null ? string.Join('\n', ["peek", queue, .. except]) : null,
             context => RunQuery.NeedWorker
                 .Select(stage => RunQuery.ToPeek(queue, stage, except))
                 .Select(query => Rows(context, query, isPoll: true)
                     .OrderBy(run => run.StartAt).Take(1).Select(run => new { run.Stage, run.StartAt }))
                 .Aggregate(Queryable.Concat));
-        IReadOnlyList<(RunStage, DateTimeOffset)> first = await ReadQuietlyAsync(
+        IReadOnlyList<(RunStage Stage, DateTimeOffset StartAt)> first = await ReadQuietlyAsync(
             peek,
             static row => ((RunStage)row.GetInt32(0), new DateTimeOffset(row.GetDateTime(1).Ticks, TimeSpan.Zero)),
             cancellationToken).ConfigureAwait(false);
         claims.RecordPoll(queue, first);
+
+        DateTimeOffset? own =
+            first.Where(each => each.Stage == RunStage.Ready).Min(each => (DateTimeOffset?)each.StartAt);
+        if (from is null && claims.Backlogs.Suspect(queue, except, Stopwatch.GetElapsedTime(start), own) is { } end)
+        {
+            RepeatedQuery count = new(
+                Name: null,
+                context => Rows(context, new(queue, RunStage.Ready, 1) { Until = end }).OrderBy(run => run.StartAt)
+                    .Skip(ExcludedBacklogs.MinRuns).Take(1).Select(run => run.StartAt));
+            IReadOnlyList<bool> found =
+                await ReadQuietlyAsync(count, static _ => true, cancellationToken).ConfigureAwait(false);
+            claims.Backlogs.Record(queue, except, found.Count > 0 ? end : null);
+        }
+
         return first;
     }
 
@@ -107,7 +124,7 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
             .ConfigureAwait(false) is [var time] ? DateTime.SpecifyKind(time, DateTimeKind.Utc) : null;
     }
 
-    private static IQueryable<WorkRow> Rows(DbContext context, RunQuery query, bool isPoll = false)
+    private IQueryable<WorkRow> Rows(DbContext context, RunQuery query, bool isPoll = false)
     {
         // A later poll finds a run that is locked now. Decisions about keys need all runs.
         bool maySkip = isPoll || query is { Stage: RunStage.Ready, Keys: null, IsOfHolders: false, IsOfOpen: false };
@@ -131,6 +148,8 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
         {
             string pause = CoordinationRecord.PauseOf(queue);
             rows = rows.Where(_ => !context.Set<WorkMarkRow>().Any(mark => mark.Name == pause));
+            if (claims.Backlogs.FindEnd(queue, query.Except) is { UtcDateTime: var from })
+                rows = rows.Where(run => run.StartAt >= from);
         }
 
         if (query.Until is { UtcDateTime: var until })

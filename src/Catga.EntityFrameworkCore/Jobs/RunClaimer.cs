@@ -12,9 +12,11 @@ namespace Catga.EntityFrameworkCore.Jobs;
 /// Claims runs in one round trip, so that workers never wait for each other or hold locks while frozen.
 /// </summary>
 internal sealed class RunClaimer(
-    ApplicationDatabase database, CurrentTransaction current, EnqueueAndClaimBatcher? batcher)
+    ApplicationDatabase database, CurrentTransaction current, EnqueueAndClaimBatcher? batcher, TimeProvider clock)
 {
     private readonly ConcurrentDictionary<string, QueueCursor> _cursors = new(StringComparer.Ordinal);
+
+    internal ExcludedBacklogs Backlogs { get; } = new(clock);
 
     /// <summary>Returns null if the database has no such statement.</summary>
     internal Task<IReadOnlyList<JobRun>?> TryClaimAsync(
@@ -70,11 +72,12 @@ internal sealed class RunClaimer(
     /// <summary>Records a run that this process has stored.</summary>
     internal void RecordStored(JobRun run)
     {
-        if (run is not { Queue: { } queue, Stage: RunStage.Ready, StartAt: var startAt }
-            || !_cursors.TryGetValue(queue, out QueueCursor? cursor))
-        {
+        if (run is not { Queue: { } queue, Stage: RunStage.Ready, StartAt: var startAt })
             return;
-        }
+
+        Backlogs.Include(queue, run.Message, startAt);
+        if (!_cursors.TryGetValue(queue, out QueueCursor? cursor))
+            return;
 
         if (current.Transaction is { } transaction)
             transaction.OnEnded(_ => cursor.Include(startAt));
@@ -82,11 +85,15 @@ internal sealed class RunClaimer(
             cursor.Include(startAt);
     }
 
+    private DateTimeOffset SkipBacklog(RunQuery query, DateTimeOffset from) =>
+        Backlogs.FindEnd(query.Queue, query.Except) is { } end && end > from ? end : from;
+
     private Statement CreateAddAndClaim(DbContext context, BatchTable table, JobRun run, NewRunClaimRequest request)
     {
         const string Time = nameof(WorkRow.StartAt);
         (var dialect, var row) = ((IBatchDialect)context.Dialect(), WorkRow.Create(run));
-        DateTimeOffset from = _cursors.GetValueOrDefault(row.Queue)?.Position ?? DateTimeOffset.MinValue;
+        DateTimeOffset from =
+            SkipBacklog(request.Due, _cursors.GetValueOrDefault(row.Queue)?.Position ?? DateTimeOffset.MinValue);
         return table.Create(
             dialect.AddAndClaim(BatchTable.Find(context, typeof(WorkMarkRow))!.Create(dialect.FindPause).Text),
             (null, row.Queue),
@@ -115,7 +122,8 @@ internal sealed class RunClaimer(
         const string Time = nameof(WorkRow.StartAt);
         var dialect = (IBatchDialect)context.Dialect();
         QueueCursor cursor = _cursors.GetOrAdd(query.Queue, static _ => new());
-        (DateTimeOffset from, string pause) = (cursor.Begin(), CoordinationRecord.PauseOf(query.Queue));
+        (DateTimeOffset from, string pause) =
+            (SkipBacklog(query, cursor.Begin()), CoordinationRecord.PauseOf(query.Queue));
         (string?, object?)[] due =
             [(null, query.Queue), (Time, query.Until!.Value.UtcDateTime), (null, query.Except.ToArray())];
         Statement[] statements =

@@ -24,7 +24,7 @@ internal static class DueMessageQueries
             IQueryable<OutboxRow> others = held.Count == 0
                 ? context.Set<OutboxRow>()
                 : context.Set<OutboxRow>().Where(row => row.Key == null || !held.Contains(row.Key));
-            OutboxRow[] next = await ReadAsync(others, now, max, cancellationToken).ConfigureAwait(false);
+            OutboxRow[] next = await ReadAsync(others, others, now, max, cancellationToken).ConfigureAwait(false);
             Dictionary<string, long> failed =
                 await BlockedMessageStatements.FindFailedAsync(context, next, cancellationToken).ConfigureAwait(false);
             OutboxRow[] free = [.. next.Where(row => !MustWait(row, failed))];
@@ -43,16 +43,19 @@ internal static class DueMessageQueries
 
     /// <summary>Finds the next unblocked messages outside the saturated keys and lanes, in order.</summary>
     /// <remarks>
-    /// The query scans past the saturated rows. A collation that treats two keys as equal only excludes more messages.
+    /// The query scans past the saturated rows that follow the position <paramref name="after"/>. A collation that
+    /// treats two keys as equal only excludes more messages.
     /// </remarks>
     internal static async Task<IReadOnlyList<OutboxRow>> FindOthersAsync(
-        DbContext context, SaturatedKeys saturated, DateTime now, int max, CancellationToken cancellationToken)
+        DbContext context, SaturatedKeys saturated, long after, DateTime now, int max,
+        CancellationToken cancellationToken)
     {
         string[] keys = [.. saturated.Keys];
         string[] first = [.. saturated.Lanes.Where(lane => !lane.IsRetry).Select(lane => lane.Name)];
         string[] retried = [.. saturated.Lanes.Where(lane => lane.IsRetry).Select(lane => lane.Name)];
         IQueryable<OutboxRow> blocking = context.Set<OutboxRow>().Where(row =>
             (row.State == OutboxState.Waiting && row.Attempts != 0)
+            || (row.State == OutboxState.Ready && row.Position <= after)
             || ((row.State == OutboxState.Ready || (row.State == OutboxState.Waiting && row.DueAt <= now))
                 && ((row.Attempts > 0 && retried.Contains(row.Name))
                     || (row.Attempts <= 0 && first.Contains(row.Name)))));
@@ -61,18 +64,20 @@ internal static class DueMessageQueries
                 || (row.Attempts <= 0 && !first.Contains(row.Name)))
             .Where(row => row.Key == null || (!keys.Contains(row.Key) && !blocking.Any(
                 earlier => earlier.Key != null && earlier.Key == row.Key && earlier.Position < row.Position)));
-        return await ReadAsync(others, now, max, cancellationToken).ConfigureAwait(false);
+        return await ReadAsync(others.Where(row => row.Position > after), others, now, max, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Reads the first of the given messages that are due, in their order.</summary>
     private static async Task<OutboxRow[]> ReadAsync(
-        IQueryable<OutboxRow> messages, DateTime now, int max, CancellationToken cancellationToken)
+        IQueryable<OutboxRow> ready, IQueryable<OutboxRow> waiting, DateTime now, int max,
+        CancellationToken cancellationToken)
     {
-        IQueryable<OutboxRow> due = messages.AsNoTracking()
+        IQueryable<OutboxRow> due = ready.AsNoTracking()
             .Where(row => row.State == OutboxState.Ready)
             .OrderBy(row => row.Position)
             .Take(max)
-            .Concat(messages
+            .Concat(waiting
                 .Where(row => row.State == OutboxState.Waiting && row.DueAt <= now)
                 .OrderBy(row => row.DueAt).ThenBy(row => row.Position)
                 .Take(max));

@@ -21,6 +21,7 @@ internal sealed class RelayStatements(
     private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The keys of claimed messages that other messages may be waiting behind.</summary>
+    private readonly LookAheadReader _lookAhead = new();
     private readonly ConcurrentDictionary<Guid, string> _blockingKeys = [];
 
     /// <summary>
@@ -71,7 +72,7 @@ internal sealed class RelayStatements(
 
                 IReadOnlyList<OutboxRow> rows = await (saturated is null
                     ? DueMessageQueries.FindAsync(context, Now, max, cancellationToken)
-                    : DueMessageQueries.FindOthersAsync(context, saturated, Now, max, cancellationToken))
+                    : _lookAhead.ReadAsync(context, saturated, Now, max, cancellationToken))
                 .ConfigureAwait(false);
                 await SetClaimedAsync(context, rows, cancellationToken).ConfigureAwait(false);
                 return rows;

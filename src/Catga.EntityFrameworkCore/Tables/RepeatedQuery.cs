@@ -7,12 +7,15 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Catga.EntityFrameworkCore.Tables;
 
 /// <summary>A query that an idle process repeats. Translating it each time would cost more than running it.</summary>
-/// <param name="Name">Identifies the query and all of its arguments.</param>
+/// <param name="Name">Identifies the query and all of its arguments; null if they differ each time.</param>
 /// <param name="Build">Builds the query.</param>
-internal sealed record RepeatedQuery(string Name, Func<DbContext, IQueryable> Build)
+internal sealed record RepeatedQuery(string? Name, Func<DbContext, IQueryable> Build)
 {
     internal DbCommand CreateCommand(DbContext context)
     {
+        if (Name is null)
+            return Build(context).CreateDbCommand();
+
         ConcurrentDictionary<string, Translation> translations = context.Model.GetOrAddRuntimeAnnotationValue(
             "Catga:RepeatedQueries",
             static names => new ConcurrentDictionary<string, Translation>(names),

@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Messaging;
 using Catga.RabbitMQ.Formats;
 using Catga.Startup;
@@ -26,7 +27,8 @@ internal sealed class BrokerConnection(
     ILogger<BrokerConnection> logger) : BackgroundService
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
 
     private volatile TaskCompletionSource<BrokerSession> _session = CreatePromise();
 
@@ -76,7 +78,7 @@ internal sealed class BrokerConnection(
 
     private async Task ConnectAgainAndAgainAsync(CancellationToken cancellationToken)
     {
-        TimeSpan pause = FirstBackoff;
+        int failures = 1;
         string consequence = " A new handler may miss events that are published before this process first connects.";
         while (true)
         {
@@ -99,8 +101,9 @@ internal sealed class BrokerConnection(
             bool wasConnected = _session.Task.IsCompleted;
             if (wasConnected)
                 (_session, consequence) = (CreatePromise(), "");
-            pause = wasConnected ? FirstBackoff : TimeSpan.FromTicks(long.Min(pause.Ticks * 2, MaxBackoff.Ticks));
-            await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
+            failures = wasConnected ? 1 : failures + 1;
+            await Task.Delay(ExponentialBackoff.Delay(failures, FirstBackoff, MaxBackoff), clock, cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 
@@ -129,7 +132,7 @@ internal sealed class BrokerConnection(
             finally
             {
                 await Task.WhenAll(parts.Select(part => part.FlushAsync()))
-                    .WaitAsync(MaxBackoff, clock, CancellationToken.None)
+                    .WaitAsync(FlushTimeout, clock, CancellationToken.None)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

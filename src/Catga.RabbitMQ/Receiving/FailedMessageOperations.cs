@@ -1,5 +1,6 @@
 using Catga.Messaging;
 using Catga.RabbitMQ.Connections;
+using Catga.Tenancy;
 
 namespace Catga.RabbitMQ.Receiving;
 
@@ -17,18 +18,24 @@ internal sealed class FailedMessageOperations(
     public ValueTask<int> CountAsync(CancellationToken cancellationToken = default) =>
         RunExclusiveAsync(queue.CountAsync, cancellationToken);
 
-    // The dashboard polls every second. Reading moves the messages, so they are read only when the count changes.
     public ValueTask<IReadOnlyList<FailedDelivery>> GetFailedAsync(
-        int max, CancellationToken cancellationToken = default)
+        int max, CancellationToken cancellationToken = default) => GetFailedAsync(max, tenant: null, cancellationToken);
+
+    // The dashboard polls every second. Reading moves the messages, so they are read only when the count changes.
+    internal ValueTask<IReadOnlyList<FailedDelivery>> GetFailedAsync(
+        int max, Tenant? tenant, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        if (tenant is not null)
+            return RunExclusiveAsync(token => ReadAsync(max, tenant, token), cancellationToken);
+
         return RunExclusiveAsync(
             async token =>
             {
                 int count = await queue.CountAsync(token).ConfigureAwait(false);
                 if (_cacheKey.Count != count || _cacheKey.Max < int.Min(max, count))
                 {
-                    _cachedFailures = await ReadAsync(max, token).ConfigureAwait(false);
+                    _cachedFailures = await ReadAsync(max, tenant: null, token).ConfigureAwait(false);
                     _cacheKey = (count, max);
                 }
 
@@ -38,16 +45,16 @@ internal sealed class FailedMessageOperations(
     }
 
     public ValueTask<int> SendAgainAsync(int max = int.MaxValue, CancellationToken cancellationToken = default) =>
-        DecideAsync(max, static _ => FailureDecision.SendAgain, cancellationToken);
+        DecideAsync(max, FailureDecision.SendAgain, tenant: null, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> SendAgainAsync(Guid messageId, CancellationToken cancellationToken = default) =>
-        DecideAsync(messageId, FailureDecision.SendAgain, cancellationToken);
+        DecideAsync(messageId, FailureDecision.SendAgain, tenant: null, cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> DiscardAsync(Guid messageId, CancellationToken cancellationToken = default) =>
-        DecideAsync(messageId, FailureDecision.Discard, cancellationToken);
+        DecideAsync(messageId, FailureDecision.Discard, tenant: null, cancellationToken);
 
     public ValueTask<int> DiscardAllAsync(CancellationToken cancellationToken = default) =>
-        DecideAsync(int.MaxValue, static _ => FailureDecision.Discard, cancellationToken);
+        DecideAsync(int.MaxValue, FailureDecision.Discard, tenant: null, cancellationToken);
 
     public ValueTask<int> DecideAsync(IReadOnlySet<Guid> failureIds, bool discards, CancellationToken cancellationToken)
     {
@@ -73,7 +80,8 @@ internal sealed class FailedMessageOperations(
 
     public void Dispose() => _mutex.Dispose();
 
-    private async Task<IReadOnlyList<FailedDelivery>> ReadAsync(int max, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<FailedDelivery>> ReadAsync(
+        int max, Tenant? tenant, CancellationToken cancellationToken)
     {
         List<FailedDelivery> found = [];
         await queue.OfferAsync(
@@ -81,19 +89,25 @@ internal sealed class FailedMessageOperations(
             {
                 if (found.Count == max)
                     return FailureDecision.Stop;
-                found.Add(message);
+                if (tenant?.IsIn(message.Headers) != false)
+                    found.Add(message);
                 return FailureDecision.Keep;
             },
             cancellationToken).ConfigureAwait(false);
         return [.. found.OrderBy(message => message.FailedAt)];
     }
 
-    private async ValueTask<CatgaResult<Unit>> DecideAsync(
-        Guid messageId, FailureDecision decision, CancellationToken cancellationToken)
+    internal ValueTask<int> DecideAsync(
+        int max, FailureDecision decision, Tenant? tenant, CancellationToken cancellationToken) => DecideAsync(
+        max, message => tenant?.IsIn(message.Headers) != false ? decision : FailureDecision.Keep, cancellationToken);
+
+    internal async ValueTask<CatgaResult<Unit>> DecideAsync(
+        Guid messageId, FailureDecision decision, Tenant? tenant, CancellationToken cancellationToken)
     {
         int decided = await DecideAsync(
             max: 1,
-            message => message.FailureId == messageId || message.Id == messageId ? decision : FailureDecision.Keep,
+            message => (message.FailureId == messageId || message.Id == messageId)
+                && tenant?.IsIn(message.Headers) != false ? decision : FailureDecision.Keep,
             cancellationToken).ConfigureAwait(false);
         return decided == 1 ? Unit.Value : CatgaError.NotFound($"failed message {messageId}");
     }

@@ -14,8 +14,11 @@ internal sealed class PrefetchLimiter(TimeSpan brokerTimeout, TimeSpan handlerTi
 
     internal int Prefetch { get; private set; } = maxPrefetch;
 
+    /// <summary>How long the broker waits for an acknowledgement.</summary>
+    internal TimeSpan Timeout => TimeSpan.FromTicks(Interlocked.Read(ref _brokerTicks));
+
     /// <summary>How long a message can stay in this process: 28 of 30 minutes.</summary>
-    internal TimeSpan MaxHoldTime => TimeSpan.FromTicks(Interlocked.Read(ref _brokerTicks) / 15 * 14);
+    internal TimeSpan MaxHoldTime => TimeSpan.FromTicks(Timeout.Ticks / 15 * 14);
 
     /// <summary>How long a message can wait and still leave its handlers enough time.</summary>
     internal TimeSpan MaxWait => TimeSpan.FromTicks(

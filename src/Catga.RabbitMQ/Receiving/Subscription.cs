@@ -46,7 +46,8 @@ internal sealed class Subscription
         _consumer.UnregisteredAsync += (_, _) =>
         {
             Fail(new IOException(
-                $"The broker stopped delivering from the queue '{queue.Queue}'. The queue may have been deleted."));
+                $"The broker stopped delivering from the queue '{queue.Queue}'. Either the queue was deleted, or a "
+                + "message was not acknowledged within Catga:RabbitMq:AcknowledgementTimeout."));
             return Task.CompletedTask;
         };
     }
@@ -69,7 +70,12 @@ internal sealed class Subscription
     {
         await _channel.BasicQosAsync(prefetchSize: 0, (ushort)prefetch, global: false, cancellationToken)
             .ConfigureAwait(false);
-        await _channel.BasicConsumeAsync(_queue.Queue, autoAck: false, _consumer, cancellationToken)
+
+        // RabbitMQ 4.3 cancels a late consumer without naming its timeout. Brokers before 3.12 ignore this argument.
+        Dictionary<string, object?> arguments =
+            new(StringComparer.Ordinal) { ["x-consumer-timeout"] = (long)_queue.Prefetch.Timeout.TotalMilliseconds };
+        await _channel
+            .BasicConsumeAsync(_queue.Queue, autoAck: false, consumerTag: "", arguments, _consumer, cancellationToken)
             .ConfigureAwait(false);
     }
 

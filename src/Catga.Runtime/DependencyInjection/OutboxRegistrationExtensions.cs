@@ -60,10 +60,7 @@ public static class OutboxRegistrationExtensions
         services.AddOutbox().AddInProcessMessageBus();
         services.TryAddSingleton<InMemoryOutboxStore>();
         services.TryAddSingleton<IOutboxStore>(static provider => provider.GetRequiredService<InMemoryOutboxStore>());
-        services.TryAddSingleton<IOutboxOperations>(
-            static provider => provider.GetRequiredService<InMemoryOutboxStore>());
-        services.TryAddSingleton<IOutboxDeadLetters>(
-            static provider => provider.GetRequiredService<InMemoryOutboxStore>());
+        TenantOutboxOperations.AddTo<InMemoryOutboxStore>(services);
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<InMemoryOutboxOptions>, CoreOptionsValidator>());
         SettingsSection.AddTo<InMemoryOutboxOptions>(services, "InMemoryOutbox");

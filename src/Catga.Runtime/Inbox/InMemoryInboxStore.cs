@@ -30,6 +30,7 @@ internal sealed class InMemoryInboxStore(
     private readonly Queue<(InboxKey Key, long RecordedAt)> _recordedKeys = [];
     private readonly InMemoryInboxOptions _options = options.Value;
     private readonly MessageSerializerOptions _messages = messageOptions.Value;
+    private long _bytes;
 
     public async ValueTask<InboxTurn<TResponse>> BeginAsync<TResponse>(
         InboxKey key, CancellationToken cancellationToken = default)
@@ -59,6 +60,7 @@ internal sealed class InMemoryInboxStore(
         {
             _replies[key] = (written, key.Digest);
             _recordedKeys.Enqueue((key, clock.GetTimestamp()));
+            _bytes += (written as byte[])?.Length ?? 0;
             RemoveExpiredReplies();
         }
 
@@ -99,10 +101,12 @@ internal sealed class InMemoryInboxStore(
     private void RemoveExpiredReplies()
     {
         while (_recordedKeys.TryPeek(out (InboxKey Key, long RecordedAt) oldest)
-            && (_recordedKeys.Count > _options.Capacity || clock.GetElapsedTime(oldest.RecordedAt) >= _options.Window))
+            && (_recordedKeys.Count > _options.Capacity || _bytes > MemoryBudget.OfForwarding
+                || clock.GetElapsedTime(oldest.RecordedAt) >= _options.Window))
         {
             _recordedKeys.Dequeue();
-            _replies.Remove(oldest.Key);
+            _replies.Remove(oldest.Key, out (object Value, ReadOnlyMemory<byte> Digest) reply);
+            _bytes -= (reply.Value as byte[])?.Length ?? 0;
         }
     }
 }

@@ -13,5 +13,15 @@ internal interface IDeliveryAdministration
     ValueTask<int> DecideAsync(IReadOnlySet<Guid> failureIds, bool discards, CancellationToken cancellationToken);
 }
 
+/// <summary>The failed messages of the caller's tenant.</summary>
+internal interface IRestrictedFailedDeliveries : IFailedDeliveries
+{
+    /// <summary>The failed messages of all tenants.</summary>
+    IFailedDeliveries Unrestricted { get; }
+
+    static IFailedDeliveries? Unwrap(IFailedDeliveries? deliveries) =>
+        (deliveries as IRestrictedFailedDeliveries)?.Unrestricted ?? deliveries;
+}
+
 /// <summary>A received message with its last failure, and the time of its next attempt.</summary>
 internal sealed record RetriedDelivery(FailedDelivery Message, DateTimeOffset NextAttempt);

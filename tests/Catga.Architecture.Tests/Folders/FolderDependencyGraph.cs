@@ -52,7 +52,7 @@ internal static class FolderDependencyGraph
 
     // Like the root folder, the released namespace Catga.Cluster contains types for users.
     private static string FolderOf(SourceFile file) =>
-        file is { Project: "Catga", Folders: ["Cluster"] } ? "" : file.TopFolder;
+        file is { Project: "Catga" or "Catga.Runtime", Folders: ["Cluster"] } ? "" : file.TopFolder;
 
     private static INamedTypeSymbol? TypeOf(ISymbol? symbol) => symbol switch
     {

@@ -14,13 +14,19 @@ internal static class NamespaceRule
         where !IsRegistration(file, name) && !IsForTheCompiler(name) && !IsUnderTest(file, declaration)
         select file.Wrong(declaration, $"namespace {name}", $"The project and the folder need {Expected(file)}");
 
-    // The types in a project of abstractions have the namespaces of the project that implements them.
-    private static string Expected(SourceFile file) =>
-        string.Join('.', [file.Project.Replace(".Abstractions", "", StringComparison.Ordinal), .. file.Folders]);
+    private static string Expected(SourceFile file) => string.Join('.', [RootOf(file), .. file.Folders]);
+
+    // These projects share the namespaces of another one.
+    private static string RootOf(SourceFile file) => file.Project switch
+    {
+        "Catga.Abstractions" or "Catga.Runtime" => "Catga",
+        "Catga.Cluster.Etcd" => "Catga.Cluster.Database",
+        var project => project,
+    };
 
     // Registration methods are in namespaces that the user has already imported.
     private static bool IsRegistration(SourceFile file, string name) =>
-        (file.TopFolder == "DependencyInjection" && name == file.Project)
+        (file.TopFolder == "DependencyInjection" && name == RootOf(file))
         || (file.Name == "MessageReceiverRegistrationExtensions" && name == "Catga.Cluster") // As it was released.
         || (file.Project == "Catga.OpenTelemetry" && name is "OpenTelemetry.Trace" or "OpenTelemetry.Metrics");
 

@@ -17,29 +17,27 @@ internal sealed partial class AllowedLayerReferences
         layer 6   Catga.Service              -> Catga.AspNetCore, Catga.Behaviors, Catga.Cluster.Database, Catga.Dashboard,
                                                 Catga.RabbitMQ, Catga.Store, Microsoft.AspNetCore.App
         layer 5   Catga.Dashboard            -> Catga.Cluster, Catga.Jobs, Microsoft.AspNetCore.App
-                  Catga.Cluster.Kubernetes   -> Catga.Cluster.Database, KubernetesClient, Microsoft.AspNetCore.App
-
-        layer 4   Catga.Store                -> Catga.Cluster, Microsoft.AspNetCore.App
-                  Catga.Cluster.Mediator     -> Catga.Cluster, Mediator.Abstractions, Microsoft.AspNetCore.App
                   Catga.Cluster.Database     -> Catga.Cluster, Catga.EntityFrameworkCore, Microsoft.AspNetCore.App
-                  Catga.Cluster.DotNext      -> Catga.Cluster, DotNext.*, Microsoft.AspNetCore.App
-                  Catga.Cluster.Yarp         -> Catga.Cluster, Yarp.ReverseProxy, Microsoft.AspNetCore.App
                   Catga.Testing              -> Catga.Cluster, Catga.Jobs, Microsoft.AspNetCore.App,
                                                 Microsoft.AspNetCore.TestHost,
                                                 Microsoft.Extensions.TimeProvider.Testing
-
-        layer 3   Catga.Cluster              -> Catga, Catga.Raft.Hosting, DnsClient, Polly.Core, Microsoft.AspNetCore.App
+        layer 4   Catga.Store                -> Catga.Cluster, Catga.Jobs, Microsoft.AspNetCore.App
+                  Catga.EntityFrameworkCore  -> Catga.Jobs, Microsoft.EntityFrameworkCore.Relational, Npgsql
+                  Catga.Cluster.Etcd         -> Catga.Cluster, dotnet-etcd, Microsoft.AspNetCore.App
+                  Catga.Cluster.Kubernetes   -> Catga.Cluster, KubernetesClient, Microsoft.AspNetCore.App
+                  Catga.Cluster.Mediator     -> Catga.Cluster, Mediator.Abstractions, Microsoft.AspNetCore.App
+                  Catga.Cluster.DotNext      -> Catga.Cluster, DotNext.*, Microsoft.AspNetCore.App
+                  Catga.Cluster.Yarp         -> Catga.Cluster, Yarp.ReverseProxy, Microsoft.AspNetCore.App
+        layer 3   Catga.Cluster              -> Catga.Runtime, Catga.Raft.Hosting, DnsClient, Polly.Core, Microsoft.AspNetCore.App
                                                 carries Catga.Cluster.Analyzers
-
-                  Catga.EntityFrameworkCore  -> Catga, Microsoft.EntityFrameworkCore.Relational, Npgsql
-                  Catga.Jobs                 -> Catga, Cronos, Microsoft.Extensions.Hosting
-                  Catga.RabbitMQ             -> Catga, RabbitMQ.Client
-        layer 2   Catga.AspNetCore           -> Catga, Microsoft.AspNetCore.App
+                  Catga.Jobs                 -> Catga.Runtime, Cronos, Microsoft.Extensions.Hosting
+                  Catga.RabbitMQ             -> Catga.Runtime, RabbitMQ.Client
+                  Catga.AspNetCore           -> Catga.Runtime, Microsoft.AspNetCore.App
+        layer 2   Catga.Runtime              -> Catga
                   Catga.Behaviors            -> Catga, Polly.Core
                   Catga.FluentValidation     -> Catga, FluentValidation
                   Catga.OpenTelemetry        -> Catga, OpenTelemetry.Api.ProviderBuilderExtensions
                   Catga.Raft.Hosting         -> Catga.Raft, Microsoft.AspNetCore.App
-
         layer 1   Catga                      -> Catga.Abstractions, Microsoft.Extensions.*.Abstractions,
                                                 Microsoft.Extensions.Diagnostics.HealthChecks, Microsoft.Extensions.Options
                                                 carries Catga.SourceGen, Catga.CodeFixes

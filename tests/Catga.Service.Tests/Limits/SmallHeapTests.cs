@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.EntityFrameworkCore;
@@ -42,7 +43,7 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
         }
 
         Assert.Equal(256 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        foreach (Func<Task> check in (Func<Task>[])[PublishEventsAsync, HandleCommandsAsync, ReceiveMessagesAsync, RefuseManyEventsAsync, ForwardAsync])
+        foreach (Func<Task> check in (Func<Task>[])[PublishEventsAsync, HandleCommandsAsync, ReceiveMessagesAsync, RefuseManyEventsAsync, ForwardAsync, PostLargeBodiesAsync])
         {
             (_database, _handled) = (databases.CreateOnPostgres(), new());
             await check();
@@ -103,11 +104,19 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
         await using IConnection connection = await new ConnectionFactory { Uri = address }.CreateConnectionAsync(TestToken);
         await using IChannel channel = await connection.CreateChannelAsync(new(true, true), TestToken);
-        byte[] body = Encoding.UTF8.GetBytes($$"""{"text":"{{new string('a', 1_000_000)}}"}""");
-        for (int index = 0; index < Count; index++)
-            await channel.BasicPublishAsync(name, "heap.scanned", true, new BasicProperties { MessageId = $"{Guid.NewGuid()}" }, body, TestToken);
+        foreach ((int count, int bytes) in ((int, int)[])[(Count, 1_000_000), (IterationCount.Of(brief: 24, extended: 1_000), 16_777_000)])
+        {
+            _handled = new();
+            await PublishAsync(count, bytes);
+            await HandleAllAsync(count, UseBroker);
+        }
 
-        await HandleAllAsync(Count, UseBroker);
+        async Task PublishAsync(int count, int bytes)
+        {
+            byte[] body = Encoding.UTF8.GetBytes($$"""{"text":"{{new string('a', bytes)}}"}""");
+            for (int index = 0; index < count; index++)
+                await channel.BasicPublishAsync(name, "heap.scanned", true, new BasicProperties { MessageId = $"{Guid.NewGuid()}" }, body, TestToken);
+        }
     }
 
     private async Task RefuseManyEventsAsync()
@@ -152,6 +161,24 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
             await node.StartAsync(TestToken);
             return node;
         }
+    }
+
+    private async Task PostLargeBodiesAsync()
+    {
+        await using WebApplication app = await BuildAsync();
+        app.MapPost<Print>("/prints");
+        await app.StartAsync(TestToken);
+        using HttpClient client = new() { BaseAddress = new(app.Urls.First()) };
+        byte[] body = Encoding.UTF8.GetBytes($$"""{"text":"{{new string('a', 5_000_000)}}"}""");
+
+        for (int round = 0; round < 3; round++)
+        {
+            HttpResponseMessage[] responses = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => client.PostAsync(
+                "/prints", new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } }, TestToken)));
+            Assert.Equal(16, responses.Count(response => response.IsSuccessStatusCode));
+        }
+
+        await app.StopAsync(TestToken);
     }
 
     private async Task HandleAllAsync(int count, Action<IServiceCollection>? more = null)

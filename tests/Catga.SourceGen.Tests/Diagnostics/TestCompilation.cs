@@ -40,6 +40,7 @@ internal static class TestCompilation
     [
         typeof(IMediator).Assembly.Location,
         typeof(IRequest).Assembly.Location,
+        typeof(Outbox.OutboxBuffer).Assembly.Location,
         typeof(IServiceCollection).Assembly.Location,
         typeof(ServiceProvider).Assembly.Location,
         typeof(RequestEndpointExtensions).Assembly.Location,

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
+using Catga.TestKit.Brokers;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Logs;
 using Catga.TestKit.Network;
@@ -11,9 +12,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Catga.Service.Tests.Limits;
 
-/// <summary>PostgreSQL crashes, and returns. The output has the time until all work has resumed.</summary>
+/// <summary>PostgreSQL crashes or RabbitMQ stops, and then returns. The output has the time until all work has resumed.</summary>
 [Trait("Kind", "RealTime")]
-public sealed class DatabaseOutageTests : IDisposable
+public sealed class OutageTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-outage-").FullName;
     private readonly LogLineRecorder _log = new();
@@ -52,6 +53,39 @@ public sealed class DatabaseOutageTests : IDisposable
         await app.StopAsync(TestToken);
     }
 
+    [Theory]
+    [InlineData(8)]
+    [InlineData(30, Explicit = true)]
+    [InlineData(160, Explicit = true)]
+    [Trait("Suite", "Full")]
+    public async Task A_broker_outage_is_logged_in_a_few_lines_and_its_events_follow(int seconds)
+    {
+        await using RabbitMqServer broker = new(_folder);
+        broker.Start("");
+        await broker.WaitAsync();
+        await using WebApplication app = await StartAsync(
+            $"Data Source={Path.Combine(_folder, "shop.db")}", hasCluster: false, broker.AddressOf(RabbitMqServer.User));
+        await WorkAsync(app, "before");
+        int before = _log.Lines.Length;
+
+        await broker.ControlAsync("stop_app");
+        for (int index = 0; index < 20; index++)
+            (await app.Services.GetRequiredService<IJobScheduler>().EnqueueAsync(new Announce($"during {index}"), null, TestToken)).GetValueOrThrow();
+        await Poll.LastAsync(TimeSpan.FromSeconds(seconds));
+        await broker.ControlAsync("start_app");
+        var watch = Stopwatch.StartNew();
+        await WorkAsync(app, "after");
+        IOutboxOperations outbox = app.Services.GetRequiredService<IOutboxOperations>();
+        await Poll.UntilAsync("the outbox is empty", async () => await outbox.GetStatusAsync(TestToken) is { Pending: 0, Dead: 0 });
+
+        string[] lines = _log.Lines[before..];
+        string[] warnings = [.. lines.Where(line => !line.StartsWith("Information", StringComparison.Ordinal))];
+        TestContext.Current.TestOutputHelper!.WriteLine($"{watch.Elapsed.TotalSeconds:F1} s, {warnings.Length} warnings");
+        Assert.True(warnings.Length <= 10, string.Join('\n', warnings));
+        Assert.Single(lines, line => line.Contains("Connected to RabbitMQ"));
+        await app.StopAsync(TestToken);
+    }
+
     private static async Task<bool> IsListeningAsync(WebApplication app)
     {
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
@@ -71,16 +105,19 @@ public sealed class DatabaseOutageTests : IDisposable
         await Poll.UntilAsync("the event is handled", () => _handled.Contains(text));
     }
 
-    private async Task<WebApplication> StartAsync(string connection, bool hasCluster)
+    private async Task<WebApplication> StartAsync(string connection, bool hasCluster, Uri? broker = null)
     {
         string address = $"http://127.0.0.1:{FreePorts.Choose(1)[0]}";
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder([$"--urls={address}"]);
         builder.Logging.ClearProviders().AddProvider(_log).AddFilter("Microsoft", LogLevel.None);
-        builder.Services.AddSingleton(_handled).AddDbContext<OutageContext>(options => options.UseNpgsql(connection))
+        builder.Services.AddSingleton(_handled)
+            .AddDbContext<OutageContext>(options => _ = broker is null ? options.UseNpgsql(connection) : options.UseSqlite(connection))
             .AddRequestHandler<Announce, Unit, Handler>().AddNotificationHandler<Announced, Handler>()
             .WithDatabase<OutageContext>();
         if (hasCluster)
             builder.Services.UseLeader();
+        if (broker is not null)
+            builder.Services.UseRabbitMq(bus => bus.Broker = broker);
 
         WebApplication app = builder.Build();
         await using (AsyncServiceScope scope = app.Services.CreateAsyncScope())
@@ -91,6 +128,7 @@ public sealed class DatabaseOutageTests : IDisposable
 
     internal sealed record Announce(string Text) : ICommand;
 
+    [MessageName("outage.announced")]
     internal sealed record Announced(string Text) : INotification;
 
     internal sealed class OutageContext(DbContextOptions<OutageContext> options) : DbContext(options)

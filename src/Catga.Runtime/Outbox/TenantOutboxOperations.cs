@@ -1,0 +1,73 @@
+using Catga.Tenancy;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Catga.Outbox;
+
+/// <summary>Restricts the dead letters of a built-in outbox to those of the caller's tenant, if it has one.</summary>
+internal sealed class TenantOutboxOperations(IOutboxOperations all, CurrentTenant? current) : IOutboxOperations
+{
+    private const int PageSize = 100;
+
+    private IOutboxOperations All => all;
+
+    private IOutboxList List => ((IListedOutbox)all).List;
+
+    /// <summary>Registers the operations of an outbox. They are transient, because a scope can have a tenant.</summary>
+    internal static void AddTo<TOutbox>(IServiceCollection services)
+        where TOutbox : IOutboxOperations, IListedOutbox
+    {
+        services.TryAddTransient<IOutboxOperations>(Create);
+        services.TryAddTransient<IOutboxDeadLetters>(Create);
+
+        static TenantOutboxOperations Create(IServiceProvider provider) =>
+            new(provider.GetRequiredService<TOutbox>(), provider.GetService<CurrentTenant>());
+    }
+
+    /// <summary>Returns the form of an outbox that sees the messages of all tenants, whoever calls it.</summary>
+    internal static TOutbox? Unrestricted<TOutbox>(TOutbox? outbox)
+        where TOutbox : class, IOutboxDeadLetters =>
+        outbox is TenantOutboxOperations restricted ? (TOutbox)restricted.All : outbox;
+
+    public ValueTask<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
+        all.GetStatusAsync(cancellationToken);
+
+    public async ValueTask<IReadOnlyList<OutboxMessage>> GetDeadAsync(
+        int max, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
+        if (current?.Find() is not { } tenant)
+            return await all.GetDeadAsync(max, cancellationToken).ConfigureAwait(false);
+
+        List<OutboxMessage> found = [];
+        for (long after = 0; found.Count < max;)
+        {
+            IReadOnlyList<ListedMessage> page =
+                await List.ReadAsync(MessageState.Failed, after, PageSize, cancellationToken).ConfigureAwait(false);
+            if (page.Count == 0)
+                break;
+
+            found.AddRange(page.Select(each => each.Message).Where(message => tenant.IsIn(message.Headers)));
+            after = page[^1].Position;
+        }
+
+        return [.. found.Take(max)];
+    }
+
+    public ValueTask<CatgaResult<Unit>> ReplayAsync(Guid messageId, CancellationToken cancellationToken = default) =>
+        ChangeAsync(messageId, all.ReplayAsync, cancellationToken);
+
+    public ValueTask<CatgaResult<Unit>> DiscardAsync(Guid messageId, CancellationToken cancellationToken = default) =>
+        ChangeAsync(messageId, all.DiscardAsync, cancellationToken);
+
+    private async ValueTask<CatgaResult<Unit>> ChangeAsync(
+        Guid id, Func<Guid, CancellationToken, ValueTask<CatgaResult<Unit>>> change,
+        CancellationToken cancellationToken)
+    {
+        Tenant? tenant = current?.Find();
+        return tenant is null
+            || tenant.IsIn((await List.FindAsync(id, cancellationToken).ConfigureAwait(false))?.Message.Headers)
+                ? await change(id, cancellationToken).ConfigureAwait(false)
+                : CatgaError.NotFound($"dead letter {id}");
+    }
+}

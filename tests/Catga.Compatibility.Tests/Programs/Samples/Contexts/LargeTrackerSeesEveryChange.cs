@@ -1,0 +1,88 @@
+// Commands reuse the snapshots of unchanged entities. Each kind of change is still saved, and still undone.
+// Uses: Ledger
+using System.Text.Json;
+
+WebApplication app = await Ledger.StartAsync(NewSqlite());
+await using Request request = new(app);
+Ledger ledger = request.Ledger;
+Parcel[] parcels = [.. Enumerable.Range(1, 200).Select(id => new Parcel { Id = id })];
+(Parcel parcel, Shelf shelf) = (parcels[100], new() { Id = 1 });
+ledger.AddRange([shelf, .. parcels]);
+await ledger.SaveChangesAsync();
+
+// Each second change restores what an earlier snapshot has seen.
+Action[] changes =
+[
+    () => parcel.Weight = 5, () => parcel.Weight = 0,
+    () => parcel.SentAt = parcel.SentAt.ToOffset(TimeSpan.FromHours(2)), () => parcel.SentAt = parcel.SentAt.ToUniversalTime(),
+    () => parcel.Stops.Add("Oslo"), parcel.Stops.Clear,
+    () => ledger.Entry(parcel).Property("Label").CurrentValue = "fragile", () => ledger.Entry(parcel).Property("Label").CurrentValue = null,
+    () => shelf.Parcels.Add(parcel), shelf.Parcels.Clear,
+];
+foreach (bool isSavedByHand in (bool[])[false, true])
+{
+    foreach (Action[] pair in changes.Chunk(2))
+    {
+        Assert.True(await request.SendAsync(async () =>
+        {
+            string before = await ReadAsync();
+            Assert.False(await request.SendAsync(async () => pair[0](), refuses: true));
+            Assert.False(ledger.ChangeTracker.HasChanges());
+            Assert.True(await request.SendAsync(() => Task.CompletedTask));
+
+            pair[0]();
+            await (isSavedByHand ? ledger.SaveChangesAsync() : (Task)request.SendAsync(() => ledger.SaveChangesAsync()));
+            string changed = await ReadAsync();
+            Assert.NotEqual(before, changed);
+            if (isSavedByHand)
+            {
+                // The sender's pending change must survive the failure of its next command.
+                pair[1]();
+                Assert.False(await request.SendAsync(() => ledger.SaveChangesAsync(), refuses: true));
+                await ledger.SaveChangesAsync();
+            }
+            else
+            {
+                Assert.True(await request.SendAsync(async () => pair[1]()));
+            }
+
+            Assert.Equal(before, await ReadAsync());
+        }));
+    }
+}
+
+async Task<string> ReadAsync()
+{
+    var row = await ledger.Set<Parcel>().Where(each => each.Id == parcel.Id)
+        .Select(each => new { each.Weight, each.SentAt, each.Stops, each.ShelfId, Label = EF.Property<string>(each, "Label") }).SingleAsync();
+    return JsonSerializer.Serialize(row);
+}
+
+partial class Ledger
+{
+    partial void AddEntities(ModelBuilder model)
+    {
+        model.Entity<Shelf>();
+        model.Entity<Parcel>().Property<string?>("Label");
+    }
+}
+
+class Shelf
+{
+    public int Id { get; set; }
+
+    public List<Parcel> Parcels { get; } = [];
+}
+
+class Parcel
+{
+    public int Id { get; set; }
+
+    public int Weight { get; set; }
+
+    public DateTimeOffset SentAt { get; set; } = DateTimeOffset.UnixEpoch;
+
+    public List<string> Stops { get; set; } = [];
+
+    public int? ShelfId { get; set; }
+}

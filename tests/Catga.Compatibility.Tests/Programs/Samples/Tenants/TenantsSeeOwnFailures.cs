@@ -1,0 +1,59 @@
+// A tenant reads, retries and discards only its own dead letters and failed deliveries. An operator sees them all.
+// Uses: Bus
+using Catga.AspNetCore;
+
+await using Bus bus = await Bus.OpenAsync(await NewPostgresAsync());
+WebApplication app = await bus.StartAsync("shop", services => services.AddTenantFromHeader().AddCatga(), "Catga:Outbox:MaxAttempts=1");
+CurrentTenant tenant = app.Services.GetRequiredService<CurrentTenant>();
+IOutboxOperations outbox = app.Services.GetRequiredService<IOutboxOperations>();
+IFailedDeliveries deliveries = app.Services.GetRequiredService<IFailedDeliveries>();
+foreach (string name in (string[])["north", "north", "south"])
+{
+    await bus.PublishAsync(nameof(Charge), "{}", headers: new() { ["X-Tenant-ID"] = name });
+    using (tenant.Enter(name))
+        await InScopeAsync(app, async (ISender sender) => (await sender.SendAsync(new Ship())).GetValueOrThrow());
+}
+
+await UntilAsync("all have failed", async () => (await outbox.GetStatusAsync()).Dead == 3 && await deliveries.CountAsync() == 3);
+Guid letterOfNorth = (await outbox.GetDeadAsync(9)).First(IsOfNorth).Id;
+Guid deliveryOfNorth = (await deliveries.GetFailedAsync(9)).First(IsOfNorth).Id;
+
+using (tenant.Enter("south"))
+{
+    OutboxMessage letter = Assert.Single(await outbox.GetDeadAsync(9));
+    Assert.False(IsOfNorth(letter) || IsOfNorth(Assert.Single(await deliveries.GetFailedAsync(9))));
+    CatgaResult<Unit>[] refusals =
+    [
+        await outbox.ReplayAsync(letterOfNorth), await outbox.DiscardAsync(letterOfNorth),
+        await deliveries.SendAgainAsync(deliveryOfNorth), await deliveries.DiscardAsync(deliveryOfNorth),
+    ];
+    Assert.All(refusals, refusal => Assert.Equal(CatgaErrorCodes.NotFound, refusal.Error?.Code));
+    Assert.True((await outbox.DiscardAsync(letter.Id)).IsSuccess);
+    Assert.Equal(0, (await outbox.ReplayAllAsync()).Value);
+    Assert.Equal(1, await deliveries.DiscardAllAsync());
+}
+
+Assert.Equal([true, true], (await outbox.GetDeadAsync(9)).Select(IsOfNorth));
+Assert.Equal([true, true], (await deliveries.GetFailedAsync(9)).Select(IsOfNorth));
+
+static bool IsOfNorth(MessageEnvelope message) => message.Headers.Values.Contains("north");
+
+[FromBus]
+record Charge : ICommand;
+
+record Ship : ICommand;
+
+record Shipped : INotification;
+
+class Handlers(IOutbox outbox) : IRequestHandler<Charge>, IRequestHandler<Ship>, INotificationHandler<Shipped>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Charge command, CancellationToken cancellationToken) => new(CatgaError.Permanent("Declined."));
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Ship command, CancellationToken cancellationToken)
+    {
+        outbox.Enqueue(new Shipped());
+        return Unit.Value;
+    }
+
+    public ValueTask HandleAsync(Shipped message, CancellationToken cancellationToken) => throw new InvalidOperationException("No mail server.");
+}
