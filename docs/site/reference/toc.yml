@@ -1,57 +1,39 @@
+- name: Guarantees and limits
+  href: ../docs/limits.md
 - name: Settings
   href: ../docs/settings.md
-- name: Limits
-  href: ../docs/limits.md
-- name: Platforms
-  href: ../docs/reference/platforms.md
 - name: Error codes
   href: ../docs/error-codes.md
 - name: Warning codes
   href: ../docs/reference/warnings.md
 - name: Log events
   href: ../docs/reference/log-events.md
+- name: Databases
+  href: ../docs/reference/databases.md
+- name: Platforms
+  href: ../docs/reference/platforms.md
 - name: Performance
   href: ../docs/performance.md
 - name: Benchmark methods
   href: ../benchmarks/README.md
-- name: Glossary
-  href: ../docs/glossary.md
 - name: API
   href: ../api/toc.yml
 - name: Exact behavior
   items:
-  - name: Mediator reference
-    href: ../docs/reference/mediator.md
-  - name: HTTP reference
+  - name: HTTP binding rules
     href: ../docs/reference/http.md
-  - name: Result types
-    href: ../docs/reference/result-types.md
+  - name: Several contexts, applications and services
+    href: ../docs/reference/service.md
   - name: Origins reference
     href: ../docs/reference/origins.md
   - name: Retries reference
     href: ../docs/reference/retries.md
-  - name: Transaction reference
-    href: ../docs/reference/transactions.md
-  - name: Service reference
-    href: ../docs/reference/service.md
-  - name: Messages reference
-    href: ../docs/reference/messages.md
-  - name: Runs reference
-    href: ../docs/reference/runs.md
-  - name: RabbitMQ reference
-    href: ../docs/reference/rabbitmq.md
-  - name: Cluster reference
-    href: ../docs/reference/cluster.md
   - name: Engine reference
     href: ../docs/reference/engines.md
-  - name: Operations reference
-    href: ../docs/reference/operations.md
   - name: Stored formats
     href: ../docs/reference/stored-formats.md
-  - name: Extensibility and low-level APIs
+  - name: Extension points
     href: ../docs/reference/extensibility.md
-  - name: Differences from MediatR
-    href: ../docs/reference/mediatr.md
 - name: Diagnostics
   items:
   - name: Overview

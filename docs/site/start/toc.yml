@@ -4,12 +4,10 @@
   href: ../docs/tutorial.md
 - name: Concepts
   href: ../docs/concepts.md
-- name: Set up a service
-  href: ../docs/guides/service.md
-- name: Add Catga to an existing application
-  href: ../docs/guides/existing-application.md
 - name: Migrate
   items:
+  - name: Add Catga to an existing application
+    href: ../docs/guides/existing-application.md
   - name: Migrate from MediatR
     href: ../docs/guides/migration-from-mediatr.md
   - name: Migrate from MassTransit
@@ -18,8 +16,8 @@
     href: ../docs/guides/migration-from-hangfire.md
   - name: Migrate from DotNext
     href: ../docs/guides/cluster-for-dotnext-users.md
-  - name: Differences from the Catga Cluster Guide
-    href: ../docs/guides/cluster-differences.md
+  - name: Move from the replicated store to PostgreSQL
+    href: ../docs/guides/store-to-database.md
 - name: Examples
   items:
   - name: Examples

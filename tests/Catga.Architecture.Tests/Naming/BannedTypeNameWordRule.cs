@@ -33,7 +33,7 @@ internal static partial class BannedTypeNameWordRule
         where !type.Modifiers.Any(modifier => modifier.ValueText == "public")
         from word in Words().Matches(NameOf(type)).Select(match => match.Value)
         where Retired.Contains(word, StringComparer.Ordinal)
-        select file.Wrong(type, $"'{word}' in {NameOf(type)}", "Use a term from docs/glossary.md");
+        select file.Wrong(type, $"'{word}' in {NameOf(type)}", "Use a term from the glossary in docs/concepts.md");
 
     private static string NameOf(MemberDeclarationSyntax member) => member switch
     {

@@ -8,7 +8,7 @@ using ShopContext = Catga.Cluster.Database.Tests.Notes.NoteContext;
 
 namespace Catga.Cluster.Database.Tests.Owners;
 
-/// <summary>The samples of docs/guides/cluster-state.md and cluster-owners.md that need a database.</summary>
+/// <summary>The samples of docs/guides/cluster-owners.md that need a database.</summary>
 /// <remarks>The handlers are registered manually, so that the other tests run applications without them.</remarks>
 internal static class GuideSamples
 {

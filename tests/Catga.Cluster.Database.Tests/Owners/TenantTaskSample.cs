@@ -4,7 +4,7 @@ using ShopContext = Catga.Cluster.Database.Tests.Notes.NoteContext;
 
 namespace Catga.Cluster.Database.Tests.Owners;
 
-/// <summary>The sample of docs/reference/service.md for a database per tenant.</summary>
+/// <summary>The sample of docs/guides/tenants.md for a database per tenant.</summary>
 internal static class TenantTaskSample
 {
     public sealed class Tenant

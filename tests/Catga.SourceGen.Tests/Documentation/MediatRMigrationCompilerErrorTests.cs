@@ -24,7 +24,7 @@ public sealed class MediatRMigrationCompilerErrorTests
         "interface ICommandHandler<in T> : IRequestHandler<T, int> where T : ICommand<int>;")]
     public void An_error_of_old_code_is_in_the_table(string row, string code)
     {
-        string guide = File.ReadAllText(Path.Combine(DocumentationPages.Root, "docs", "reference", "mediatr.md"));
+        string guide = File.ReadAllText(Path.Combine(DocumentationPages.Root, "docs", "guides", "migration-from-mediatr.md"));
 
         Diagnostic error = Assert.Single(TestCompilation.ErrorsOf(TestCompilation.Of("Shop", code + Messages)));
 
