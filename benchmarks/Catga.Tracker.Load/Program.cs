@@ -1,3 +1,4 @@
+using Catga;
 using Catga.Outbox.Load;
 using Catga.Service;
 using Catga.Tracker.Load;
@@ -17,19 +18,24 @@ await using (PostgresServer server = await PostgresServer.StartAsync(folder.Full
 
     Console.WriteLine("| Commands | Nested | Tracked | Bytes per row | Catga, CPU ms | EF Core, CPU ms | Ratios |");
     Console.WriteLine("|---:|---|---:|---:|---:|---:|---|");
-    foreach (Workload work in (Workload[])
-        [new(200, true, 0, 20), new(2_000, true, 0, 20), new(2_000, true, 0, 10_000), new(10, false, 5_000, 20), new(10, false, 50_000, 20)])
+    Workload[] workloads =
+    [
+        new(200, true, 0, 20), new(2_000, true, 0, 20), new(2_000, true, 0, 10_000),
+        new(10, false, 5_000, 20), new(10, false, 50_000, 20),
+    ];
+    foreach (Workload work in workloads)
     {
         // The first round warms up.
         List<(double Catga, double Plain)> rounds = [];
         for (int round = 0; round <= 3; round++)
             rounds.Add((await work.SendAsync(app.Services), await work.SaveAsync(plain)));
         rounds.RemoveAt(0);
-        string ratios = string.Join(", ", rounds.Select(each => FormattableString.Invariant($"{each.Catga / each.Plain:F2}")));
+        string ratios =
+            string.Join(", ", rounds.Select(each => FormattableString.Invariant($"{each.Catga / each.Plain:F2}")));
         double catga = rounds.Select(each => each.Catga).Order().ElementAt(1);
         double efCore = rounds.Select(each => each.Plain).Order().ElementAt(1);
-        Console.WriteLine(FormattableString.Invariant(
-            $"| {work.Commands} | {work.IsNested} | {work.Tracked} | {work.Bytes} | {catga:F0} | {efCore:F0} | {ratios} |"));
+        Console.Write(FormattableString.Invariant($"| {work.Commands} | {work.IsNested} | {work.Tracked} | "));
+        Console.WriteLine(FormattableString.Invariant($"{work.Bytes} | {catga:F0} | {efCore:F0} | {ratios} |"));
     }
 }
 

@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.Tracker.Load;
 
-/// <summary>Adds rows one at a time, in a context that already tracks some. Each method returns its CPU time in ms.</summary>
+/// <summary>Adds rows one at a time to a context that tracks some. Each method returns its CPU time in ms.</summary>
 internal sealed record Workload(int Commands, bool IsNested, int Tracked, int Bytes)
 {
     private string Name { get; } = new('a', Bytes);
@@ -26,7 +26,8 @@ internal sealed record Workload(int Commands, bool IsNested, int Tracked, int By
         await using Catalog catalog = new(options);
         return await MeasureAsync(catalog, async () =>
         {
-            await using IDbContextTransaction? transaction = IsNested ? await catalog.Database.BeginTransactionAsync() : null;
+            await using IDbContextTransaction? transaction =
+                IsNested ? await catalog.Database.BeginTransactionAsync() : null;
             for (int index = 0; index < Commands; index++)
             {
                 catalog.Add(new Product { Name = Name });

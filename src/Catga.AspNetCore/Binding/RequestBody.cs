@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
@@ -15,7 +16,8 @@ internal static class RequestBody
     private const int Growth = 8;
 
     /// <summary>Reads the body as UTF-8. Returns null if there is no body.</summary>
-    internal static async Task<ReadOnlyMemory<byte>?> ReadBytesAsync(HttpContext context)
+    /// <remarks>Pass the bytes to <see cref="Return"/>. Unpooled buffers would fragment a small heap.</remarks>
+    internal static async Task<ArraySegment<byte>?> ReadBytesAsync(HttpContext context)
     {
         if (!await IsPresentAsync(context).ConfigureAwait(false))
             return null;
@@ -23,7 +25,7 @@ internal static class RequestBody
         // The buffer grows with what has arrived, so that a client cannot reserve memory with Content-Length alone.
         // The last read needs one free byte to find the end.
         long expected = Math.Min(context.Request.ContentLength ?? 0, Array.MaxLength) + 1;
-        byte[] buffer = new byte[expected > 1 ? Math.Min(expected, FirstBufferBytes) : FirstBufferBytes];
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(FirstBufferBytes);
         int length = 0;
         Stream json = JsonOf(context);
         await using (json.ConfigureAwait(false))
@@ -32,12 +34,24 @@ internal static class RequestBody
                 is > 0 and int read)
             {
                 length += read;
-                if (length == buffer.Length)
-                    Array.Resize(ref buffer, NextSize(length, expected));
+                if (length < buffer.Length)
+                    continue;
+
+                byte[] larger = ArrayPool<byte>.Shared.Rent(NextSize(length, expected));
+                buffer.CopyTo(larger, 0);
+                Return(buffer);
+                buffer = larger;
             }
         }
 
-        return buffer.AsMemory(0, length);
+        return new(buffer, 0, length);
+    }
+
+    /// <summary>Erases the bytes of a body, and returns their buffer to the pool.</summary>
+    internal static void Return(ArraySegment<byte> body)
+    {
+        body.AsSpan().Clear();
+        ArrayPool<byte>.Shared.Return(body.Array!);
     }
 
     // The sizes grow toward the declared length, so that all earlier buffers together are a small part of it.

@@ -53,12 +53,15 @@ internal static class DueMessageQueries
         string[] keys = [.. saturated.Keys];
         string[] first = [.. saturated.Lanes.Where(lane => !lane.IsRetry).Select(lane => lane.Name)];
         string[] retried = [.. saturated.Lanes.Where(lane => lane.IsRetry).Select(lane => lane.Name)];
-        IQueryable<OutboxRow> blocking = context.Set<OutboxRow>().Where(row =>
-            (row.State == OutboxState.Waiting && row.Attempts != 0)
-            || (row.State == OutboxState.Ready && row.Position <= after)
-            || ((row.State == OutboxState.Ready || (row.State == OutboxState.Waiting && row.DueAt <= now))
-                && ((row.Attempts > 0 && retried.Contains(row.Name))
-                    || (row.Attempts <= 0 && first.Contains(row.Name)))));
+
+        // The server reads all ready rows for the condition on lanes, even if there are no lanes.
+        IQueryable<OutboxRow> blocking = saturated.Lanes.Count == 0
+            ? context.Set<OutboxRow>().Where(row => row.State == OutboxState.Waiting && row.Attempts != 0)
+            : context.Set<OutboxRow>().Where(row =>
+                (row.State == OutboxState.Waiting && row.Attempts != 0)
+                || ((row.State == OutboxState.Ready || (row.State == OutboxState.Waiting && row.DueAt <= now))
+                    && ((row.Attempts > 0 && retried.Contains(row.Name))
+                        || (row.Attempts <= 0 && first.Contains(row.Name)))));
         IQueryable<OutboxRow> others = context.Set<OutboxRow>()
             .Where(row => (row.Attempts > 0 && !retried.Contains(row.Name))
                 || (row.Attempts <= 0 && !first.Contains(row.Name)))

@@ -29,9 +29,35 @@ internal sealed class LookAheadReader
             .FindOthersAsync(context, saturated, known?.End ?? long.MinValue, now, max, cancellationToken)
             .ConfigureAwait(false);
 
+        if (known is not null && await HavePredecessorsAsync(context, rows, known.End, cancellationToken)
+            .ConfigureAwait(false))
+        {
+            _backlog = null;
+            return await ReadAsync(context, saturated, now, max, cancellationToken).ConfigureAwait(false);
+        }
+
         long end = rows.Select(row => row.Position).Append(newest).Min() - Overlap;
         _backlog = new(saturated, end, known?.ReadAt ?? Stopwatch.GetTimestamp());
         return rows;
+    }
+
+    // A message must not overtake one with its key that this pass has skipped.
+    private static async Task<bool> HavePredecessorsAsync(
+        DbContext context, IReadOnlyList<OutboxRow> rows, long end, CancellationToken cancellationToken)
+    {
+        foreach (string?[] keys in rows.Select(row => row.Key).Where(key => key is not null)
+            .Distinct(StringComparer.Ordinal).Chunk(OutboxRow.MaxParameters))
+        {
+            if (await context.Set<OutboxRow>()
+                .CountAsync(
+                    row => keys.Contains(row.Key) && row.State == OutboxState.Ready && row.Position <= end,
+                    cancellationToken).ConfigureAwait(false) > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Up to the position <paramref name="End"/>, all ready messages belong to the backlog.</summary>

@@ -24,7 +24,7 @@ public sealed class LayerDependencyTests
         Assert.Empty(raft!.Knows);
         Assert.Equal(3, cluster!.Layer);
         Assert.Contains("Catga.Raft.Hosting", cluster.Knows);
-        Assert.Equal(25, AllowedLayerReferences.Catga.Places.Count);
+        Assert.Equal(27, AllowedLayerReferences.Catga.Places.Count);
     }
 
     [Theory]

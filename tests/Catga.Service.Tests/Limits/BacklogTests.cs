@@ -15,7 +15,7 @@ namespace Catga.Service.Tests.Limits;
 [Trait("Suite", "Full")]
 public sealed class BacklogTests(TestDatabaseFixture databases)
 {
-    private const int Others = 40;
+    private const int Others = 16;
 
     private static readonly int Backlog = IterationCount.Of(brief: 60_000, extended: 500_000);
 

@@ -128,6 +128,7 @@ public sealed class OutageTests : IDisposable
 
     internal sealed record Announce(string Text) : ICommand;
 
+    [FromBus]
     [MessageName("outage.announced")]
     internal sealed record Announced(string Text) : INotification;
 

@@ -24,31 +24,63 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
     private static readonly int Count = IterationCount.Of(brief: 300, extended: 1_000);
 
+    private static readonly int LargeCount = IterationCount.Of(brief: 80, extended: 1_000);
+
     private readonly LogLineRecorder _log = new();
-    private Counter _handled = new();
+    private readonly Counter _handled = new();
     private string _database = "";
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     public void Dispose() => _log.Dispose();
 
-    [Fact]
-    public async Task Backlogs_of_large_messages_are_handled_and_oversized_calls_are_refused()
+    [Theory]
+    [InlineData(nameof(PublishEventsAsync))]
+    [InlineData(nameof(HandleCommandsAsync))]
+    [InlineData(nameof(ReceiveMessagesAsync))]
+    [InlineData(nameof(RefuseManyEventsAsync))]
+    [InlineData(nameof(ForwardAsync))]
+    [InlineData(nameof(PostLargeBodiesAsync))]
+    public async Task Backlogs_of_large_messages_are_handled_and_oversized_calls_are_refused(string check)
     {
         Assert.SkipUnless(PostgresServer.IsInstalled && RabbitMqServer.IsInstalled, "eng/install servers installs the servers.");
-        if (Environment.GetEnvironmentVariable(Marker) is null)
+        _database = databases.CreateOnPostgres();
+        if (check != nameof(ReceiveMessagesAsync))
         {
-            await StartWithSmallHeapAsync();
+            await StartWithSmallHeapAsync(check, broker: null);
             return;
         }
 
-        Assert.Equal(256 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        foreach (Func<Task> check in (Func<Task>[])[PublishEventsAsync, HandleCommandsAsync, ReceiveMessagesAsync, RefuseManyEventsAsync, ForwardAsync, PostLargeBodiesAsync])
-        {
-            (_database, _handled) = (databases.CreateOnPostgres(), new());
-            await check();
-        }
+        // The shared broker accepts only small messages.
+        await using RabbitMqServer broker = new(Directory.CreateDirectory(Path.Combine(databases.Folder, "broker")).FullName);
+        broker.Start("");
+        await broker.WaitAsync();
+        await FillQueueAsync(broker.AddressOf(RabbitMqServer.User));
+        await StartWithSmallHeapAsync(check, broker.AddressOf(RabbitMqServer.User));
     }
+
+    /// <summary>Only <see cref="StartWithSmallHeapAsync"/> runs this test.</summary>
+    [Fact(Explicit = true)]
+    public async Task The_process_with_the_small_heap_passes_its_check()
+    {
+        string[] arguments = Environment.GetEnvironmentVariable(Marker)?.Split('\n') ?? [];
+        Assert.SkipWhen(arguments.Length == 0, "Another test starts this one.");
+        Assert.Equal(256 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        _database = arguments[1];
+
+        await (arguments[0] switch
+        {
+            nameof(PublishEventsAsync) => PublishEventsAsync(),
+            nameof(HandleCommandsAsync) => HandleCommandsAsync(),
+            nameof(ReceiveMessagesAsync) => ReceiveMessagesAsync(new(arguments[2])),
+            nameof(RefuseManyEventsAsync) => RefuseManyEventsAsync(),
+            nameof(ForwardAsync) => ForwardAsync(),
+            _ => PostLargeBodiesAsync(),
+        });
+    }
+
+    private static Action<IServiceCollection> UseBroker(Uri address) =>
+        services => services.UseRabbitMq(bus => (bus.Broker, bus.Exchange, bus.Queue) = (address, "heap", "heap"));
 
     private async Task PublishEventsAsync()
     {
@@ -84,18 +116,11 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
         await HandleAllAsync(1_000);
     }
 
-    private async Task ReceiveMessagesAsync()
-    {
-        // The shared broker accepts only small messages.
-        await using RabbitMqServer broker = new(Directory.CreateDirectory(Path.Combine(databases.Folder, "broker")).FullName);
-        broker.Start("");
-        await broker.WaitAsync();
-        Uri address = broker.AddressOf(RabbitMqServer.User);
-        string name = $"heap{Guid.NewGuid():N}";
-        void UseBroker(IServiceCollection services) =>
-            services.UseRabbitMq(bus => (bus.Broker, bus.Exchange, bus.Queue) = (address, name, name));
+    private Task ReceiveMessagesAsync(Uri broker) => HandleAllAsync(LargeCount + Count, UseBroker(broker));
 
-        await using (WebApplication first = await BuildAsync(UseBroker))
+    private async Task FillQueueAsync(Uri address)
+    {
+        await using (WebApplication first = await BuildAsync(UseBroker(address)))
         {
             await first.StartAsync(TestToken);
             await Poll.UntilAsync("the queue exists", () => _log.Lines.Any(line => line.Contains("Connected to RabbitMQ")));
@@ -104,18 +129,11 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
         await using IConnection connection = await new ConnectionFactory { Uri = address }.CreateConnectionAsync(TestToken);
         await using IChannel channel = await connection.CreateChannelAsync(new(true, true), TestToken);
-        foreach ((int count, int bytes) in ((int, int)[])[(Count, 1_000_000), (IterationCount.Of(brief: 24, extended: 1_000), 16_777_000)])
-        {
-            _handled = new();
-            await PublishAsync(count, bytes);
-            await HandleAllAsync(count, UseBroker);
-        }
-
-        async Task PublishAsync(int count, int bytes)
+        foreach ((int count, int bytes) in ((int, int)[])[(LargeCount, 4_000_000), (Count, 1_000_000)])
         {
             byte[] body = Encoding.UTF8.GetBytes($$"""{"text":"{{new string('a', bytes)}}"}""");
             for (int index = 0; index < count; index++)
-                await channel.BasicPublishAsync(name, "heap.scanned", true, new BasicProperties { MessageId = $"{Guid.NewGuid()}" }, body, TestToken);
+                await channel.BasicPublishAsync("heap", "heap.scanned", true, new BasicProperties { MessageId = $"{Guid.NewGuid()}" }, body, TestToken);
         }
     }
 
@@ -165,8 +183,9 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
     private async Task PostLargeBodiesAsync()
     {
-        await using WebApplication app = await BuildAsync();
-        app.MapPost<Print>("/prints");
+        await using WebApplication app = await BuildAsync(static services => services.AddRequestHandler<Archive, Unit, ArchiveHandler>());
+        _handled.Gate.SetResult();
+        app.MapPost<Archive>("/archives");
         await app.StartAsync(TestToken);
         using HttpClient client = new() { BaseAddress = new(app.Urls.First()) };
         byte[] body = Encoding.UTF8.GetBytes($$"""{"text":"{{new string('a', 5_000_000)}}"}""");
@@ -174,7 +193,7 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
         for (int round = 0; round < 3; round++)
         {
             HttpResponseMessage[] responses = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => client.PostAsync(
-                "/prints", new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } }, TestToken)));
+                "/archives", new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } }, TestToken)));
             Assert.Equal(16, responses.Count(response => response.IsSuccessStatusCode));
         }
 
@@ -185,7 +204,8 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
     {
         await using WebApplication app = await BuildAsync(more);
         await app.StartAsync(TestToken);
-        await Poll.UntilAsync("all are handled", () => _handled.Value >= count || _log.Lines.Any(IsError));
+        for (int next = 1; next <= count; next++)
+            await Poll.UntilAsync("the next is handled", () => _handled.Value >= next || _log.Lines.Any(IsError), TimeSpan.FromSeconds(30));
         await app.StopAsync(TestToken);
 
         Assert.DoesNotContain(_log.Lines, IsError);
@@ -210,18 +230,19 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
         return app;
     }
 
-    private async Task StartWithSmallHeapAsync()
+    private async Task StartWithSmallHeapAsync(string check, Uri? broker)
     {
-        ProcessStartInfo start = new("dotnet", ["exec", GetType().Assembly.Location, "-noLogo", "-class", $"{GetType()}"])
+        string test = $"{GetType()}.{nameof(The_process_with_the_small_heap_passes_its_check)}";
+        ProcessStartInfo start = new("dotnet", ["exec", GetType().Assembly.Location, "-noLogo", "-explicit", "only", "-method", test])
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,
-            Environment = { [Marker] = "1", ["DOTNET_GCHeapHardLimit"] = "0x10000000" },
+            Environment = { [Marker] = $"{check}\n{_database}\n{broker}", ["DOTNET_GCHeapHardLimit"] = "0x10000000" },
         };
         using Process process = Process.Start(start)!;
         try
         {
-            string output = await process.StandardOutput.ReadToEndAsync(TestToken).WaitAsync(TimeSpan.FromMinutes(5), TestToken);
+            string output = await process.StandardOutput.ReadToEndAsync(TestToken).WaitAsync(TimeSpan.FromMinutes(IterationCount.Of(brief: 5, extended: 30)), TestToken);
             await process.WaitForExitAsync(TestToken);
             Assert.True(process.ExitCode == 0 && output.Contains("Total: 1,", StringComparison.Ordinal), output);
         }

@@ -3,14 +3,18 @@
 using Catga.AspNetCore;
 
 await using Bus bus = await Bus.OpenAsync(await NewPostgresAsync());
-WebApplication app = await bus.StartAsync("shop", services => services.AddTenantFromHeader().AddCatga(), "Catga:Outbox:MaxAttempts=1");
-CurrentTenant tenant = app.Services.GetRequiredService<CurrentTenant>();
+WebApplication receiver = await bus.StartAsync("shop", services => services.AddTenantFromHeader().AddCatga());
+WebApplicationBuilder builder = CreateBuilder("Catga:Outbox:MaxAttempts=1");
+string database = NewSqlite();
+builder.Services.AddDbContext<Books>(options => options.UseSqlite(database))
+    .AddTenantFromHeader().AddCatga().AddNotificationHandler<Shipped, Mailer>().WithDatabase<Books>();
+WebApplication app = await StartAsync<Books>(builder.Build());
 IOutboxOperations outbox = app.Services.GetRequiredService<IOutboxOperations>();
-IFailedDeliveries deliveries = app.Services.GetRequiredService<IFailedDeliveries>();
+IFailedDeliveries deliveries = receiver.Services.GetRequiredService<IFailedDeliveries>();
 foreach (string name in (string[])["north", "north", "south"])
 {
     await bus.PublishAsync(nameof(Charge), "{}", headers: new() { ["X-Tenant-ID"] = name });
-    using (tenant.Enter(name))
+    using (Enter(app, name))
         await InScopeAsync(app, async (ISender sender) => (await sender.SendAsync(new Ship())).GetValueOrThrow());
 }
 
@@ -18,7 +22,8 @@ await UntilAsync("all have failed", async () => (await outbox.GetStatusAsync()).
 Guid letterOfNorth = (await outbox.GetDeadAsync(9)).First(IsOfNorth).Id;
 Guid deliveryOfNorth = (await deliveries.GetFailedAsync(9)).First(IsOfNorth).Id;
 
-using (tenant.Enter("south"))
+using (Enter(app, "south"))
+using (Enter(receiver, "south"))
 {
     OutboxMessage letter = Assert.Single(await outbox.GetDeadAsync(9));
     Assert.False(IsOfNorth(letter) || IsOfNorth(Assert.Single(await deliveries.GetFailedAsync(9))));
@@ -36,6 +41,8 @@ using (tenant.Enter("south"))
 Assert.Equal([true, true], (await outbox.GetDeadAsync(9)).Select(IsOfNorth));
 Assert.Equal([true, true], (await deliveries.GetFailedAsync(9)).Select(IsOfNorth));
 
+static IDisposable Enter(WebApplication app, string tenant) => app.Services.GetRequiredService<CurrentTenant>().Enter(tenant);
+
 static bool IsOfNorth(MessageEnvelope message) => message.Headers.Values.Contains("north");
 
 [FromBus]
@@ -45,7 +52,7 @@ record Ship : ICommand;
 
 record Shipped : INotification;
 
-class Handlers(IOutbox outbox) : IRequestHandler<Charge>, IRequestHandler<Ship>, INotificationHandler<Shipped>
+class Handlers(IOutbox outbox) : IRequestHandler<Charge>, IRequestHandler<Ship>
 {
     public ValueTask<CatgaResult<Unit>> HandleAsync(Charge command, CancellationToken cancellationToken) => new(CatgaError.Permanent("Declined."));
 
@@ -54,6 +61,10 @@ class Handlers(IOutbox outbox) : IRequestHandler<Charge>, IRequestHandler<Ship>,
         outbox.Enqueue(new Shipped());
         return Unit.Value;
     }
+}
 
+[NotRegistered]
+class Mailer : INotificationHandler<Shipped>
+{
     public ValueTask HandleAsync(Shipped message, CancellationToken cancellationToken) => throw new InvalidOperationException("No mail server.");
 }
