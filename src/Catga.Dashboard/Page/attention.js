@@ -5,6 +5,7 @@ import { findUnreadable, findWorkProblems } from "./problems.js";
 const longestElectionSeconds = 10;
 const and = new Intl.ListFormat("en", { type: "conjunction" });
 const or = new Intl.ListFormat("en", { type: "disjunction" });
+let leadership;
 
 // Shows the problems, the worst one first, and returns the title of the tab.
 export function showAttention(snapshot) {
@@ -49,7 +50,19 @@ function createProblem({ target }) {
   return element("li", {}, target ? element("a", { href: target }, text) : text, " ", element("span"));
 }
 
-function findClusterProblem({ members, changes, leader, isStateLost, hasLostMajority, missingMembers }) {
+// A single snapshot can lack the leader for a moment, so the page measures how long that lasts. Only for its first
+// snapshot, it relies on the node's history. A node can also lead without the connected node knowing it.
+function watchLeadership({ members, changes, leader }) {
+  const last = changes.at(-1);
+  const state = leader || !last ? "known" : members.some(member => member.role === "Leader") ? "unknown" : "none";
+  if (state !== leadership?.state)
+    leadership = { state, since: leadership || last?.leader !== null ? Date.now() : new Date(last.at) };
+  return Date.now() - leadership.since > longestElectionSeconds * 1000 ? state : "known";
+}
+
+function findClusterProblem(snapshot) {
+  const { node, members, leader, isStateLost, hasLostMajority, missingMembers } = snapshot;
+  const leaderState = watchLeadership(snapshot);
   const silent = members.filter(member => !member.role).map(member => member.name);
   if (isStateLost) {
     return {
@@ -68,8 +81,9 @@ function findClusterProblem({ members, changes, leader, isStateLost, hasLostMajo
   if (missingMembers)
     return { text: "The cluster has not started yet", advice: missingMembers };
 
-  const seconds = leader || changes.length === 0 ? 0 : (Date.now() - new Date(changes.at(-1).at)) / 1000;
-  if (seconds > longestElectionSeconds) {
+  if (leaderState === "unknown")
+    return { text: `${node} does not know the leader`, advice: "Another node leads. See the node logs for the cause." };
+  if (leaderState === "none") {
     return {
       text: "The nodes cannot elect a leader",
       advice: "Nothing can be changed. See the node logs for the cause.",

@@ -28,10 +28,7 @@ public sealed class FailoverDisplayTests(SharedBrowser browser)
         ];
         await using DashboardTestApplication application = await DashboardTestApplication.StartAsync("Development");
         JsonNode snapshot = await ReadSnapshotAsync(application);
-        await using BrowserWindow window = await browser.OpenAsync(new("about:blank"));
-        await window.Page.AddInitScriptAsync(
-            "EventSource = class extends EventTarget { constructor() { super(); window.stream = this; } close() {} };");
-        await window.Page.GotoAsync(new Uri(application.Http.BaseAddress!, "/catga#nodes").AbsoluteUri);
+        await using BrowserWindow window = await OpenWithoutStreamAsync(application);
 
         foreach ((string? leader, string? role, string heading, string card) in moments)
         {
@@ -48,6 +45,46 @@ public sealed class FailoverDisplayTests(SharedBrowser browser)
         Assert.Empty(window.Errors);
     }
 
+    [Fact]
+    public async Task The_page_reports_a_failed_election_only_when_no_node_has_led_for_ten_seconds()
+    {
+        (int Second, string? Leader, string Role, string Title)[] moments =
+        [
+            (0, "node1", "Leader", "Nothing needs your attention"),
+            (1, null, "Candidate", "Nothing needs your attention"),
+            (2, null, "Leader", "Nothing needs your attention"),
+            (13, null, "Leader", "node0 does not know the leader"),
+            (14, null, "Candidate", "Nothing needs your attention"),
+            (25, null, "Candidate", "The nodes cannot elect a leader"),
+            (26, "node1", "Leader", "Nothing needs your attention"),
+        ];
+        await using DashboardTestApplication application = await DashboardTestApplication.StartAsync("Development");
+        JsonNode snapshot = await ReadSnapshotAsync(application);
+        await using BrowserWindow window = await OpenWithoutStreamAsync(application);
+        DateTime start = DateTime.UtcNow;
+        snapshot["node"] = "node0";
+        snapshot["unknown"] = new JsonArray();
+        snapshot["changes"] = new JsonArray(new JsonObject { ["at"] = start.AddMinutes(-5), ["leader"] = "node1", ["term"] = 1 });
+
+        foreach ((int second, string? leader, string role, string title) in moments)
+        {
+            await window.Page.Clock.SetFixedTimeAsync(start.AddSeconds(second));
+            snapshot["leader"] = leader;
+            snapshot["members"]![1]!["role"] = role;
+
+            Assert.Equal((second, title), (second, await SendAsync(window.Page, snapshot)));
+        }
+    }
+
+    private async Task<BrowserWindow> OpenWithoutStreamAsync(DashboardTestApplication application)
+    {
+        BrowserWindow window = await browser.OpenAsync(new("about:blank"));
+        await window.Page.AddInitScriptAsync(
+            "EventSource = class extends EventTarget { constructor() { super(); window.stream = this; } close() {} };");
+        await window.Page.GotoAsync(new Uri(application.Http.BaseAddress!, "/catga#nodes").AbsoluteUri);
+        return window;
+    }
+
     // Returns a snapshot of the application, with two members.
     private static async Task<JsonNode> ReadSnapshotAsync(DashboardTestApplication application)
     {
@@ -61,9 +98,10 @@ public sealed class FailoverDisplayTests(SharedBrowser browser)
         return snapshot;
     }
 
-    private static async Task SendAsync(IPage page, JsonNode snapshot)
+    // Returns the title that the snapshot gives the page.
+    private static async Task<string> SendAsync(IPage page, JsonNode snapshot)
     {
         await Poll.UntilAsync("the page connects", () => page.EvaluateAsync<bool>("'stream' in window"));
-        await page.EvaluateAsync("data => stream.onmessage({ data })", snapshot.ToJsonString());
+        return await page.EvaluateAsync<string>("data => (stream.onmessage({ data }), document.title)", snapshot.ToJsonString());
     }
 }
