@@ -91,6 +91,20 @@ public sealed class ValidationTests : IAsyncDisposable
         Assert.Equal([field], problem.Errors!.Keys);
     }
 
+    [Theory]
+    [InlineData("   ", "must not be blank")]
+    [InlineData("0123456789012345678901234567890123456789012345678901234567890123456789", "must have at most 64 characters, but has 70")]
+    [InlineData(@"a\u0000b", "must not contain a null character")]
+    public async Task An_invalid_customer_is_refused_with_the_cause(string json, string cause)
+    {
+        HttpResponseMessage order = await _shop.PostAsync($$"""{"customerId":"{{json}}","items":[{{GoodItem}}]}""");
+        string query = Uri.EscapeDataString(json.Replace(@"\u0000", "\0", StringComparison.Ordinal));
+        HttpResponseMessage list = await _shop.Http.GetAsync($"/orders?customer={query}");
+
+        Assert.Equal([$"customerId {cause}."], (await order.ReadProblemAsync(HttpStatusCode.BadRequest)).Errors!["customerId"]);
+        Assert.Equal([$"customer {cause}."], (await list.ReadProblemAsync(HttpStatusCode.BadRequest)).Errors!["customer"]);
+    }
+
     [Fact]
     public async Task A_rejected_order_changes_nothing()
     {

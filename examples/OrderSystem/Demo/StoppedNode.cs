@@ -14,14 +14,18 @@ namespace OrderSystem.Demo;
 /// <param name="Origins">The addresses of all nodes, whose pages may start it.</param>
 internal sealed record StoppedNode(string Name, IReadOnlyList<string> Urls, IReadOnlyList<string> Origins)
 {
+    /// <summary>The metadata with the addresses of nodes that the dashboard shows even if they are no members.</summary>
+    public const string ExpectedNodesKey = "expected-nodes";
+
     private const string Variable = "ORDER_SYSTEM_STOPPED_NODE";
 
     /// <summary>Replaces the running node by a stopped one.</summary>
     public static void Become(IClusterCoordinator cluster, IEnumerable<string> urls)
     {
-        IEnumerable<string> origins = cluster.Members.Select(member =>
-            new Uri(member.Metadata.GetValueOrDefault(ClusterMember.PublicAddressKey, member.Endpoint))
-                .GetLeftPart(UriPartial.Authority));
+        IEnumerable<string> origins = cluster.Members
+            .SelectMany(member => (member.Metadata.GetValueOrDefault(ExpectedNodesKey)?.Split(' ') ?? [])
+                .Append(member.Metadata.GetValueOrDefault(ClusterMember.PublicAddressKey, member.Endpoint)))
+            .Select(address => Normalize(new Uri(address).GetLeftPart(UriPartial.Authority)));
         StoppedNode stopped = new(cluster.NodeId, [.. urls], [.. origins]);
         NodeProcess.Replace(Variable, JsonSerializer.Serialize(stopped));
     }
@@ -40,6 +44,9 @@ internal sealed record StoppedNode(string Name, IReadOnlyList<string> Urls, IRea
     }
 
     private static void Start() => NodeProcess.Replace(Variable, "");
+
+    private static string Normalize(string origin) =>
+        origin.Replace("://127.0.0.1:", "://localhost:", StringComparison.Ordinal);
 
     private async Task ServeAsync(string[] arguments)
     {
@@ -63,7 +70,7 @@ internal sealed record StoppedNode(string Name, IReadOnlyList<string> Urls, IRea
         string? origin = request.Headers.Origin;
         bool isOwn = origin is null
             || origin.EndsWith($"://{request.Host}", StringComparison.OrdinalIgnoreCase)
-            || Origins.Contains(origin, StringComparer.Ordinal);
+            || Origins.Contains(Normalize(origin), StringComparer.Ordinal);
         context.Response.Headers.AccessControlAllowOrigin = origin;
         context.Response.Headers.AccessControlAllowCredentials = "true";
         context.Response.Headers.CacheControl = "no-store";

@@ -1,8 +1,7 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Mvc.Formatters;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Net.Http.Headers;
 
 namespace OrderSystem.Http;
 
@@ -24,36 +23,19 @@ internal static class HttpSetup
         services.AddProblemDetails(options => options.CustomizeProblemDetails = Explain);
     }
 
+    /// <summary>Without this check, a minimal API returns 500 for a charset that is unknown or in quotes.</summary>
     public static void UseCharsetCheck(this IApplicationBuilder app) =>
         app.Use((context, next) =>
         {
-            if (HasKnownEncoding(context.Request))
+            if (context.Request.GetTypedHeaders().ContentType is not { Charset.HasValue: true } type)
                 return next(context);
-            context.Response.StatusCode = StatusCodes.Status415UnsupportedMediaType;
-            return Task.CompletedTask;
+
+            type.Encoding = MediaType.GetEncoding(type.ToString());
+            context.Request.ContentType = type.ToString();
+            return type.Encoding is null
+                ? Results.StatusCode(StatusCodes.Status415UnsupportedMediaType).ExecuteAsync(context)
+                : next(context);
         });
-
-    /// <summary>
-    /// Without this check, ASP.NET Core returns 500 for a body in an unknown encoding, although the client made the
-    /// mistake. It also does not accept quotes around the name of the encoding, which are allowed.
-    /// </summary>
-    private static bool HasKnownEncoding(HttpRequest request)
-    {
-        if (!MediaTypeHeaderValue.TryParse(request.ContentType, out MediaTypeHeaderValue? type)
-            || !type.Charset.HasValue)
-            return true;
-
-        try
-        {
-            type.Charset = Encoding.GetEncoding(HeaderUtilities.RemoveQuotes(type.Charset).ToString()).WebName;
-            request.ContentType = type.ToString();
-            return true;
-        }
-        catch (Exception unknown) when (unknown is ArgumentException or NotSupportedException)
-        {
-            return false;
-        }
-    }
 
     /// <summary>Adds an explanation to errors that occur before an endpoint is called.</summary>
     private static void Explain(ProblemDetailsContext context)

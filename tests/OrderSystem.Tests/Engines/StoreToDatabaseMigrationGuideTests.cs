@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Clusters.Chaos;
+using OrderSystem.Tests.Processes;
 using OrderSystem.Tests.Shop;
 
 namespace OrderSystem.Tests.Engines;
@@ -12,63 +13,84 @@ public sealed class StoreToDatabaseMigrationGuideTests : IDisposable
 {
     private const string Guide = "docs/guides/store-to-database.md";
     private const string ConnectionOfTheGuide = "Host=localhost;Database=orders;Username=shop";
+    private const string FolderOfTheGuide = "\"${TMPDIR:-/tmp}/catga-order-system/data-3-from-localhost-5000\"";
     private const int Customers = 10;
     private static readonly int Orders = IterationCount.Of(brief: 40, extended: 1_000);
     private static readonly string[][] Steps = [[], ["pay"], ["pay", "ship"], ["cancel"]];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-move-").FullName;
+    private readonly string[] _ids = new string[Orders];
+
+    private string Backup => Path.Combine(_folder, "orders.backup");
 
     public StoreToDatabaseMigrationGuideTests() => PlatformSkip.SkipOnWindows("The test runs bash scripts.");
 
     [Fact]
-    public async Task The_steps_move_all_orders_and_the_statistics_but_no_recorded_replies()
+    public async Task The_steps_move_all_orders_the_statistics_and_the_recorded_replies()
     {
         await using ShopDatabase database = new();
         await database.StartAsync();
-        string[] before = await FillAndBackUpAsync();
+        string[] before = await FillAndBackUpAsync(database);
 
+        // Any two of the three nodes have all changes.
+        Directory.Delete(Path.Combine(Backup, "node0"), recursive: true);
         ExternalCommandResult copy = await FollowAsync("move:copy", ConnectionOfTheGuide, database.Connection);
         ExternalCommandResult secondCopy = await FollowAsync("move:copy", ConnectionOfTheGuide, database.Connection);
         await using ClusterScript script = await ClusterScript.StartAsync(
             Guide, new Dictionary<string, string> { [ShopDatabase.Variable] = database.Connection }, "--no-build", "move:start");
         await using ScriptStartedClusterClient nodes = new(script.BasePort);
 
-        Assert.Equal(new ExternalCommandResult(0, $"Copied {Orders} orders and their statistics to PostgreSQL.\n", ""), copy);
+        Assert.True(copy.ExitCode == 0, $"{copy}");
+        Assert.StartsWith($"Copied to PostgreSQL. Orders: {Orders}, ", copy.Output, StringComparison.Ordinal);
         Assert.Equal(
-            new ExternalCommandResult(3, "", "The database already contains orders or statistics. Use an empty database.\n"), secondCopy);
+            new ExternalCommandResult(3, "", "Nothing was copied, because Catga's tables have rows. Use an empty database.\n"), secondCopy);
         Assert.Equal(before, await ReadAllAsync(nodes), StringComparer.Ordinal);
-        await CheckRepeatPlacesAnotherOrderAsync(nodes);
+        await CheckRepeatsGetTheirRepliesAsync(nodes);
     }
 
     public void Dispose() => TemporaryFolder.Delete(_folder);
 
-    private async Task<string[]> FillAndBackUpAsync()
+    private async Task<string[]> FillAndBackUpAsync(ShopDatabase database)
     {
         await using ClusterScript script = await ClusterScript.StartAsync(
             settings: new Dictionary<string, string> { ["Cluster__ElectionTimeout"] = "00:00:05" }, options: "--no-build");
         await using ScriptStartedClusterClient nodes = new(script.BasePort);
         await Parallel.ForAsync(0, Orders, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (number, _) =>
         {
-            string id = await nodes.PlaceAsync(number, $"c{number % Customers}", $"key-{number}");
+            string id = _ids[number] = await nodes.PlaceAsync(number, $"c{number % Customers}", $"key-{number}");
             foreach (string step in Steps[number % Steps.Length])
                 await nodes.PostAsync(number, $"/orders/{id}/{step}");
         });
 
-        foreach (string block in (string[])["move:drain", "move:backup"])
-        {
-            ExternalCommandResult run = await FollowAsync(block, "localhost:5000", $"localhost:{script.BasePort}");
-            Assert.True(run.ExitCode == 0, $"{run}");
-        }
+        await Poll.UntilAsync("the statistics are complete", async () =>
+            (await OrderConsistencyChecker.ReadAsync<OutboxReply>(nodes[0], "/outbox")).Pending == 0);
+        string[] responses = await ReadAllAsync(nodes);
+        string data = Path.Combine(script.Folder, $"data-3-from-localhost-{script.BasePort}");
+        await CheckRefusalAsync(database, data, "is in use by another process");
 
-        return await ReadAllAsync(nodes);
+        await script.StopAsync();
+        ExternalCommandResult backup = await FollowAsync("move:backup", FolderOfTheGuide, $"'{data}'");
+        Assert.True(backup.ExitCode == 0, $"{backup}");
+        await CheckRefusalAsync(database, Path.Combine(Backup, "node0"), "Add the folders of node1, node2.");
+        return responses;
     }
 
-    private static async Task CheckRepeatPlacesAnotherOrderAsync(ScriptStartedClusterClient nodes)
+    private static async Task CheckRefusalAsync(ShopDatabase database, string backup, string reason)
     {
-        string repeat = await nodes.PlaceAsync(0, "c0", "key-0");
+        ExternalCommandResult copy = await OrderSystemProcess.RunAsync(
+            new() { [ShopDatabase.Variable] = database.Connection }, "copy-to-postgres", "--backup", backup);
 
-        OrderReply[] orders = await OrderConsistencyChecker.ReadAsync<OrderReply[]>(nodes[1], "/orders?customer=c0");
-        Assert.Equal(((Orders / Customers) + 1, repeat), (orders.Length, orders[^1].Id));
+        Assert.Contains(reason, copy.Errors, StringComparison.Ordinal);
+        Assert.Equal(3, copy.ExitCode);
+    }
+
+    // Each of the three old nodes has taken some of these orders, and each of the new ones gets their repeats.
+    private async Task CheckRepeatsGetTheirRepliesAsync(ScriptStartedClusterClient nodes)
+    {
+        for (int number = 0; number < 9; number++)
+            Assert.Equal(_ids[number], await nodes.PlaceAsync(number / 3, $"c{number}", $"key-{number}"));
+
+        await nodes.PlaceAsync(0, "c0", "a new key");
         await Poll.UntilAsync("the statistics continue from the copied figures", async () =>
             (await OrderConsistencyChecker.ReadAsync<StatisticsReply>(nodes[2], "/stats")).Orders == Orders + 1);
     }
@@ -83,13 +105,13 @@ public sealed class StoreToDatabaseMigrationGuideTests : IDisposable
         return [.. responses];
     }
 
-    // Only an address and the folder of the backup differ from what the guide prints.
+    // Only the connection string and the folders differ from what the guide prints.
     private Task<ExternalCommandResult> FollowAsync(string block, string printed, string actual)
     {
         string commands = ReadmeCodeBlocks.BlockAfter(block, Guide);
         Assert.Contains(printed, commands, StringComparison.Ordinal);
         commands = commands.Replace(printed, actual, StringComparison.Ordinal)
-            .Replace("orders.backup", $"'{Path.Combine(_folder, "orders.backup")}'", StringComparison.Ordinal);
+            .Replace("orders.backup", $"'{Backup}'", StringComparison.Ordinal);
         return ExternalCommandResult.ToEndAsync(new ProcessStartInfo("bash", ["-ec", commands]) { WorkingDirectory = ReadmeCodeBlocks.Repository });
     }
 }

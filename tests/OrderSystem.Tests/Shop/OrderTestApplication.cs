@@ -10,17 +10,17 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace OrderSystem.Tests.Shop;
 
-/// <summary>An empty, in-memory order system that belongs to one test.</summary>
+/// <summary>An order system that belongs to one test. Without a folder, it keeps its data in memory.</summary>
 internal sealed class OrderTestApplication : IAsyncDisposable
 {
     private readonly WebApplicationFactory<Program> _factory;
 
-    public OrderTestApplication(Action<IServiceCollection>? replace = null)
+    public OrderTestApplication(Action<IServiceCollection>? replace = null, string data = "")
     {
         // The factory cannot find the content root itself if its path contains an apostrophe.
         _factory = new WebApplicationFactory<Program>().WithWebHostBuilder(host => host
             .UseContentRoot(Path.Combine(ReadmeCodeBlocks.Repository, "examples", "OrderSystem"))
-            .UseSetting("Cluster:PersistentStatePath", "")
+            .UseSetting("Cluster:PersistentStatePath", data)
             .ConfigureTestServices(services => replace?.Invoke(services)));
         Http = _factory.CreateClient();
     }
