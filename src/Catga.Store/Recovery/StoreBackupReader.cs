@@ -6,7 +6,6 @@ using Catga.Raft.Hosting.Storage;
 using Catga.Raft.Hosting.Storage.Snapshots;
 using Catga.Raft.Identity;
 using Catga.Raft.Log;
-using Catga.Raft.Membership;
 using Catga.Store.Machine;
 using Catga.Store.State;
 

@@ -61,7 +61,7 @@ public sealed class FailoverDisplayTests(SharedBrowser browser)
         await using DashboardTestApplication application = await DashboardTestApplication.StartAsync("Development");
         JsonNode snapshot = await ReadSnapshotAsync(application);
         await using BrowserWindow window = await OpenWithoutStreamAsync(application);
-        DateTime start = DateTime.UtcNow;
+        DateTime start = TimeProvider.System.GetUtcNow().UtcDateTime;
         snapshot["node"] = "node0";
         snapshot["unknown"] = new JsonArray();
         snapshot["changes"] = new JsonArray(new JsonObject { ["at"] = start.AddMinutes(-5), ["leader"] = "node1", ["term"] = 1 });

@@ -151,18 +151,25 @@ public sealed class ShopPageTests(SharedBrowser browser) : IDisposable
         Dictionary<string, string> settings = new() { ["ConnectionStrings__Postgres"] = $"{server.Connection};Database=orders" };
         await using ClusterScript script = await ClusterScript.StartAsync(settings: settings, options: "--no-build", marker: OnDatabase);
         await using BrowserWindow window = await OpenAsync(script);
-        await window.Page.Clock.SetSystemTimeAsync(DateTime.UtcNow);
+        DateTime start = TimeProvider.System.GetUtcNow().UtcDateTime;
+        await window.Page.Clock.SetSystemTimeAsync(start);
+
         await server.CrashAsync();
+        try
+        {
+            await window.Page.RunAndWaitForResponseAsync(
+                () => window.Button("Place an order").ClickAsync(), response => response.Request.Method == "POST" && response.Status >= 500);
+            await window.Page.Clock.SetSystemTimeAsync(start.AddHours(1)); // The page retries for half a minute.
+            await Expect(window.Button("Place an order")).ToBeEnabledAsync();
+        }
+        finally
+        {
+            await server.ContinueAsync();
+        }
 
-        await window.Page.RunAndWaitForResponseAsync(
-            () => window.Button("Place an order").ClickAsync(), response => response.Request.Method == "POST" && response.Status >= 500);
-        await window.Page.Clock.SetSystemTimeAsync(DateTime.UtcNow.AddMinutes(1)); // The page retries for half a minute.
-
-        await Expect(window.Button("Place an order")).ToBeEnabledAsync();
         Assert.InRange((await window.Page.Locator("#home-view").InnerTextAsync()).Length, 1, 500);
         await Expect(window.Page.Locator("#order-problem")).ToHaveTextAsync(
             "The shop is unavailable and did not confirm your request, so check your orders before you try again.");
-        await server.ContinueAsync();
         await Expect(window.Page.Locator("#orders-note")).ToHaveTextAsync("You have not ordered anything yet.");
     }
 }

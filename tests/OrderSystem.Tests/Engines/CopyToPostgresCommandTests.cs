@@ -142,8 +142,8 @@ public sealed class CopyToPostgresCommandTests : IAsyncLifetime
         await shop.PlaceAsync(quantity: 1, unitPrice: FailsForNow);
 
         foreach (string timer in (string[])["timer1", "timer2", "timer3"])
-            (await jobs.SetTimerAsync("shop", timer, OrderOf(timer), DateTimeOffset.UtcNow)).GetValueOrThrow();
-        (await jobs.SendAtAsync(OrderOf("delayed"), DateTimeOffset.UtcNow)).GetValueOrThrow();
+            (await jobs.SetTimerAsync("shop", timer, OrderOf(timer), TimeProvider.System.GetUtcNow())).GetValueOrThrow();
+        (await jobs.SendAtAsync(OrderOf("delayed"), TimeProvider.System.GetUtcNow())).GetValueOrThrow();
         (await jobs.SaveJobAsync("tea", OrderOf("job"), JobSchedule.Every(LateClock.Delay))).GetValueOrThrow();
         return reply;
     }
