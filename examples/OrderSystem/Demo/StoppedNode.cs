@@ -14,7 +14,7 @@ namespace OrderSystem.Demo;
 /// <param name="Origins">The addresses of all nodes, whose pages may start it.</param>
 internal sealed record StoppedNode(string Name, IReadOnlyList<string> Urls, IReadOnlyList<string> Origins)
 {
-    /// <summary>The metadata with the addresses of nodes that the dashboard shows even if they are no members.</summary>
+    /// <summary>The metadata key for the addresses of nodes that the dashboard always shows.</summary>
     public const string ExpectedNodesKey = "expected-nodes";
 
     private const string Variable = "ORDER_SYSTEM_STOPPED_NODE";
