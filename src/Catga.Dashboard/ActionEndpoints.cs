@@ -8,7 +8,9 @@ using Catga.Messaging;
 namespace Catga.Dashboard;
 
 /// <summary>Maps the actions for nodes, keys, jobs, queues and runs, and the released dead-letter routes.</summary>
-internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStatistics statistics)
+/// <remarks>An action on many items ends with the application, and not with its request.</remarks>
+internal sealed class ActionEndpoints(
+    RouteGroupBuilder page, RunAndMessageStatistics statistics, CancellationToken stopping)
 {
     public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
 
@@ -22,11 +24,11 @@ internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStati
         Map("runs/{id:guid}/retry", (context, token) => jobs.RetryRunAsync(IdIn(context), token));
         Map("runs/{id:guid}/discard", (context, token) => jobs.DiscardRunAsync(IdIn(context), token));
         Map("runs/{id:guid}/start", (context, token) => jobs.StartRunAsync(IdIn(context), token));
-        Map("handlers/retire", async (context, token) =>
+        Map("handlers/retire", async (context, _) =>
         {
             if (NameIn(context) is not { Length: > 0 } name)
                 return CatgaError.NotFound("The request does not specify a handler.");
-            CatgaResult<int> stopped = await jobs.RetireHandlerAsync(name, token).ConfigureAwait(false);
+            CatgaResult<int> stopped = await jobs.RetireHandlerAsync(name, stopping).ConfigureAwait(false);
             if (!stopped.IsSuccess)
                 return stopped.Error;
             AuditLog.RecordCount(context, stopped.Value);
@@ -52,7 +54,7 @@ internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStati
             outbox.ChangeAsync(OperatorAction.Retry, IdIn(context), isDead: true, token));
         Map("dead-letters/{id:guid}/discard", (context, token) =>
             outbox.ChangeAsync(OperatorAction.Discard, IdIn(context), isDead: true, token));
-        Map("dead-letters/replay", (_, token) => outbox.ReplayAllAsync(token));
+        Map("dead-letters/replay", (_, _) => outbox.ReplayAllAsync(stopping));
     }
 
     public void MapReceived(IFailedDeliveries received, FailedDeliveryList list, NodeQueryRunner queries)
@@ -74,7 +76,7 @@ internal sealed class ActionEndpoints(RouteGroupBuilder page, RunAndMessageStati
         void MapOne(string path, Func<HttpContext, CancellationToken, ValueTask<CatgaResult<Unit>>> press) =>
             Map($"received/{path}", async (context, token) =>
                 (await list.CountAsync(token).ConfigureAwait(false)).Error ?? await queries.TryAsync(
-                    limited => press(context, limited), Timeout.InfiniteTimeSpan, token).ConfigureAwait(false));
+                    limited => press(context, limited), Timeout.InfiniteTimeSpan, stopping).ConfigureAwait(false));
     }
 
     // The name of a job or a handler can contain any character, so it is not part of the path.

@@ -6,7 +6,6 @@ using Catga.Dashboard.Messages;
 using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
 using Catga.Jobs;
-using Catga.Jobs.Execution;
 using Catga.Jobs.Operating;
 using Catga.Messaging;
 using Catga.Outbox;
@@ -43,8 +42,9 @@ public static class DashboardEndpointExtensions
         NodeQueryRunner queries = ActivatorUtilities.CreateInstance<NodeQueryRunner>(services);
         RunAndMessageStatistics statistics =
             ActivatorUtilities.CreateInstance<RunAndMessageStatistics>(services, queries);
+        BulkActions bulk = ActivatorUtilities.CreateInstance<BulkActions>(services, queries);
         EventStream events = ActivatorUtilities.CreateInstance<EventStream>(
-            services, ActivatorUtilities.CreateInstance<LeaderHistory>(services), statistics);
+            services, ActivatorUtilities.CreateInstance<LeaderHistory>(services), statistics, bulk);
         StartCounting(services);
 
         RouteGroupBuilder group = endpoints.MapGroup(pattern);
@@ -54,7 +54,7 @@ public static class DashboardEndpointExtensions
         group.MapGet("dashboard/{file}", DashboardPage.WriteFileAsync);
         group.MapGet("dashboard/events", events.WriteAsync);
         group.MapGet("dashboard/session", EventStream.ConfirmSessionAsync);
-        MapWork(group, services, queries, statistics);
+        MapWork(group, services, queries, statistics, bulk);
         return group;
     }
 
@@ -75,18 +75,20 @@ public static class DashboardEndpointExtensions
     }
 
     private static void MapWork(
-        RouteGroupBuilder page, IServiceProvider services, NodeQueryRunner queries, RunAndMessageStatistics statistics)
+        RouteGroupBuilder page, IServiceProvider services, NodeQueryRunner queries, RunAndMessageStatistics statistics,
+        BulkActions bulk)
     {
+        CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         TimeProvider clock = services.GetRequiredService<TimeProvider>();
         ViewerLinks links = new(services.GetService<IConfiguration>());
-        ActionEndpoints actions = new(page, statistics);
+        ActionEndpoints actions = new(page, statistics, stopping);
         if (services.GetService<Cluster.IClusterControl>() is { } control)
             actions.MapCluster(control);
         if (services.GetService<IJobScheduler>() is { } registered)
         {
             IJobScheduler scheduler = TenantJobScheduler.Unrestricted(registered);
             actions.MapJobs(scheduler);
-            MapList("runs", new RunList(scheduler, services.GetService<BackgroundHandlerRegistry>(), clock));
+            MapList("runs", ActivatorUtilities.CreateInstance<RunList>(services, scheduler));
         }
 
         OutboxActionExecutor executor = ActivatorUtilities.CreateInstance<OutboxActionExecutor>(services);
@@ -112,7 +114,8 @@ public static class DashboardEndpointExtensions
         }
 
         void MapList(string name, IRunOrMessageList list) =>
-            new ListEndpoints(list, queries, links, statistics.Forget, services.GetService<TenantDeclaration>())
+            new ListEndpoints(
+                list, queries, bulk, links, statistics.Forget, services.GetService<TenantDeclaration>(), stopping)
                 .Map(page, name);
     }
 

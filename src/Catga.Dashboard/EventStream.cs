@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Catga.Dashboard.Lists;
 using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
 using Microsoft.AspNetCore.Authentication;
@@ -14,6 +15,7 @@ internal sealed class EventStream(
     IServiceProvider services,
     LeaderHistory history,
     RunAndMessageStatistics statistics,
+    BulkActions bulk,
     IHostApplicationLifetime lifetime,
     TimeProvider clock)
 {
@@ -40,7 +42,7 @@ internal sealed class EventStream(
 
         NodeQueryRunner queries = ActivatorUtilities.CreateInstance<NodeQueryRunner>(services);
         SnapshotReader reader = ActivatorUtilities.CreateInstance<SnapshotReader>(
-            services, history, queries, statistics,
+            services, history, queries, statistics, bulk,
             ActivatorUtilities.CreateInstance<RequestStatisticsReader>(services, queries));
         using PeriodicTimer timer = new(Interval, clock);
         DateTimeOffset? end = FindEnd(context);

@@ -28,7 +28,7 @@ internal sealed class RunAndMessageStatistics
 
         IOutboxOperations? operations = services.GetService<IOutboxOperations>();
         if (DeadLetterList.Choose(operations, services.GetService<IOutboxDeadLetters>()) is { } list)
-            Outbox = new(queries, clock, new OutboxReader(list, operations).ReadAsync, stopping);
+            Outbox = new(queries, clock, new OutboxReader(list, operations, clock).ReadAsync, stopping);
         if (services.GetService<IFailedDeliveries>() is { } deliveries
             && services.GetService<IMessageReceiver>() is not { Messages.Count: 0 })
         {

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Catga.Cluster;
 using Catga.Cluster.Locks;
 using Catga.Dashboard.Jobs;
+using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Requests;
 
@@ -40,6 +41,8 @@ internal sealed record Snapshot
     public required string? JobsFailure { get; init; }
 
     public required QueuesState? Runs { get; init; }
+
+    public required IReadOnlyList<BulkAction> BulkActions { get; init; }
 
     /// <summary>Why the runs cannot be counted; null if they can.</summary>
     public required string? RunsFailure { get; init; }

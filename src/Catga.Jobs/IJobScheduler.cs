@@ -59,8 +59,8 @@ public interface IJobScheduler
     /// </param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>
-    /// The batch ID; <c>catga.too_large</c>; or <see cref="CatgaErrorCodes.Conflict"/> if the ID belongs to a run, or
-    /// to a batch with other commands or headers.
+    /// The batch ID; <c>catga.too_large</c>; or <see cref="CatgaErrorCodes.Conflict"/> if the ID belongs to a run, to a
+    /// stopped batch, or to a batch with other commands or headers.
     /// </returns>
     /// <exception cref="InvalidOperationException">A command has no handler.</exception>
     [SuppressMessage("Naming", "CA1716", Justification = "Visual Basic can escape the name.")]
@@ -83,6 +83,17 @@ public interface IJobScheduler
     /// <see cref="CatgaErrorCodes.Conflict"/> if all items have ended.
     /// </returns>
     ValueTask<CatgaResult<Unit>> StopBatchAsync(Guid id, CancellationToken cancellationToken = default);
+
+    /// <summary>Retries the failed and stopped items of a batch, and ends the backoff of the others.</summary>
+    /// <remarks>The counts follow the new outcomes. A final command that was enqueued does not run again.</remarks>
+    /// <param name="id">The batch ID.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>
+    /// The number of retried items; <see cref="CatgaErrorCodes.NotFound"/>; or <see cref="CatgaErrorCodes.Conflict"/>
+    /// if the batch has such items, but none of them can be retried.
+    /// </returns>
+    ValueTask<CatgaResult<int>> RetryBatchAsync(Guid id, CancellationToken cancellationToken = default) =>
+        RetryRunsAsync(new() { BatchId = id }, cancellationToken);
 
     /// <summary>Sends a command at the specified time.</summary>
     /// <remarks>
@@ -298,9 +309,13 @@ public interface IJobScheduler
     ValueTask<CatgaResult<int>> RetryRunsAsync(RunSearch search, CancellationToken cancellationToken = default);
 
     /// <summary>Stops waiting and running runs.</summary>
+    /// <remarks>
+    /// Outside a transaction, the call waits up to three seconds for running handlers, and does not count those that
+    /// succeed in that time.
+    /// </remarks>
     /// <param name="search">The search criteria. The change applies to all matches, not just one page.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
-    /// <returns>The number of changed runs.</returns>
+    /// <returns>The number of stopped runs, or <see cref="CatgaErrorCodes.Invalid"/> for a blank criterion.</returns>
     ValueTask<CatgaResult<int>> StopRunsAsync(RunSearch search, CancellationToken cancellationToken = default);
 
     /// <summary>Removes failed runs.</summary>

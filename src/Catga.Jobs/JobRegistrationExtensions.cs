@@ -49,8 +49,7 @@ public static class JobRegistrationExtensions
         services.Configure<MessageSerializerOptions>(
             static options => options.Json.TypeInfoResolverChain.Insert(0, JobRequestJson.Default));
         services.TryAddSingleton<IRunStore, InMemoryJobStore>();
-        services.TryAddTransient(CreateScheduler);
-        services.TryAddTransient<JobScheduler>();
+        AddScheduler(services);
         services.AddSingleton(static provider => new CurrentRun(provider.GetRequiredService<CommandScope>()));
         AddParts(services);
         services.AddHostedService<RunMigrationService>();
@@ -76,7 +75,10 @@ public static class JobRegistrationExtensions
             .AddRequest<TryCancelTimer, bool, TimerHandler>()
             .AddRequest<ReadOutcomes, IReadOnlyList<RunOutcome>, RunReader>()
             .AddRequest<ChangeRun, Unit, RunChangeHandler>()
-            .AddRequest<ChangeRuns, int, RunChangeHandler>()
+            .AddRequest<ChangeRuns, int, BulkRunChanger>()
+            .AddRequest<SearchBatchItems, IReadOnlyList<JobRun>, BatchItemHandler>()
+            .AddRequest<ChangeBatchItems, int, BatchItemHandler>()
+            .AddRequest<ContinueBulkChange, BulkChangeProgress, BulkChangeTracker>()
             .AddRequest<ReadJobs, IReadOnlyList<JobRecord>, RunReader>()
             .AddRequest<ReadRuns, IReadOnlyList<JobRun>, RunReader>()
             .AddRequest<SearchRuns, IReadOnlyList<JobRun>, RunReader>()
@@ -159,7 +161,10 @@ public static class JobRegistrationExtensions
         .AddSingleton<PostponedCommandCheck>()
         .AddSingleton<JobChangeHandler>()
         .AddSingleton<RunChangeHandler>()
+        .AddSingleton<BulkRunChanger>()
+        .AddSingleton<BulkChangeTracker>()
         .AddSingleton<BulkEnqueueHandler>()
+        .AddSingleton<BatchItemHandler>()
         .AddSingleton<BatchFactory>()
         .AddSingleton<BatchHandler>()
         .AddSingleton<BatchUnpacker>()
@@ -175,6 +180,14 @@ public static class JobRegistrationExtensions
         .AddSingleton<ClockSkewRepair>()
         .AddSingleton<TenantRunHandler>()
         .AddSingleton<RunReader>();
+
+    private static void AddScheduler(IServiceCollection services) => services
+        .AddTransient<JobRequestSender>()
+        .AddTransient<RunEnqueuer>()
+        .AddTransient<TimerScheduler>()
+        .AddTransient<RunSearcher>()
+        .AddTransient<JobScheduler>()
+        .TryAddTransient(CreateScheduler);
 
     private static IJobScheduler CreateScheduler(IServiceProvider provider) =>
         provider.GetRequiredService<JobScheduler>() is var all && all.HasTenants

@@ -1,5 +1,6 @@
 using Catga.Dashboard.Lists;
 using Catga.Jobs;
+using Catga.Jobs.Batches;
 
 namespace Catga.Dashboard.Jobs;
 
@@ -50,6 +51,15 @@ internal sealed class JobReader(IJobScheduler scheduler, IServiceProvider servic
             await scheduler.ReadQueuesAsync(cancellationToken).ConfigureAwait(false);
         if (!queues.IsSuccess)
             return queues.Error;
+
+        // This queue is counted only while a batch is open, but an operator also needs those that have ended.
+        if (queues.Value.All(queue => queue.Name != BatchRuns.Queue) && services.GetService<IRunStore>() is { } store
+            && await store.Queues.FindIdsAsync(new(BatchRuns.Queue, RunStage.Remembered, 1), cancellationToken)
+                .ConfigureAwait(false) is [_])
+        {
+            queues = queues.Value.Prepend(new() { Name = BatchRuns.Queue }).ToArray();
+        }
+
         if (queues.Value.All(queue => queue.Retried == 0))
             return new QueuesState(queues.Value, RetriedExample: null);
 

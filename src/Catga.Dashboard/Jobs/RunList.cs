@@ -4,12 +4,14 @@ using Catga.Delivery;
 using Catga.Jobs;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
+using Catga.Jobs.Operating;
 using Catga.Jobs.Planning;
 
 namespace Catga.Dashboard.Jobs;
 
 /// <summary>Searches, opens and changes the runs of jobs, and of enqueued and delayed commands.</summary>
-internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry? handlers, TimeProvider clock)
+internal sealed class RunList(
+    IJobScheduler scheduler, TimeProvider clock, BackgroundHandlerRegistry? handlers = null, RunSearcher? bulk = null)
     : IRunOrMessageList
 {
     /// <summary>The limit of <see cref="RunSearch.Skip"/>.</summary>
@@ -23,6 +25,14 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         _ => [],
     };
 
+    public IReadOnlyList<OperatorAction> FindActs(ListSearch search) => search switch
+    {
+        { State: null, Batch: not null } => [OperatorAction.Retry, OperatorAction.Stop],
+        { State: ItemState.Stopped, Batch: not null } => [OperatorAction.Retry],
+        { State: { } state } => FindActs(state),
+        _ => [OperatorAction.Stop],
+    };
+
     public async ValueTask<CatgaResult<SearchResultPage>> FindAsync(
         ListSearch search, CancellationToken cancellationToken)
     {
@@ -32,8 +42,22 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         if (!found.IsSuccess)
             return found.Error;
 
-        ListItem[] items = [.. found.Value.Take(IRunOrMessageList.PartSize).Select(Describe)];
-        long? next = found.Value.Count > IRunOrMessageList.PartSize ? runs.Skip + IRunOrMessageList.PartSize : null;
+        // A search of all states for the ID of a batch shows the batch above its items.
+        List<ListItem> items = [];
+        if (search is { State: null, Batch: null, After: null } && runs.BatchId is { } id
+            && await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false) is { IsSuccess: true } batch)
+        {
+            items.Add(await DescribeAsync(batch.Value, cancellationToken).ConfigureAwait(false));
+        }
+
+        foreach (JobRun run in found.Value.Take(IRunOrMessageList.PartSize).Where(run => IsMatch(run, runs)))
+            items.Add(await DescribeAsync(run, cancellationToken).ConfigureAwait(false));
+        if (found.Value.Count <= IRunOrMessageList.PartSize)
+            return new SearchResultPage(items, Next: null);
+        if (runs.BatchId is not null)
+            return new SearchResultPage(items, Next: null) { After = items[^1].Id };
+
+        long next = runs.Skip + IRunOrMessageList.PartSize;
         return new SearchResultPage(items, next > MaxSkipped ? null : next)
         {
             Limit = next > MaxSkipped ? "There are more runs. Use the search box to find them." : null,
@@ -45,10 +69,12 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         CatgaResult<JobRun> found = await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false);
         if (!found.TryGetValue(out JobRun? run, out CatgaError? error))
             return error;
+
+        ListItem item = await DescribeAsync(run, cancellationToken).ConfigureAwait(false);
         if (BatchRuns.IsBatch(run))
-            return BatchView.Open(run, Describe(run));
+            return BatchView.Open(run, item);
         return new ListItemDetails(
-            Describe(run),
+            item,
             [
                 new("Handler", HandlerOf(run)),
                 new("Due", At: run.DueAt),
@@ -68,13 +94,27 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
             run.Error,
             run.StackTrace,
             run.Headers,
-            run.TraceId);
+            run.TraceId)
+        {
+            Related = run.BatchId is { } batch ? [new($"Batch {batch}", $"#runs/{batch}")] : null,
+        };
     }
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        OperatorAction action, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction action, ListSearch search, Action<int> report, CancellationToken cancellationToken)
     {
         RunSearch runs = await TranslateAsync(search, cancellationToken).ConfigureAwait(false);
+        if (bulk is not null && runs.Id is null)
+        {
+            RunAction change = action switch
+            {
+                OperatorAction.Retry => RunAction.RetryNow,
+                OperatorAction.Stop => RunAction.Stop,
+                _ => RunAction.Discard,
+            };
+            return await bulk.ChangeAsync(runs, change, report, cancellationToken).ConfigureAwait(false);
+        }
+
         return action switch
         {
             OperatorAction.Retry => await scheduler.RetryRunsAsync(runs, cancellationToken).ConfigureAwait(false),
@@ -83,10 +123,7 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         };
     }
 
-    private static string? HandlerOf(JobRun run) =>
-        run.IsDelivery && run.Message.Split(EventTarget.Separator, 2) is [_, var handler] ? handler : null;
-
-    private static ItemState StateOf(JobRun run) => run.State switch
+    internal static ItemState StateOf(JobRun run) => run.State switch
     {
         JobRunState.Waiting => run.Failures > 0 ? ItemState.Retried : ItemState.Waiting,
         JobRunState.Running => ItemState.Running,
@@ -97,11 +134,22 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
         _ => ItemState.Stopped,
     };
 
+    private static string? HandlerOf(JobRun run) =>
+        run.IsDelivery && run.Message.Split(EventTarget.Separator, 2) is [_, var handler] ? handler : null;
+
+    // The content of a batch is compressed, and its run also succeeds if items have failed.
+    private static bool IsMatch(JobRun run, RunSearch search) => run.Queue != BatchRuns.Queue
+        || ((search.Text is null || BatchRuns.HasText(run, search.Text))
+            && (search.State != JobRunState.Succeeded || BatchRuns.ReadStatus(run).State == JobRunState.Succeeded));
+
     private async Task<RunSearch> TranslateAsync(ListSearch search, CancellationToken cancellationToken)
     {
         // Text in the form of an ID can also be a value in the content, such as a customer ID.
-        bool isId = Guid.TryParse(search.Text, out Guid id)
-            && (await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false)).IsSuccess;
+        JobRun? named = Guid.TryParse(search.Text, out Guid id)
+            && await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false) is { IsSuccess: true } found
+                ? found.Value
+                : null;
+        bool isBatch = named is not null && BatchRuns.IsBatch(named);
         return new()
         {
             State = search.State switch
@@ -119,17 +167,29 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
             Queue = search.Queue,
             Name = search.Name,
             Tenant = search.Tenant?.Id,
-            Text = isId ? null : search.Text,
-            Id = search.Id ?? (isId ? id : null),
+            Text = named is null ? search.Text : null,
+            Id = search.Id ?? (isBatch ? null : named?.Id),
+            BatchId = isBatch ? id : search.Batch,
+            After = search.After,
             Skip = (int)long.Min(search.From, MaxSkipped),
             Max = IRunOrMessageList.PartSize + 1,
         };
     }
 
-    private ListItem Describe(JobRun run) =>
-        BatchRuns.IsBatch(run) ? BatchView.Describe(run, DescribeRun(run))
-        : BatchRuns.IsPage(run) ? BatchView.DescribePage(DescribeRun(run))
-        : DescribeRun(run);
+    private async Task<ListItem> DescribeAsync(JobRun run, CancellationToken cancellationToken)
+    {
+        if (!BatchRuns.IsBatch(run))
+            return BatchRuns.IsPage(run) ? BatchView.DescribePage(DescribeRun(run)) : DescribeRun(run);
+
+        ListItem? next = null;
+        foreach (Guid id in StoredBatch.Read(run).FindItems(ItemOutcome.Pending).Take(1))
+        {
+            CatgaResult<JobRun> item = await scheduler.FindRunAsync(id, cancellationToken).ConfigureAwait(false);
+            next = item.IsSuccess ? DescribeRun(item.Value) : null;
+        }
+
+        return BatchView.Describe(run, DescribeRun(run), next);
+    }
 
     private ListItem DescribeRun(JobRun run)
     {
@@ -143,6 +203,7 @@ internal sealed class RunList(IJobScheduler scheduler, BackgroundHandlerRegistry
             Id = run.Id,
             Name = run.Job.Length > 0 ? TenantJobs.ChosenName(run.Job) : run.Message,
             Headers = run.Headers,
+            Batch = run.BatchId,
             State = state,
             Place = state == ItemState.Running ? $"on {run.Node}"
                 : string.IsNullOrEmpty(run.Queue) ? null : $"queue {run.Queue}",

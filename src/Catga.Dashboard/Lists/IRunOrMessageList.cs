@@ -12,12 +12,15 @@ internal interface IRunOrMessageList
     /// <summary>Reads the details of one item, or returns a not-found error.</summary>
     ValueTask<CatgaResult<ListItemDetails>> OpenAsync(Guid id, CancellationToken cancellationToken);
 
-    /// <summary>Changes all items that a search finds, and returns their number.</summary>
+    /// <summary>Changes all items that a search finds, reports their number so far, and returns it.</summary>
     ValueTask<CatgaResult<int>> ChangeAsync(
-        OperatorAction action, ListSearch search, CancellationToken cancellationToken);
+        OperatorAction action, ListSearch search, Action<int> report, CancellationToken cancellationToken);
 
     /// <summary>Returns the actions that are available for items in a state.</summary>
     IReadOnlyList<OperatorAction> FindActs(ItemState state);
+
+    /// <summary>Returns the actions that are available for all items that a search finds.</summary>
+    IReadOnlyList<OperatorAction> FindActs(ListSearch search) => search.State is { } state ? FindActs(state) : [];
 }
 
 /// <summary>What an operator can do with a run or a message.</summary>

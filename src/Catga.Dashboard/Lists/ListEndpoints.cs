@@ -7,11 +7,14 @@ namespace Catga.Dashboard.Lists;
 /// <summary>Maps the routes that search, open and change the items of a list.</summary>
 /// <param name="list">The list.</param>
 /// <param name="queries">Turns exceptions into errors.</param>
+/// <param name="bulk">Shows the progress of bulk actions.</param>
 /// <param name="links">Creates the links of an opened item.</param>
 /// <param name="changed">Called after an action, so that the counts are refreshed.</param>
 /// <param name="tenants">The declaration of the tenant; null if the application has none.</param>
+/// <param name="stopping">Canceled when the application stops.</param>
 internal sealed class ListEndpoints(
-    IRunOrMessageList list, NodeQueryRunner queries, ViewerLinks links, Action changed, TenantDeclaration? tenants)
+    IRunOrMessageList list, NodeQueryRunner queries, BulkActions bulk, ViewerLinks links, Action changed,
+    TenantDeclaration? tenants, CancellationToken stopping)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
@@ -19,7 +22,7 @@ internal sealed class ListEndpoints(
     {
         page.MapGet($"dashboard/lists/{name}", FindAsync);
         page.MapGet($"dashboard/lists/{name}/{{id:guid}}", OpenAsync);
-        page.MapPost($"dashboard/lists/{name}/{{act}}", ChangeAsync);
+        page.MapPost($"dashboard/lists/{name}/{{act}}", context => ChangeAsync(context, name));
     }
 
     private Task FindAsync(HttpContext context) => AnswerAsync(
@@ -37,8 +40,7 @@ internal sealed class ListEndpoints(
             if (!part.IsSuccess)
                 return part;
 
-            SearchResultPage page = part.Value with { Items = [.. part.Value.Items.Select(WithTenant)] };
-            return search.State is { } state ? page with { Acts = list.FindActs(state) } : page;
+            return part.Value with { Items = [.. part.Value.Items.Select(WithTenant)], Acts = list.FindActs(search) };
         });
 
     private Task OpenAsync(HttpContext context) => AnswerAsync(
@@ -61,11 +63,11 @@ internal sealed class ListEndpoints(
             };
         });
 
-    private Task ChangeAsync(HttpContext context) => AnswerAsync(
+    private Task ChangeAsync(HttpContext context, string name) => AnswerAsync(
         context,
         ListJson.Default.Int32,
         Timeout.InfiniteTimeSpan,
-        async token =>
+        async _ =>
         {
             if (!ListSearch.Read(context.Request.Query, tenants)
                 .TryGetValue(out ListSearch? search, out CatgaError? error))
@@ -73,25 +75,31 @@ internal sealed class ListEndpoints(
                 return error;
             }
             if (ListSearch.ParseName<OperatorAction>((string?)context.GetRouteValue("act")) is not { } action
-                || search.State is not { } state
-                || !list.FindActs(state).Contains(action))
+                || !context.Request.Query.ContainsKey("state")
+                || !list.FindActs(search).Contains(action))
             {
                 return CatgaError.Invalid("The request must specify a state and an action that is valid in that "
                     + "state.");
             }
 
-            try
-            {
-                CatgaResult<int> count =
-                    await list.ChangeAsync(action, search with { From = 0 }, token).ConfigureAwait(false);
-                if (count.IsSuccess)
-                    AuditLog.RecordCount(context, count.Value);
-                return count;
-            }
-            finally
-            {
-                changed();
-            }
+            Dictionary<string, string> query =
+                context.Request.Query.ToDictionary(each => each.Key, each => each.Value.ToString());
+            if (query.GetValueOrDefault("text")?.Trim() is "")
+                return CatgaError.Invalid("The search text is blank. To change all items, leave it out.");
+
+            CatgaResult<int> count = search.Id is null
+                ? await bulk.RunAsync(new(Guid.CreateVersion7(), name, action, query), RunAsync).ConfigureAwait(false)
+                : await RunAsync(static _ => { }).ConfigureAwait(false);
+            changed();
+            if (count.IsSuccess)
+                AuditLog.RecordCount(context, count.Value);
+            return count;
+
+            // The action continues if the page is closed or reloaded, so it does not get the token of the request.
+            Task<CatgaResult<int>> RunAsync(Action<int> report) => queries.TryAsync(
+                _ => list.ChangeAsync(action, search with { From = 0 }, report, stopping),
+                Timeout.InfiniteTimeSpan,
+                CancellationToken.None);
         });
 
     private ListItem WithTenant(ListItem item) =>

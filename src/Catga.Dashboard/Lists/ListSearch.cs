@@ -10,7 +10,7 @@ internal sealed record ListSearch
 
     private const string TenantPrefix = "tenant:";
 
-    private static readonly string[] Parameters = ["state", "text", "queue", "name", "id", "from"];
+    private static readonly string[] Parameters = ["state", "text", "queue", "name", "id", "batch", "from"];
 
     public ItemState? State { get; init; }
 
@@ -24,6 +24,12 @@ internal sealed record ListSearch
     public string? Name { get; init; }
 
     public Guid? Id { get; init; }
+
+    /// <summary>The batch whose items are searched.</summary>
+    public Guid? Batch { get; init; }
+
+    /// <summary>The value of <see cref="SearchResultPage.After"/>; null for the first page.</summary>
+    public Guid? After { get; init; }
 
     /// <summary>The tenant, for which an operator types <c>tenant:north</c> as the text.</summary>
     public Tenant? Tenant { get; init; }
@@ -46,12 +52,17 @@ internal sealed record ListSearch
             Queue = query["queue"],
             Name = query["name"],
             Id = Guid.TryParse(id, out Guid parsed) ? parsed : null,
-            From = long.TryParse(from ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out long at) ? at : -1,
+            Batch = Guid.TryParse(query["batch"], out parsed) ? parsed : null,
+            After = Guid.TryParse(from, out parsed) ? parsed : null,
+            From = long.TryParse(from ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out long at) ? at
+                : Guid.TryParse(from, out _) ? 0
+                : -1,
         };
         return search switch
         {
             { State: null } when state is not (null or "all") => CatgaError.Invalid($"There is no state '{state}'."),
             { Id: null } when id is not null => CatgaError.Invalid($"'{id}' is not a valid ID."),
+            { Batch: null } when query.ContainsKey("batch") => CatgaError.Invalid("The batch ID is not valid."),
             { From: < 0 } => CatgaError.Invalid($"'{from}' is not a valid offset."),
             { Text.Length: > MaxTextLength } => CatgaError.Invalid($"Search for at most {MaxTextLength} characters."),
             { Text: { } typed } when tenants is not null

@@ -6,6 +6,9 @@ namespace Catga.Dashboard.Lists;
 /// <summary>One page of search results, and where the list continues (null at its end).</summary>
 internal sealed record SearchResultPage(IReadOnlyList<ListItem> Items, long? Next)
 {
+    /// <summary>The item after which the list of a batch continues; null at its end, and in other lists.</summary>
+    public Guid? After { get; init; }
+
     /// <summary>How many items the search has read, if it stopped only because of its time limit.</summary>
     public int? Searched { get; init; }
 
@@ -52,6 +55,13 @@ internal sealed record ListItem
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Tenant { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsBatch { get; init; }
+
+    /// <summary>The batch of which a run is an item.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? Batch { get; init; }
+
     /// <summary>The headers, from which <see cref="Tenant"/> is read.</summary>
     internal IReadOnlyDictionary<string, string>? Headers { get; init; }
 }
@@ -74,8 +84,8 @@ internal sealed record ListItemDetails(
     public IReadOnlyList<RelatedItem>? Related { get; init; }
 }
 
-/// <summary>A link to another run or message.</summary>
-internal sealed record RelatedItem(string Label, Guid Id);
+/// <summary>A link to another view of the page.</summary>
+internal sealed record RelatedItem(string Label, string Url);
 
 /// <summary>A text or a time with its label. The page leaves out a fact that has neither.</summary>
 internal sealed record LabeledValue(string Label, string? Text = null, DateTimeOffset? At = null);
@@ -83,5 +93,6 @@ internal sealed record LabeledValue(string Label, string? Text = null, DateTimeO
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(SearchResultPage))]
 [JsonSerializable(typeof(ListItemDetails))]
+[JsonSerializable(typeof(BulkAction[]))]
 [JsonSerializable(typeof(int))]
 internal sealed partial class ListJson : JsonSerializerContext;

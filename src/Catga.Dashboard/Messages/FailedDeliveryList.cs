@@ -79,7 +79,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
     }
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        OperatorAction action, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction action, ListSearch search, Action<int> report, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -106,7 +106,7 @@ internal sealed class FailedDeliveryList(IFailedDeliveries deliveries, NodeQuery
                 ? await deliveries.DiscardAsync(id, cancellationToken).ConfigureAwait(false)
                 : await deliveries.SendAgainAsync(id, cancellationToken).ConfigureAwait(false);
             if (result.IsSuccess)
-                changed++;
+                report(++changed);
             else if (result.Error.Code != CatgaErrorCodes.NotFound)
                 return result.Error;
         }

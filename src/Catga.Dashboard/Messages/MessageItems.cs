@@ -9,7 +9,8 @@ internal static class MessageItems
 {
     /// <summary>Returns why message lists do not support a search; null if they do.</summary>
     public static CatgaError? Check(ListSearch search) =>
-        search is { Queue: null, Name: null, State: ItemState.Failed or ItemState.Retried or ItemState.Waiting }
+        search is { Queue: null, Name: null, Batch: null, After: null }
+        && search is { State: ItemState.Failed or ItemState.Retried or ItemState.Waiting }
             ? null
             : CatgaError.Invalid("You can search messages by text and by state: failed, retried or waiting.");
 

@@ -67,7 +67,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor executo
             : CatgaError.NotFound($"message {id}");
 
     public async ValueTask<CatgaResult<int>> ChangeAsync(
-        OperatorAction action, ListSearch search, CancellationToken cancellationToken)
+        OperatorAction action, ListSearch search, Action<int> report, CancellationToken cancellationToken)
     {
         if (MessageItems.Check(search) is { } mistake)
             return mistake;
@@ -92,7 +92,7 @@ internal sealed class OutboxList(IOutboxList store, OutboxActionExecutor executo
             CatgaResult<Unit> result =
                 await executor.ChangeAsync(action, id, isDead, cancellationToken).ConfigureAwait(false);
             if (result.IsSuccess)
-                changed++;
+                report(++changed);
             else if (result.Error.Code != CatgaErrorCodes.NotFound) // Someone else may have been faster.
                 return CatgaError.Unavailable($"{changed} of {found.Count} were changed. {result.Error.Message}");
         }

@@ -6,7 +6,7 @@ namespace Catga.Dashboard.Messages;
 /// <param name="Pending">The number of messages that wait.</param>
 /// <param name="Published">The number of published messages; null if the store does not count them.</param>
 /// <param name="Dead">The number of messages that could not be delivered.</param>
-/// <param name="OldestSeconds">The age of the oldest waiting message; null when no message waits.</param>
+/// <param name="OldestSeconds">How long the first due message has been due; null if none is known.</param>
 /// <param name="HasNoSender">Whether messages wait and nothing sends them.</param>
 internal sealed record OutboxState(int Pending, long? Published, int Dead, double? OldestSeconds, bool HasNoSender)
 {

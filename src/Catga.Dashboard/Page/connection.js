@@ -159,10 +159,10 @@ export function tell(text) {
 
 // Performs the action of a button, and shows the result.
 export async function press(button, path, done) {
-  button.disabled = true;
+  button.ariaDisabled = true;
   const answer = await send(`${folder}${path}`, { timeout: usualTimeout });
   tell(!answer ? noAnswer : answer.status === 204 ? done : await explain(answer));
-  button.disabled = false;
+  button.ariaDisabled = null;
 }
 
 // The address of the page on another node.

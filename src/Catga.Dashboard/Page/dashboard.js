@@ -1,4 +1,5 @@
 // Shows each snapshot, and gives the panels of the application what they need.
+import { showBulkActions } from "./acts.js";
 import { showAttention, showNoAnswer } from "./attention.js";
 import { connect, send, tell } from "./connection.js";
 import { byId, element } from "./elements.js";
@@ -35,6 +36,7 @@ function show(snapshot) {
   document.title = showAttention(snapshot);
   showLinks(snapshot);
   showWork(snapshot);
+  showBulkActions(snapshot);
   showRequests(snapshot);
   showJobs(snapshot.jobs);
   showCounts(snapshot);
@@ -47,8 +49,10 @@ function showLoss() {
 }
 
 // A double click presses a button once. The panels of the application decide that for their own buttons.
+// A busy button is not really disabled, because it would lose the focus.
 document.addEventListener("click", event => {
-  if (event.detail > 1 && event.target.closest("button") && !event.target.closest(".panels"))
+  const button = event.target.closest("button");
+  if (button && (event.detail > 1 || button.ariaDisabled) && !button.closest(".panels"))
     event.stopPropagation();
 }, { capture: true });
 

@@ -11,6 +11,8 @@ export function element(name, properties = {}, ...children) {
 // Keeps the elements of items that are still there, so that buttons do not lose the focus.
 export function list(container, items, keyOf, create, update) {
   const old = new Map([...container.children].map(child => [child.dataset.key, child]));
+  const keys = new Set(items.map(item => String(keyOf(item))));
+  old.forEach((child, key) => keys.has(key) || remove(child));
   items.forEach((item, index) => {
     const key = String(keyOf(item));
     const child = old.get(key) ?? create(item);
@@ -20,7 +22,14 @@ export function list(container, items, keyOf, create, update) {
     if (container.children[index] !== child)
       container.insertBefore(child, container.children[index] ?? null);
   });
-  old.forEach(child => child.remove());
+}
+
+// The surrounding section takes over the focus, so that the keyboard does not start again at the top of the page.
+function remove(child) {
+  const section = child.contains(document.activeElement) && child.closest("section");
+  if (section)
+    Object.assign(section, { tabIndex: -1 }).focus({ preventScroll: true });
+  child.remove();
 }
 
 // Keys and lock names can come from users. This writes characters that break a line or reverse the text as \uXXXX.

@@ -1,8 +1,11 @@
 // Shows what a row of a list and an opened item have in common.
-import { element, setText } from "./elements.js";
+import { element, setText, shortName } from "./elements.js";
 import { nameOfState } from "./kinds.js";
 
 const colours = { Failed: "bad", Retried: "warn", Succeeded: "good", Running: "leads" };
+
+// A batch has the name of its final command.
+export const nameOfItem = ({ name, isBatch }) => `${isBatch ? "Batch before " : ""}${shortName(name)}`;
 
 export function showState(pill, state) {
   setText(pill, nameOfState(state));

@@ -3,14 +3,15 @@ const sum = (queues, figure) => queues.reduce((total, queue) => total + queue[fi
 
 const stateNames = { retried: "Being retried" };
 export const nameOfState = state => stateNames[state.toLowerCase()] ?? state[0].toUpperCase() + state.slice(1);
-export const nameOfQueue = name => name === "catga.batches" ? "Batches" : `Queue: ${name}`;
+export const batchQueue = "catga.batches";
+export const nameOfQueue = name => name === batchQueue ? "Batches" : `Queue: ${name}`;
 
 // "has" says whether the application has such a list. "count" returns null as long as the counts are not known.
 export const kinds = {
   runs: {
     title: "Runs",
     noun: "run",
-    states: ["failed", "retried", "running", "waiting", "succeeded", "all"],
+    states: ["failed", "retried", "running", "waiting", "succeeded", "stopped", "all"],
     has: ({ jobs, runs, unknown }) => Boolean(jobs || runs || unknown.includes("runs")),
     count: ({ runs }, queue) => {
       const queues = runs?.queues.filter(each => queue === undefined || each.name === queue);

@@ -3,7 +3,7 @@ import { showActs, showActsForAll } from "./acts.js";
 import { addressOf, queryOf } from "./address.js";
 import { ask } from "./connection.js";
 import { byId, count, element, list, number, setText, shortName, showText, showTime, time } from "./elements.js";
-import { createActivity, showActivity, showState } from "./items.js";
+import { createActivity, nameOfItem, showActivity, showState } from "./items.js";
 import { kinds, nameOfQueue, nameOfState } from "./kinds.js";
 import { keepReading, readAgain } from "./reading.js";
 
@@ -12,8 +12,8 @@ const input = byId("search-text");
 let shown;
 let latest;
 
-export function showList(view, { state = "failed", text, queue, name, from }) {
-  const search = { state: state || "failed", text: text?.trim() || undefined, queue, name, from };
+export function showList(view, { state = "failed", text, queue, name, batch, from }) {
+  const search = { state: state || "failed", text: text?.trim() || undefined, queue, name, batch, from };
   shown = { view, search };
   setText(byId("list-title"), kinds[view].title);
   input.value = search.text ?? "";
@@ -37,7 +37,8 @@ export function showCounts(snapshot) {
   if (!shown)
     return;
   const { view, search } = shown;
-  const counts = snapshot && !search.text && !search.name ? kinds[view].count(snapshot, search.queue) : null;
+  const isFiltered = search.text || search.name || search.batch;
+  const counts = snapshot && !isFiltered ? kinds[view].count(snapshot, search.queue) : null;
   list(byId("states"), kinds[view].states, state => `${view} ${state}`,
     state => element("a", {},
       state === "failed" && view !== "runs" ? "Dead letters" : nameOfState(state), " ", element("span")),
@@ -53,6 +54,7 @@ function showFilters() {
   const filters = [
     search.queue !== undefined && ["queue", nameOfQueue(search.queue)],
     search.name && ["name", shortName(search.name)],
+    search.batch && ["batch", `Batch: ${search.batch}`],
   ].filter(Boolean);
   byId("filters").replaceChildren(...filters.map(([key, label]) => element("a", {
     className: "pill",
@@ -72,6 +74,7 @@ async function read(view, search, signal, showsSteps) {
     if (failure)
       return showPart({ items: [], acts: [], next: null }, "");
     items.push(...part.items);
+    part.next ??= part.after ?? null;
     if (!part.searched || items.length >= partSize)
       return showPart({ ...part, items }, describe(items.length, part));
     [from, searched] = [part.next, searched + part.searched];
@@ -81,7 +84,7 @@ async function read(view, search, signal, showsSteps) {
 }
 
 function describe(found, { next, limit }) {
-  const { view, search: { state, text, name, queue, from } } = shown;
+  const { view, search: { state, text, name, queue, batch, from } } = shown;
   const { noun } = kinds[view];
   if (found > 0)
     return `${count(found, noun)}${next !== null || from ? " on this page" : ""}. ${limit ?? ""}`;
@@ -92,7 +95,7 @@ function describe(found, { next, limit }) {
     waiting: `No ${noun}s are waiting.`,
   }[state];
   return limit ? `Nothing was found. ${limit}`
-    : text || name || from || queue !== undefined || !none ? "Nothing was found." : none;
+    : text || name || batch || from || queue !== undefined || !none ? "Nothing was found." : none;
 }
 
 function showPart({ items, acts, next }, status) {
@@ -107,10 +110,10 @@ function showPart({ items, acts, next }, status) {
   byId("next-part").href = addressOf(view, { ...search, from: next });
 }
 
-function createItem({ id, name }) {
+function createItem(item) {
   return element("li", {},
     element("div", { className: "what" },
-      element("a", { href: `#${shown.view}/${id}`, title: name }, shortName(name)), " ", element("span"),
+      element("a", { href: `#${shown.view}/${item.id}`, title: item.name }, nameOfItem(item)), " ", element("span"),
       element("p", { className: "about" }, element("span"), time())),
     element("div", { className: "why" }, element("p", { className: "error" }), createActivity(), element("code")),
     element("div", { className: "buttons" }));
@@ -124,9 +127,10 @@ function showItem(row, item) {
   const handlers = item.handlers && `in ${item.handlers.split(", ").map(shortName).join(", ")}`;
   const place = item.place?.replace(/^(queue|key) /, "$1: ");
   const tenant = item.tenant && `tenant: ${item.tenant}`;
+  const batch = item.batch && !shown.search.batch && `batch: ${item.batch}`;
+  const attempts = item.attempts > 0 && count(item.attempts, "attempt");
   setText(about.firstChild,
-    [tenant, handlers, place, item.attempts > 0 && count(item.attempts, "attempt"), item.time && `${item.time.label} `]
-      .filter(Boolean).join(" · "));
+    [tenant, handlers, place, batch, attempts, item.time && `${item.time.label} `].filter(Boolean).join(" · "));
   if (item.time)
     showTime(about.lastChild, item.time.at);
   showText(why.firstChild, item.error);

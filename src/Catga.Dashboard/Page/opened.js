@@ -2,8 +2,8 @@
 import { showActs } from "./acts.js";
 import { addressOf } from "./address.js";
 import { ask } from "./connection.js";
-import { byId, element, list, number, setText, shortName, showText, showTime, time } from "./elements.js";
-import { createActivity, showActivity, showState } from "./items.js";
+import { byId, element, list, number, setText, showText, showTime, time } from "./elements.js";
+import { createActivity, nameOfItem, showActivity, showState } from "./items.js";
 import { kinds } from "./kinds.js";
 import { findLastSearch } from "./lists.js";
 import { keepReading } from "./reading.js";
@@ -42,7 +42,7 @@ function show(view, { item, facts, content, error, stackTrace, headers, links = 
   byId("opened").hidden = false;
   byId("opened-list").href = findLastSearch(view)
     ?? addressOf(view, { state: kinds[view].states.includes(state) ? state : "all" });
-  setText(byId("opened-name"), shortName(item.name));
+  setText(byId("opened-name"), nameOfItem(item));
   showState(byId("opened-state"), item.state);
   showActs(byId("opened-acts"), view, item);
   showActivity(activity, item);
@@ -50,10 +50,9 @@ function show(view, { item, facts, content, error, stackTrace, headers, links = 
   list(byId("opened-links"), links, link => `${link.label} ${link.url}`,
     ({ label, url }) => element("a", { href: url, target: "_blank", rel: "noopener noreferrer" }, label));
   byId("opened-related").hidden = related.length === 0;
-  list(byId("opened-related"), related, other => `${other.label} ${other.id}`,
-    ({ label, id }) => element("a", { href: `#${view}/${id}` }, label));
-  showFacts(byId("opened-facts"),
-    [{ label: "Attempts", text: number(item.attempts) }, ...facts.filter(fact => fact.text || fact.at)]);
+  list(byId("opened-related"), related, other => other.url, ({ label, url }) => element("a", { href: url }, label));
+  const attempts = { label: "Attempts", text: !item.isBatch && number(item.attempts) };
+  showFacts(byId("opened-facts"), [attempts, ...facts].filter(fact => fact.text || fact.at));
   showFacts(byId("opened-headers"), Object.entries(headers ?? {}).map(([label, text]) => ({ label, text })));
   byId("opened-headers").parentElement.hidden = byId("opened-headers").children.length === 0;
   for (const [name, text] of [["error", error], ["stack-trace", stackTrace], ["content", content]]) {

@@ -1,9 +1,10 @@
 // Shows the status of background work: a row for each queue, for the outbox, and for received messages. Operators can
-// pause and resume a queue.
+// pause, resume and stop a queue.
+import { changeAll } from "./acts.js";
 import { addressOf } from "./address.js";
 import { press } from "./connection.js";
 import { byId, cell, duration, element, list, number, setText } from "./elements.js";
-import { kinds, nameOfQueue } from "./kinds.js";
+import { batchQueue, kinds, nameOfQueue } from "./kinds.js";
 
 const columns = [["waiting", "Waiting"], ["running", "Running"], ["retried", "Being retried"], ["failed", "Failed"]];
 
@@ -29,7 +30,9 @@ function describeQueues(snapshot) {
   }));
 }
 
-function describeWaiting({ waiting, retried, due, blocked }) {
+function describeWaiting({ name, waiting, retried, due, blocked }) {
+  if (name === batchQueue)
+    return "";
   const later = waiting + retried - due - blocked;
   return [[due, "due"], [blocked, "blocked by their keys"], [later, "scheduled"]]
     .filter(([runs]) => runs > 0).map(([runs, words]) => `${number(runs)} ${words}`).join(" · ");
@@ -44,13 +47,27 @@ function describeMessages(snapshot) {
 }
 
 function createRow({ view, queue, name }) {
+  const title = queue === batchQueue ? element("a", { href: addressOf(view, { state: "all", queue }) }, name) : name;
   return element("tr", {},
-    element("td", { className: "wide" }, element("strong", {}, name), element("span")),
+    element("td", { className: "wide" }, element("strong", {}, title), element("span")),
     ...columns.map(([state, label]) => cell(label, kinds[view].states.includes(state)
       ? element("a", { href: addressOf(view, { state, queue }) })
       : element("span"))),
     cell("Longest wait"),
-    element("td", {}, queue ? element("div", { className: "buttons" }, element("button", { type: "button" })) : ""));
+    element("td", {}, queue ? element("div", { className: "buttons" }) : ""));
+}
+
+// A pause does not hold up a batch, so its row offers only to end one that an earlier release has accepted.
+function showButtons(container, queue, { pausedAt, heldUntil, waiting, running, retried }) {
+  const buttons = [(queue !== batchQueue || pausedAt) && "pause", waiting + running + retried > 0 && "stop"];
+  list(container, buttons.filter(Boolean), kind => kind, () => element("button", { type: "button" }),
+    (button, kind) => kind === "stop" ? showStop(button, queue) : showPause(button, queue, pausedAt, heldUntil));
+}
+
+function showStop(button, queue) {
+  setText(button, "Stop all");
+  button.ariaLabel = `Stop all runs in the ${queue} queue`;
+  button.onclick = () => changeAll(button, "runs", "Stop", { state: "all", queue });
 }
 
 function showPause(button, queue, isPaused, isHeld) {
@@ -68,14 +85,14 @@ function showRow(row, { queue, name, note, counts, seconds }, isOld) {
   row.className = isOld ? "old" : "";
   setText(first.lastChild, isOld ? counts ? "These figures are out of date" : "Not counted yet" : note || "");
   columns.forEach(([state, label], index) => {
-    const [figure, value] = [cells[index].firstChild, counts?.[state]];
+    const [figure, value] = [cells[index].firstChild, queue === batchQueue && index > 0 ? null : counts?.[state]];
     setText(figure, !counts ? "?" : Number.isInteger(value) ? number(value) : "–");
     figure.className = value > 0 ? state : "none";
     cells[index].className = figure.textContent === "–" ? "unused" : "";
     figure.title = `${name}: ${label.toLowerCase()}`;
   });
   if (queue)
-    showPause(row.querySelector("button"), queue, Boolean(counts.pausedAt), Boolean(counts.heldUntil));
+    showButtons(row.querySelector(".buttons"), queue, counts);
   setText(cells.at(-2), Number.isFinite(seconds) ? duration(seconds) : "–");
   cells.at(-2).className = Number.isFinite(seconds) ? "" : "unused";
 }

@@ -43,7 +43,7 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
             new(database, heartbeat, options, clock, logger) { Resource = FenceName.Jobs, StopsIfRenewalFails = false };
         _lease.Register();
         (_database, _current, _primary, _notifications) = (database, current, primary, notifications);
-        _callers = callers;
+        (_callers, ReplyWindow) = (callers, options.Value.ReplyWindow);
         using AsyncServiceScope scope = database.Open(out DbContext context);
         TableCreation.RequireTables(context);
         EnqueueAndClaimBatcher? batcher = new BatchingCapabilities(context).CanShareSession ? new(database) : null;
@@ -61,6 +61,8 @@ internal sealed class DatabaseJobStore : IRunStore, ISharedJobStore
     public IHandlerDescriptorStore Handlers => new DatabaseHandlerRecordStore(_database);
 
     public IQueueStore Queues { get; }
+
+    public TimeSpan ReplyWindow { get; }
 
     public bool IsInTransaction => _current.Transaction is not null;
 

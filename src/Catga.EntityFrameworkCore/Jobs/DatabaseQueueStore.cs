@@ -133,6 +133,12 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
             rows = rows.Where(_ => !context.Set<WorkMarkRow>().Any(mark => mark.Name == pause));
         }
 
+        if (query.KeepsStoppedItems)
+        {
+            rows = rows.Where(run => run.State != (int)JobRunState.Cancelled || run.Headers == null
+                || !run.Headers.Contains(JobRun.BatchHeader));
+        }
+
         if (query.Until is { UtcDateTime: var until })
             rows = rows.Where(run => run.StartAt <= until);
         return query.Except is { Count: > 0 } except ? rows.Where(run => !except.Contains(run.Message)) : rows;

@@ -5,7 +5,8 @@ namespace Catga.Jobs.Batches;
 /// <summary>One check of a batch: chooses which runs to read, and plans the change. It has no store.</summary>
 /// <remarks>
 /// Items usually end in order, so a check ends at the first page in which none has ended. Once a minute, a sweep reads
-/// all pages. An operator can retry a failed item, so a sweep and the last check also read those.
+/// all pages. An earlier release retries an item without telling its batch, so a sweep and the last check before
+/// the final command also read the failed items.
 /// </remarks>
 internal sealed class BatchScan
 {
@@ -14,13 +15,12 @@ internal sealed class BatchScan
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
 
     private readonly JobRun _run;
-    private readonly StoredBatch _batch;
     private readonly ItemOutcome[] _outcomes;
     private readonly DateTimeOffset _now;
     private readonly bool _sweeps;
     private readonly IEnumerator<int[]> _pages;
+    private StoredBatch _batch;
     private int _changeCount;
-    private bool _isFinished;
 
     internal BatchScan(JobRun run, DateTimeOffset now)
     {
@@ -36,6 +36,9 @@ internal sealed class BatchScan
     /// <summary>The IDs of the runs in the current page.</summary>
     internal IEnumerable<Guid> Page => _pages.Current.Select(index => StoredBatch.IdAt(_batch.FirstId, index));
 
+    // A failed final command needs the counts when it is retried, so its batch stays open.
+    private bool AwaitsFinal => _batch.FinalOutcome is ItemOutcome.Pending or ItemOutcome.Failed;
+
     private JobRun Swept => _sweeps ? BatchRuns.WithSweep(_run, _now) : _run;
 
     /// <summary>Moves to the next page. Returns false if the check is complete.</summary>
@@ -47,10 +50,11 @@ internal sealed class BatchScan
         foreach ((int index, Guid id) in _pages.Current.Zip(Page))
         {
             JobRunState? state = states.TryGetValue(id, out JobRunState found) ? found : null;
-            if (_batch.Final is null)
+            if (index == _outcomes.Length)
             {
-                // A failed final command needs the counts when it is retried.
-                _isFinished = state is not (JobRunState.Waiting or JobRunState.Running or JobRunState.Failed);
+                ItemOutcome outcome = state is null ? ItemOutcome.Stopped : ToOutcome(state);
+                _changeCount += outcome == _batch.FinalOutcome ? 0 : 1;
+                _batch = _batch with { FinalOutcome = outcome };
             }
             else if (_outcomes[index] != ToOutcome(state) && (state is not null || !HasPages))
             {
@@ -63,11 +67,10 @@ internal sealed class BatchScan
     /// <summary>Returns the runs to store: none, the batch, or the batch and its final command.</summary>
     internal JobRun[] Plan()
     {
-        if (_isFinished)
-            return [JobPlanner.Succeed(_run, _now) with { Error = _run.Error }];
-
-        if (_batch.Final is not { } final || _outcomes.Contains(ItemOutcome.Pending))
+        if (_outcomes.Contains(ItemOutcome.Pending))
             return PlanProgress();
+        if (_batch.Final is not { } final)
+            return AwaitsFinal ? PlanProgress() : [End()];
 
         // The command is backdated like an enqueued one, for replicas whose clocks are behind.
         return
@@ -82,7 +85,7 @@ internal sealed class BatchScan
         _sweeps || _changeCount > 0 ? [Swept with { Content = _batch.WithOutcomes(_outcomes).Write() }] : [];
 
     // The history keeps an item until its batch has seen it, so a missing item has failed and was discarded.
-    private static ItemOutcome ToOutcome(JobRunState? state) => state switch
+    internal static ItemOutcome ToOutcome(JobRunState? state) => state switch
     {
         JobRunState.Waiting or JobRunState.Running => ItemOutcome.Pending,
         JobRunState.Succeeded => ItemOutcome.Succeeded,
@@ -91,13 +94,19 @@ internal sealed class BatchScan
         _ => ItemOutcome.Failed,
     };
 
+    private JobRun End() => JobPlanner.Succeed(_run, _now) with
+    {
+        State = _outcomes.Append(_batch.FinalOutcome).Contains(ItemOutcome.Stopped)
+            ? JobRunState.Cancelled
+            : JobRunState.Succeeded,
+        Content = _batch.WithOutcomes(_outcomes).Write(),
+        Error = _run.Error,
+    };
+
     private IEnumerable<int[]> ChoosePages()
     {
-        if (_batch.Final is null)
-        {
+        if (_batch.Final is null && AwaitsFinal)
             yield return [_outcomes.Length];
-            yield break;
-        }
 
         int[] failed = [.. IndexesOf(ItemOutcome.Failed)];
         foreach (int[] page in IndexesOf(ItemOutcome.Pending).Chunk(PageSize))
@@ -108,7 +117,8 @@ internal sealed class BatchScan
                 yield break;
         }
 
-        foreach (int[] page in _sweeps || !_outcomes.Contains(ItemOutcome.Pending) ? failed.Chunk(PageSize) : [])
+        bool isLast = _batch.Final is not null && !_outcomes.Contains(ItemOutcome.Pending);
+        foreach (int[] page in _sweeps || isLast ? failed.Chunk(PageSize) : [])
             yield return page;
     }
 

@@ -13,6 +13,10 @@ namespace Catga.Jobs.Batches;
 /// <param name="Final">The run of the final command; null once it is in its queue.</param>
 internal sealed record StoredBatch(string FinalMessage, Guid FirstId, string Digest, string Outcomes, JobRun? Final)
 {
+    /// <summary>What the batch has last seen of its final command, whose run can expire before the batch.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ItemOutcome FinalOutcome { get; init; }
+
     /// <summary>The members that a later release has added. Every replica rewrites a batch, and keeps them.</summary>
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? UnknownMembers { get; set; }
@@ -28,6 +32,14 @@ internal sealed record StoredBatch(string FinalMessage, Guid FirstId, string Dig
         return new(id);
     }
 
+    /// <summary>Returns the position of an item; null if the ID belongs to none of that many items.</summary>
+    internal int? IndexOf(Guid id, int count)
+    {
+        int index = BinaryPrimitives.ReadInt32BigEndian(id.ToByteArray().AsSpan(^4..))
+            ^ BinaryPrimitives.ReadInt32BigEndian(FirstId.ToByteArray().AsSpan(^4..));
+        return index >= 0 && index < count && IdAt(FirstId, index) == id ? index : null;
+    }
+
     internal string Write() => JsonSerializer.Serialize(this, BatchJson.Default.StoredBatch);
 
     internal ItemOutcome[] ReadOutcomes() => [.. MemoryMarshal.Cast<byte, ItemOutcome>(CompressedText.Read(Outcomes))];
@@ -35,8 +47,14 @@ internal sealed record StoredBatch(string FinalMessage, Guid FirstId, string Dig
     internal StoredBatch WithOutcomes(ReadOnlySpan<ItemOutcome> outcomes) =>
         this with { Outcomes = CompressedText.Write(MemoryMarshal.AsBytes(outcomes)) };
 
-    internal IEnumerable<Guid> FindItems(ItemOutcome outcome) =>
-        ReadOutcomes().Index().Where(each => each.Item == outcome).Select(each => IdAt(FirstId, each.Index));
+    internal IEnumerable<Guid> FindItems(params ItemOutcome[] wanted) => FindItems(ReadOutcomes(), start: 0, wanted);
+
+    /// <summary>Lazily returns the IDs of the items that have one of some outcomes, in item order.</summary>
+    internal IEnumerable<Guid> FindItems(ItemOutcome[] outcomes, int start, params ItemOutcome[] wanted)
+    {
+        for (int gap; (gap = outcomes.AsSpan(start).IndexOfAny(wanted)) >= 0; start += gap + 1)
+            yield return IdAt(FirstId, start + gap);
+    }
 }
 
 /// <summary>What a batch has last seen of an item. The numeric values are stored.</summary>

@@ -15,6 +15,8 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
     // Allows for the clocks of other replicas, and for a commit that is in flight during a sweep.
     private static readonly TimeSpan SweepTolerance = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan MaxBatchWindow = TimeSpan.FromDays(36_500);
+
     private readonly ConcurrentDictionary<(string Job, string Queue), int> _grown = new();
     private readonly ConcurrentDictionary<string, bool> _endedJobs = new(StringComparer.Ordinal);
     private bool _isStoreFull;
@@ -70,6 +72,18 @@ internal sealed class JobHistoryTrimmer(IRunStore store, IOptions<JobOptions> op
     {
         DateTimeOffset until = await FindExpiryAsync(now, cancellationToken).ConfigureAwait(false);
         RunQuery forgotten = new(queue, RunStage.Remembered, int.MaxValue) { Until = until };
+
+        // A batch is kept as long as a reply, and so are its stopped items, from which it can continue.
+        TimeSpan replies = store.ReplyWindow < MaxBatchWindow ? store.ReplyWindow : MaxBatchWindow;
+        if (replies > options.Value.IdWindow && now - replies < until)
+        {
+            await store.Queues.RemoveAsync(forgotten with { Until = now - replies }, kept: 0, cancellationToken)
+                .ConfigureAwait(false);
+            if (queue == BatchRuns.Queue)
+                return;
+            forgotten = forgotten with { KeepsStoppedItems = true };
+        }
+
         await store.Queues.RemoveAsync(forgotten, kept: 0, cancellationToken).ConfigureAwait(false);
         await store.Queues.RemoveAsync(
             new(queue, RunStage.History, int.MaxValue), options.Value.KeptDelayedCommands, cancellationToken)

@@ -11,7 +11,8 @@ internal sealed class BatchFactory(IRunStore store, RunFactory runs, ContextHead
 {
     /// <summary>Creates the request, with the context of the caller to whom the services belong.</summary>
     internal CatgaResult<EnqueueBatch> Create(
-        IEnumerable<object> items, object final, Guid? id, IServiceProvider services)
+        IEnumerable<object> items, object final, Guid? id, IReadOnlyDictionary<Guid, Guid>? chosenIds,
+        IServiceProvider services)
     {
         if (id == Guid.Empty)
             return CatgaError.Invalid("The batch ID must not be empty. Pass null to generate one.");
@@ -34,9 +35,12 @@ internal sealed class BatchFactory(IRunStore store, RunFactory runs, ContextHead
             return error;
 
         // Equal times make the items compress better.
-        JobRun[] itemRuns = [.. created[..^1].Select(run => run with { DueAt = now, HasDerivedId = true })];
-        JobRun batch = BatchRuns.Create(
-            batchId, firstId, itemRuns, created[^1], RunKeys.ContextOf(created[^1], headers.MayChange));
+        Guid? chosenId = chosenIds?.TryGetValue(batchId, out Guid chosen) == true ? chosen : null;
+        JobRun[] itemRuns = Array.ConvertAll(
+            created[..^1], run => BatchRuns.NameIn(run, batchId, chosenId) with { DueAt = now, HasDerivedId = true });
+        string context = RunKeys.ContextOf(created[^1], headers.MayChange);
+        JobRun batch =
+            TenantRuns.WithChosenId(BatchRuns.Create(batchId, firstId, itemRuns, created[^1], context), chosenIds);
         return new EnqueueBatch(batch, store is OrderedJobStore ? [.. BatchPage.Pack(batch, itemRuns)] : itemRuns);
     }
 }

@@ -5,7 +5,8 @@ using Catga.Jobs.Planning;
 namespace Catga.Jobs.Operating;
 
 /// <summary>Starts and stops batches, in a process that can use the store.</summary>
-internal sealed class BatchHandler(IRunStore store, RunChangeHandler runs, BatchUnpacker unpacker, TimeProvider clock)
+internal sealed class BatchHandler(
+    IRunStore store, RunChangeHandler runs, BulkRunChanger bulk, BatchUnpacker unpacker, TimeProvider clock)
     : IRequestHandler<EnqueueBatch, Unit>, IRequestHandler<StopBatch, Unit>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(EnqueueBatch request, CancellationToken cancellationToken)
@@ -59,14 +60,15 @@ internal sealed class BatchHandler(IRunStore store, RunChangeHandler runs, Batch
     /// <summary>Stops the open items of a batch whose stop is stored.</summary>
     internal async Task StopItemsAsync(StoredBatch batch, CancellationToken cancellationToken)
     {
-        Guid[] items = [.. batch.FindItems(ItemOutcome.Pending), .. batch.FindItems(ItemOutcome.Failed)];
-        await runs.StopAsync(items, cancellationToken).ConfigureAwait(false);
+        Guid[] items = [.. batch.FindItems(ItemOutcome.Pending, ItemOutcome.Failed)];
+        await bulk.ChangeAsync(items, new(), RunAction.Stop, changed: null, cancellationToken).ConfigureAwait(false);
 
         // Pages now turn into stopped items, but the watcher may have been unpacking one when the stop was stored.
         if (store is OrderedJobStore)
         {
             await unpacker.UnpackAllAsync(cancellationToken).ConfigureAwait(false);
-            await runs.StopAsync(items, cancellationToken).ConfigureAwait(false);
+            await bulk.ChangeAsync(items, new(), RunAction.Stop, changed: null, cancellationToken)
+                .ConfigureAwait(false);
         }
 
         store.Announce(BatchRuns.Queue);
@@ -87,5 +89,10 @@ internal sealed class BatchHandler(IRunStore store, RunChangeHandler runs, Batch
                 ? CatgaError.Conflict(
                     $"The ID {batch.Id} belongs to a batch with other commands, or with other headers such as the "
                     + "tenant. Nothing was enqueued.")
-                : Unit.Value;
+                : BatchRuns.IsStopRequested(stored)
+                    && StoredBatch.Read(stored).FindItems(ItemOutcome.Pending, ItemOutcome.Stopped).Any()
+                    ? CatgaError.Conflict(
+                        $"The batch {batch.Id} was stopped, so nothing was enqueued. To continue it, call "
+                        + "RetryBatchAsync.")
+                    : Unit.Value;
 }

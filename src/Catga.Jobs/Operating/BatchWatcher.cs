@@ -103,14 +103,14 @@ internal sealed class BatchWatcher(
     private async Task<bool> TryStopAsync(JobRun run, DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (!BatchRuns.IsStopRequested(run) || (now - run.BeganAt)?.Duration() < TimeToStop
-            || StoredBatch.Read(run) is not { Final: not null } batch)
+            || !BatchRuns.HasOpenItems(run))
         {
             return false;
         }
 
         JobChanges begun = new() { Runs = [run with { BeganAt = now }] };
         if (await store.SaveAsync(begun, cancellationToken).ConfigureAwait(false))
-            await batches.StopItemsAsync(batch, cancellationToken).ConfigureAwait(false);
+            await batches.StopItemsAsync(StoredBatch.Read(run), cancellationToken).ConfigureAwait(false);
 
         _signal.SetStoreChanged();
         return true;

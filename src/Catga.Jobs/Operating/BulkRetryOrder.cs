@@ -16,6 +16,9 @@ internal sealed class BulkRetryOrder
             .ToDictionary(each => each.Item.Id, each => now - TimeSpan.FromMicroseconds(each.Index));
     }
 
+    /// <summary>The batch of which the runs are items; null if the search has none.</summary>
+    internal JobRun? Batch { get; init; }
+
     /// <summary>The runs without their content, which may not fit in memory.</summary>
     internal JobRun[] Runs { get; }
 
@@ -28,6 +31,9 @@ internal sealed class BulkRetryOrder
         where holder.HoldsKey
         select (holder, line.First());
 
+    internal static JobRun Outline(JobRun run) =>
+        run with { Content = "", Headers = null, Error = null, StackTrace = null };
+
     /// <summary>Finds all runs that match, because a search returns the newest first.</summary>
     internal static async Task<IEnumerable<JobRun>> FindAsync(
         IRunStore store, RunSearch search, Func<JobRun, bool> mayRetry, CancellationToken cancellationToken)
@@ -38,7 +44,7 @@ internal sealed class BulkRetryOrder
             IReadOnlyList<JobRun> page =
                 await RunReader.FindAsync(store, search, cancellationToken).ConfigureAwait(false);
             foreach (JobRun run in page.Where(mayRetry))
-                all[run.Id] = run with { Content = "", Headers = null, Error = null, StackTrace = null };
+                all[run.Id] = Outline(run);
             if (page.Count < search.Max)
                 return all.Values;
 
@@ -48,7 +54,7 @@ internal sealed class BulkRetryOrder
         }
     }
 
-    /// <summary>Reads runs completely, in the same order. Omits those that are no longer failed.</summary>
+    /// <summary>Reads runs completely, in the same order. Omits those whose state has changed.</summary>
     internal static async Task<JobRun[]> LoadAsync(IRunStore store, JobRun[] runs, CancellationToken cancellationToken)
     {
         IReadOnlyList<JobRun> stored = await store
@@ -57,7 +63,7 @@ internal sealed class BulkRetryOrder
         [
             .. from run in runs
                join current in stored on run.Id equals current.Id
-               where current.State == JobRunState.Failed
+               where current.State == run.State
                select current,
         ];
     }

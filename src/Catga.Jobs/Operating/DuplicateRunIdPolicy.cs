@@ -1,3 +1,4 @@
+using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Planning;
 using Catga.Messaging;
@@ -14,7 +15,7 @@ internal sealed class DuplicateRunIdPolicy(
 {
     /// <summary>Whether a new run takes the place of a stored one. A repeated delivery stays canceled.</summary>
     internal static bool Replaces(JobRun stored, JobRun run) =>
-        stored.State == JobRunState.Cancelled && !run.IsDelivery;
+        stored.State == JobRunState.Cancelled && !run.IsDelivery && !BatchRuns.IsBatch(stored);
 
     /// <summary>Replaces a canceled run with a new one. Its key passes to the new run or the next one.</summary>
     internal async ValueTask<JobChanges> ReplaceAsync(JobRun stored, JobRun run, CancellationToken cancellationToken)

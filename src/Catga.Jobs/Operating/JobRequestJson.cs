@@ -40,6 +40,10 @@ namespace Catga.Jobs.Operating;
 [JsonSerializable(typeof(IReadOnlyList<RunPlace>))]
 [JsonSerializable(typeof(SearchTenantRuns))]
 [JsonSerializable(typeof(ChangeTenantRuns))]
+[JsonSerializable(typeof(SearchBatchItems))]
+[JsonSerializable(typeof(ChangeBatchItems))]
+[JsonSerializable(typeof(ContinueBulkChange))]
+[JsonSerializable(typeof(BulkChangeProgress))]
 [JsonSerializable(typeof(Unit))]
 internal sealed partial class JobRequestJson : JsonSerializerContext;
 

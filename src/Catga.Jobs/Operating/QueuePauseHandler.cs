@@ -1,3 +1,4 @@
+using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Queues;
@@ -17,6 +18,8 @@ internal sealed class QueuePauseHandler(
         (string queue, bool pauses, _) = request;
         if (!BackgroundHandlerRegistry.IsQueueName(queue))
             return UnknownQueue(queue);
+        if (pauses && queue == BatchRuns.Queue)
+            return CatgaError.Conflict("Batches cannot be paused. Pause the queues of their items instead.");
 
         for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts; attempt++)
         {

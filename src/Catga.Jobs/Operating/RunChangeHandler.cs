@@ -1,10 +1,6 @@
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
-using Catga.Jobs.Migration;
 using Catga.Jobs.Planning;
-using Catga.Jobs.Queues;
-using Catga.Startup;
-using Catga.Telemetry;
 
 namespace Catga.Jobs.Operating;
 
@@ -18,16 +14,11 @@ internal sealed class RunChangeHandler(
     DuplicateRunIdPolicy duplicates,
     CurrentRun current,
     JobSignals signals,
-    QueueHolds holds,
-    BatchUnpacker batches,
-    RuntimeWarnings warnings,
-    UnqueuedRunMover mover,
-    TimeProvider clock,
-    WorkLogger<RunChangeHandler> logger)
-    : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>,
-        IRequestHandler<ChangeRuns, int>
+    TimeProvider clock)
+    : IRequestHandler<AddRun, Unit>, IRequestHandler<EnqueueRun, Unit>, IRequestHandler<ChangeRun, Unit>
 {
-    private const int MaxChangedAtOnce = 500;
+    // The watchers also write a batch, so a long transaction would keep losing to them.
+    private const int MaxItemsAtOnce = 100;
 
     public ValueTask<CatgaResult<Unit>> HandleAsync(AddRun request, CancellationToken cancellationToken) =>
         AddAsync(request.Run with { Queue = handlers.SettingsOf(request.Run).Queue }, cancellationToken);
@@ -98,6 +89,8 @@ internal sealed class RunChangeHandler(
                 return error;
 
             changes = await writer.AddEventsAsync(changes, cancellationToken).ConfigureAwait(false);
+            if (run.EndedAt is not null && IsRetriedItem(changes))
+                changes = await WithBatchAsync(changes.Runs, cancellationToken).ConfigureAwait(false);
             if (await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false))
             {
                 Announce([changes]);
@@ -108,142 +101,8 @@ internal sealed class RunChangeHandler(
         return JobChangeHandler.KeepsChanging;
     }
 
-    public async ValueTask<CatgaResult<int>> HandleAsync(ChangeRuns request, CancellationToken cancellationToken)
-    {
-        // A search does not find the runs that a replica of Preview 9 has just stored without a queue.
-        if (!store.IsInTransaction)
-            await mover.MoveAsync(includesRunning: false, cancellationToken).ConfigureAwait(false);
-        if (request.Action == RunAction.Stop)
-            return await StopAsync(request, cancellationToken).ConfigureAwait(false);
-
-        (HashSet<Guid> seen, int changed) = ([], 0);
-        foreach (RunSearch part in PartsOf(request))
-        {
-            if (request.Action is RunAction.Retry or RunAction.RetryNow && part.State == JobRunState.Failed)
-            {
-                BulkRetryOrder order = new(
-                    await BulkRetryOrder.FindAsync(store, part, handlers.MayRetry, cancellationToken)
-                        .ConfigureAwait(false),
-                    JobPlanner.Round(clock.GetUtcNow()));
-                seen.UnionWith(order.Runs.Select(run => run.Id));
-                changed += await RetryAsync(order, cancellationToken).ConfigureAwait(false);
-            }
-            else
-            {
-                changed += await ChangeMatchesAsync(request with { Search = part }, seen, held: null, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-        }
-
-        return changed;
-    }
-
-    /// <summary>Stops the runs with these IDs that are waiting or running.</summary>
-    internal async Task StopAsync(IEnumerable<Guid> ids, CancellationToken cancellationToken)
-    {
-        BulkStopHolds held = new(store, holds, warnings, clock, logger);
-        await using (held.ConfigureAwait(false))
-        {
-            foreach (Guid[] some in ids.Chunk(MaxChangedAtOnce))
-            {
-                IReadOnlyList<JobRun> found;
-                do
-                    found = await store.FindRunsAsync(some, cancellationToken).ConfigureAwait(false);
-                while (await held.CoverAsync(found, cancellationToken).ConfigureAwait(false));
-                await ChangeAsync([.. found], RunAction.Stop, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
-
-    private async Task<int> StopAsync(ChangeRuns request, CancellationToken cancellationToken)
-    {
-        await batches.UnpackAllAsync(cancellationToken).ConfigureAwait(false);
-        (HashSet<Guid> seen, int changed) = ([], 0);
-        BulkStopHolds held = new(store, holds, warnings, clock, logger);
-        await using (held.ConfigureAwait(false))
-        {
-            foreach (RunSearch part in PartsOf(request))
-            {
-                changed += await ChangeMatchesAsync(request with { Search = part }, seen, held, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-        }
-
-        return changed;
-    }
-
-    // A changed run can match the search again, so each one is changed only once.
-    private async Task<int> ChangeMatchesAsync(
-        ChangeRuns request, HashSet<Guid> seen, BulkStopHolds? held, CancellationToken cancellationToken)
-    {
-        for ((int max, int changed) = (MaxChangedAtOnce, 0); ;)
-        {
-            IReadOnlyList<JobRun> found = await RunReader
-                .FindAsync(store, request.Search with { Skip = 0, Max = max }, cancellationToken).ConfigureAwait(false);
-            JobRun[] fresh = [.. found.Where(run => !seen.Contains(run.Id) && !IsSpared(run, request))];
-            if (held is not null && await held.CoverAsync(fresh, cancellationToken).ConfigureAwait(false))
-                continue;
-
-            seen.UnionWith(fresh.Select(run => run.Id));
-            foreach (JobRun[] some in fresh.Chunk(MaxChangedAtOnce))
-                changed += await ChangeAsync(some, request.Action, cancellationToken).ConfigureAwait(false);
-            if (found.Count < max)
-                return changed;
-            if (fresh.Length < MaxChangedAtOnce)
-                max *= 2;
-        }
-    }
-
-    // The stop events of a bulk stop can match its search, and would be stopped before their handlers run. The content
-    // of a batch is compressed, so any short text can match it.
-    private static bool IsSpared(JobRun run, ChangeRuns request) =>
-        request is { Action: RunAction.Stop, Search: { Id: null, Name: null } }
-        && ((run.IsDelivery && run.Message.StartsWith($"{RunEventNames.Stopped}<", StringComparison.Ordinal))
-            || (BatchRuns.IsBatch(run) && request.Search.Text is not null));
-
-    /// <summary>Narrows a search to the runs to which its action applies.</summary>
-    private static IEnumerable<RunSearch> PartsOf(ChangeRuns request)
-    {
-        RunSearch search = request.Search;
-        RunSearch failed = search with { State = JobRunState.Failed };
-        RunSearch waiting = search with { State = JobRunState.Waiting };
-        RunSearch running = search with { State = JobRunState.Running };
-        RunSearch retried = waiting with { IsRetried = true };
-        RunSearch[] parts = request.Action switch
-        {
-            // A run whose attempt fails after the first part waits again, and the second part does not find it.
-            RunAction.Stop when search is { State: null, IsRetried: not false } => [waiting, running, retried],
-            RunAction.Stop => [waiting, running],
-            RunAction.RetryNow when search.IsRetried != false => [failed, retried],
-            _ => [failed],
-        };
-        return parts.Where(part => search.State is null || part.State == search.State);
-    }
-
-    private static bool ChangesSomething(CatgaResult<JobChanges> plan) =>
-        plan.IsSuccess && plan.Value.Runs.Count + plan.Value.RemovedRuns.Count > 0;
-
-    private async Task<int> RetryAsync(BulkRetryOrder order, CancellationToken cancellationToken)
-    {
-        HashSet<Guid> retried = [];
-        foreach ((JobRun holder, JobRun first) in order.Holders)
-        {
-            if (await TryRetryWithKeyAsync(order, first, holder, cancellationToken).ConfigureAwait(false))
-                retried.Add(first.Id);
-        }
-
-        int changed = retried.Count;
-        foreach (JobRun[] some in order.Runs.ExceptBy(retried, run => run.Id).Chunk(MaxChangedAtOnce))
-        {
-            JobRun[] runs = await BulkRetryOrder.LoadAsync(store, some, cancellationToken).ConfigureAwait(false);
-            changed += await ChangeAsync(runs, RunAction.Retry, order, cancellationToken).ConfigureAwait(false);
-        }
-
-        return changed;
-    }
-
     // The run that failed last would start first if it kept its key. After a conflict, its queue has taken the key.
-    private async Task<bool> TryRetryWithKeyAsync(
+    internal async Task<bool> TryRetryWithKeyAsync(
         BulkRetryOrder order, JobRun first, JobRun holder, CancellationToken cancellationToken)
     {
         if (await BulkRetryOrder.LoadAsync(store, [first, holder], cancellationToken).ConfigureAwait(false)
@@ -254,25 +113,29 @@ internal sealed class RunChangeHandler(
         }
 
         JobRun[] step = next.Id == ended.Id ? [waiting] : ConcurrencyKeyPlanner.PassOn(ended, waiting);
-        if (!await store.SaveAsync(new() { Runs = step }, cancellationToken).ConfigureAwait(false))
+        JobChanges changes = await WithBatchAsync(step, cancellationToken).ConfigureAwait(false);
+        if (!await store.SaveAsync(changes, cancellationToken).ConfigureAwait(false))
             return false;
 
-        store.Announce(waiting.Queue!);
+        foreach (JobRun saved in changes.Runs.DistinctBy(run => run.Queue))
+            store.Announce(saved.Queue!);
         return true;
     }
 
-    private Task<int> ChangeAsync(JobRun[] runs, RunAction action, CancellationToken cancellationToken) =>
-        ChangeAsync(runs, action, order: null, cancellationToken);
-
-    private async Task<int> ChangeAsync(
+    /// <summary>Changes the runs that allow an action.</summary>
+    /// <returns>The runs that were changed, as they are stored now, and those that were removed.</returns>
+    internal async Task<List<JobRun>> ChangeAsync(
         JobRun[] runs, RunAction action, BulkRetryOrder? order, CancellationToken cancellationToken)
     {
-        int changed = 0;
-        for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts && runs.Length > 0; attempt++)
+        List<JobRun> changed = [];
+        for (int conflicts = 0; conflicts < JobChangeHandler.MaxConflictAttempts && runs.Length > 0;)
         {
             JobChanges[] changes =
                 [.. runs.Select(run => Plan(run, action, order)).Where(ChangesSomething).Select(plan => plan.Value)];
-            IReadOnlyList<JobRun> saved = await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<JobRun> saved =
+                Array.Exists(runs, run => run.EndedAt is not null) && Array.Exists(changes, IsRetriedItem)
+                    ? await SaveWithBatchesAsync(changes, cancellationToken).ConfigureAwait(false)
+                    : await writer.SaveAsync(changes, cancellationToken).ConfigureAwait(false);
             Announce(changes);
 
             // A worker can have taken a run in the meantime.
@@ -281,18 +144,72 @@ internal sealed class RunChangeHandler(
                 .. changes.Select(change => change.Runs.Concat(change.RemovedRuns).Single().Id)
                     .Except(saved.Select(run => run.Id)),
             ];
-            runs = [.. await store.FindRunsAsync(others, cancellationToken).ConfigureAwait(false)];
-            changed += saved.Count + changes.SelectMany(change => change.RemovedRuns)
-                .ExceptBy(runs.Select(run => run.Id), run => run.Id).Count();
+            runs = await ReadAsync(others, cancellationToken).ConfigureAwait(false);
+            changed.AddRange(saved);
+            changed.AddRange(
+                changes.SelectMany(change => change.RemovedRuns).ExceptBy(runs.Select(run => run.Id), run => run.Id));
+            conflicts += saved.Count == 0 ? 1 : 0;
         }
 
         return changed;
+    }
+
+    private static bool ChangesSomething(CatgaResult<JobChanges> plan) =>
+        plan.IsSuccess && plan.Value.Runs.Count + plan.Value.RemovedRuns.Count > 0;
+
+    private static bool IsRetriedItem(JobChanges change) =>
+        change.Runs is [{ State: JobRunState.Waiting, BatchId: not null }];
+
+    // The runs of a key must be retried in their order.
+    private async Task<JobRun[]> ReadAsync(Guid[] ids, CancellationToken cancellationToken) =>
+    [
+        .. from id in ids
+           join run in await store.FindRunsAsync(ids, cancellationToken).ConfigureAwait(false) on id equals run.Id
+           select run,
+    ];
+
+    /// <summary>Stores some leading retries, each atomically with its batch.</summary>
+    private async Task<IReadOnlyList<JobRun>> SaveWithBatchesAsync(
+        JobChanges[] retries, CancellationToken cancellationToken)
+    {
+        JobRun[] runs = [.. retries.Take(MaxItemsAtOnce).Select(change => change.Runs[0])];
+        JobChanges all = await WithBatchAsync(runs, cancellationToken).ConfigureAwait(false);
+        JobRun[] batches = [.. all.Runs.Where(BatchRuns.IsBatch)];
+        IReadOnlyList<JobRun> saved = await writer.SaveFirstAsync(
+            Array.ConvertAll<JobRun, JobRun[]>(runs, run => [run, .. batches.Where(batch => batch.Id == run.BatchId)]),
+            queueVersion: null,
+            cancellationToken).ConfigureAwait(false);
+        store.Announce(BatchRuns.Queue);
+        return [.. saved.Where(run => !BatchRuns.IsBatch(run))];
+    }
+
+    /// <summary>Adds the batches of retried items to their change, so that these count the items again.</summary>
+    private async Task<JobChanges> WithBatchAsync(IReadOnlyList<JobRun> runs, CancellationToken cancellationToken)
+    {
+        ILookup<Guid, Guid> items = runs.Where(run => run is { State: JobRunState.Waiting, BatchId: not null })
+            .ToLookup(run => run.BatchId!.Value, run => run.Id);
+        IEnumerable<JobRun?> batches =
+            from batch in await ReadAsync([.. items.Select(each => each.Key)], cancellationToken).ConfigureAwait(false)
+            where BatchRuns.IsBatch(batch)
+            select BatchRuns.Reopen(batch, items[batch.Id], clock.GetUtcNow());
+        return new() { Runs = [.. runs, .. batches.OfType<JobRun>()] };
     }
 
     private CatgaResult<JobChanges> Plan(JobRun run, RunAction action, BulkRetryOrder? order = null)
     {
         DateTimeOffset now = JobPlanner.Round(clock.GetUtcNow());
         static JobChanges To(JobRun changed) => new() { Runs = [changed] };
+        JobRun Retry() => run.WithResult(null).WithHeader(JobRun.FailureEventHeader, null) with
+        {
+            State = JobRunState.Waiting,
+            StartAt = order?.StartOf(run) ?? now,
+            EndedAt = null,
+            Starts = run.Failures,
+            Error = run.Error == JobRun.StopRequested ? null : run.Error,
+        };
+
+        // An item of an earlier release does not name its batch.
+        run = order?.Batch is { } batch ? BatchRuns.NameIn(run, batch) : run;
         return (action, run.State) switch
         {
             (RunAction.Stop, _) when BatchRuns.IsBatch(run) => BatchRuns.PlanStop(run),
@@ -317,14 +234,8 @@ internal sealed class RunChangeHandler(
                     $"The run cannot be retried, because the application got RunFailed<{run.Message}> and may have "
                     + "compensated for it. Discard the run. If the event only reports failures, add "
                     + "[Background(AllowsRetryAfterFailureEvent = true)] to the command's handler."),
-            (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) =>
-                To(run.WithResult(null).WithHeader(JobRun.FailureEventHeader, null) with
-                {
-                    State = JobRunState.Waiting,
-                    StartAt = order?.StartOf(run) ?? now,
-                    EndedAt = null,
-                    Starts = run.Failures,
-                }),
+            (RunAction.Retry or RunAction.RetryNow, JobRunState.Failed) => To(Retry()),
+            (RunAction.Retry, JobRunState.Cancelled) when order?.Batch is not null => To(Retry()),
             (RunAction.RetryNow, JobRunState.Waiting) => run.StartAt > now
                 ? To(run with { StartAt = now, DueAt = run.DueAt > now ? now : run.DueAt })
                 : new JobChanges(),

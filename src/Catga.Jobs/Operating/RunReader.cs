@@ -55,10 +55,15 @@ internal sealed class RunReader(
         CatgaResult.Success(await statusReader.ReadAsync(cancellationToken).ConfigureAwait(false));
 
     public async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> HandleAsync(
-        SearchRuns request, CancellationToken cancellationToken)
+        SearchRuns request, CancellationToken cancellationToken) => await ShowAsync(
+            await FindAsync(store, request.Search, cancellationToken).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>Returns runs as applications see them: with their progress, and without their results.</summary>
+    internal async Task<CatgaResult<IReadOnlyList<JobRun>>> ShowAsync(
+        IReadOnlyList<JobRun> found, CancellationToken cancellationToken)
     {
-        IReadOnlyList<JobRun> runs =
-            WithoutResults(await FindAsync(store, request.Search, cancellationToken).ConfigureAwait(false));
+        IReadOnlyList<JobRun> runs = WithoutResults(found);
         if (runs.All(run => run.State != JobRunState.Running))
             return CatgaResult.Success(runs);
 

@@ -16,14 +16,18 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
 
     public ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
         IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) => AddAsync(
-            id, (stored, chosen) => all.AddAsync(command, null, stored, chosen, cancellationToken), cancellationToken);
+            id,
+            (stored, chosen) => all.Enqueuer.AddAsync(command, null, stored, chosen, cancellationToken),
+            cancellationToken);
 
     public ValueTask<CatgaResult<Guid>> SendAtAsync<TResponse>(
         IRequest<TResponse> command,
         DateTimeOffset time,
         Guid? id = null,
         CancellationToken cancellationToken = default) => AddAsync(
-            id, (stored, chosen) => all.AddAsync(command, time, stored, chosen, cancellationToken), cancellationToken);
+            id,
+            (stored, chosen) => all.Enqueuer.AddAsync(command, time, stored, chosen, cancellationToken),
+            cancellationToken);
 
     public async ValueTask<CatgaResult<IReadOnlyList<Guid>>> EnqueueManyAsync<TResponse>(
         IEnumerable<IRequest<TResponse>> commands,
@@ -36,8 +40,9 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
 
         (IRequest<TResponse>[] listed, Guid[] own) = ([.. commands], [.. ids]);
         CatgaError? error = await runs.AddAsync(
-            own, (stored, chosen) => all.AddManyAsync(listed, stored, chosen, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+            own,
+            (stored, chosen) => all.Enqueuer.AddManyAsync(listed, stored, chosen, cancellationToken),
+            cancellationToken).ConfigureAwait(false);
         return error is null ? own : error;
     }
 
@@ -49,7 +54,7 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
         object[] listed = [.. items.Take(Batches.BatchRuns.MaxItems + 1)];
         return AddAsync(
             id,
-            (stored, chosen) => all.AddBatchAsync(listed, then, stored, chosen, cancellationToken),
+            (stored, chosen) => all.Enqueuer.AddBatchAsync(listed, then, stored, chosen, cancellationToken),
             cancellationToken);
     }
 
@@ -134,15 +139,16 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
         IRequest<TResponse> command,
         DateTimeOffset time,
         CancellationToken cancellationToken = default) =>
-        UseTimerAsync(owner, name, ids => all.SetTimerAsync(ids, command, time, cancellationToken), cancellationToken);
+        UseTimerAsync(
+            owner, name, ids => all.Timers.SetAsync(ids, command, time, cancellationToken), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> CancelTimerAsync(
         string owner, string name, CancellationToken cancellationToken = default) =>
-        UseTimerAsync(owner, name, ids => all.CancelTimerAsync(ids, cancellationToken), cancellationToken);
+        UseTimerAsync(owner, name, ids => all.Timers.CancelAsync(ids, cancellationToken), cancellationToken);
 
     public ValueTask<CatgaResult<bool>> TryCancelTimerAsync(
         string owner, string name, CancellationToken cancellationToken = default) =>
-        UseTimerAsync(owner, name, ids => all.TryCancelTimerAsync(ids, cancellationToken), cancellationToken);
+        UseTimerAsync(owner, name, ids => all.Timers.TryCancelAsync(ids, cancellationToken), cancellationToken);
 
     public ValueTask<CatgaResult<Unit>> SaveJobAsync<TResponse>(
         string name, IRequest<TResponse> command, JobSchedule schedule, CancellationToken cancellationToken = default)
@@ -246,7 +252,16 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
         if (search.Tenant is not null && search.Tenant != tenant.Id)
             return new(CatgaResult.Success(none));
 
-        // An ID also finds a run that was stored before tenants were declared.
+        // An ID also finds a run or a batch that was stored before tenants were declared.
+        if (search.BatchId is { } batch)
+        {
+            return FindLocator()!.UseAsync(
+                batch,
+                isBatch: true,
+                (stored, token) => call(search with { BatchId = stored, Tenant = null }, token),
+                cancellationToken);
+        }
+
         return search.Id is { } id
             ? UseAsync(id, (stored, token) => call(search with { Id = stored }, token), cancellationToken)
             : call(search with { Tenant = tenant.Id }, cancellationToken);

@@ -9,7 +9,7 @@ namespace Catga.Jobs.Operating;
 /// The requests have their own names, because a leader of an earlier release would ignore a new member, and apply the
 /// request to all tenants. They contain the header name, because the leader may not declare tenants yet.
 /// </remarks>
-internal sealed class TenantRunHandler(IRunStore store, RunReader reader, RunChangeHandler changes)
+internal sealed class TenantRunHandler(IRunStore store, RunReader reader, BulkRunChanger changes)
     : IRequestHandler<LocateRuns, IReadOnlyList<RunPlace>>, IRequestHandler<SearchTenantRuns, IReadOnlyList<JobRun>>,
         IRequestHandler<ChangeTenantRuns, int>
 {
@@ -47,7 +47,7 @@ internal sealed class TenantRunHandler(IRunStore store, RunReader reader, RunCha
         changes.HandleAsync(
             new ChangeRuns(Restrict(request.Search, request.Tenant), request.Action), cancellationToken);
 
-    private static RunSearch Restrict(RunSearch search, Tenant tenant) => search with
+    internal static RunSearch Restrict(RunSearch search, Tenant? tenant) => tenant is null ? search : search with
     {
         Owner = tenant,
         OwnersJob = search.Name is null ? null : TenantJobs.PrefixOf(tenant) + search.Name,

@@ -34,7 +34,8 @@ internal static class TenantRuns
     internal static Guid? FindChosenId(JobRun run) => RunIds.FindOtherId(run, ChosenIdHeader);
 
     /// <summary>Returns a run as its tenant sees it.</summary>
-    internal static JobRun Show(JobRun run) => run.WithHeader(ChosenIdHeader, null) with
+    internal static JobRun Show(JobRun run) => run.WithHeader(ChosenIdHeader, null)
+        .WithHeader(JobRun.BatchHeader, run.Headers?.GetValueOrDefault(JobRun.BatchHeader)?.Split(' ')[^1]) with
     {
         Id = FindChosenId(run) ?? run.Id,
         Job = TenantJobs.ChosenName(run.Job),

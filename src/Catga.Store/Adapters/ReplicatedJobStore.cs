@@ -1,17 +1,21 @@
 using Catga.Jobs;
 using Catga.Jobs.Entries;
 using Catga.Store.Transactions;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Store.Adapters;
 
 /// <summary>Stores jobs and their runs in the replicated store. Only the leader can write.</summary>
 internal sealed class ReplicatedJobStore(
-    IReplicatedStore store, AmbientStoreTransaction current, JobSignals? signals = null) : OrderedJobStore
+    IReplicatedStore store, AmbientStoreTransaction current, IOptions<StoreOptions> options, JobSignals? signals = null)
+    : OrderedJobStore
 {
     // A transaction that returns this error is undone.
     private static readonly CatgaError OutdatedError = CatgaError.Conflict("A job record was changed concurrently.");
 
     public override bool IsInTransaction => current.Transaction is not null;
+
+    public override TimeSpan ReplyWindow => options.Value.ReplyWindow;
 
     public override async ValueTask<bool> SaveAsync(JobChanges changes, CancellationToken cancellationToken = default)
     {

@@ -95,6 +95,9 @@ internal sealed record RunQuery(string Queue, RunStage Stage, int Max)
     /// <summary>Whether the query returns nothing while its queue is paused.</summary>
     internal bool IsForWorker { get; init; }
 
+    /// <summary>Whether a removal leaves out the stopped items of batches.</summary>
+    internal bool KeepsStoppedItems { get; init; }
+
     internal DateTimeOffset? Until { get; init; }
 
     /// <summary>The names of commands that are left out.</summary>

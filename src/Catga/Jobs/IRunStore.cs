@@ -9,6 +9,9 @@ internal interface IRunStore : IJobStore
 {
     IQueueStore Queues { get; }
 
+    /// <summary>How long the store keeps the replies of commands; zero if it keeps none.</summary>
+    TimeSpan ReplyWindow => TimeSpan.Zero;
+
     /// <summary>The records of handlers; null if the store cannot keep them.</summary>
     IHandlerDescriptorStore? Handlers { get; }
 

@@ -30,6 +30,9 @@ public sealed record JobRun
     /// <summary>The header of a run that had no queue and had started. It has its ID and its original ID.</summary>
     internal const string MovedHeader = "catga-run-moved";
 
+    /// <summary>The header of a batch's item. It has the batch's stored ID, and its chosen ID if they differ.</summary>
+    internal const string BatchHeader = "catga-run-batch";
+
     /// <summary>The ID of the run. Every node derives the same ID from the job and the due time.</summary>
     public required Guid Id { get; init; }
 
@@ -136,6 +139,11 @@ public sealed record JobRun
     /// <value>Null if the run has no tenant, and empty if it comes from an HTTP request that lacked one.</value>
     [JsonIgnore]
     public string? Tenant { get; init; }
+
+    /// <summary>The ID of the batch of which the run is an item; null if it is not an item.</summary>
+    [JsonIgnore]
+    public Guid? BatchId =>
+        Guid.TryParse(Headers?.GetValueOrDefault(BatchHeader)?.Split(' ')[0], out Guid id) ? id : null;
 
     /// <summary>The run's trace ID; null if it has no trace.</summary>
     [JsonIgnore]

@@ -33,6 +33,15 @@ public sealed record RunSearch
     [JsonIgnore]
     public string? Tenant { get; init; }
 
+    /// <summary>The batch whose items to search. They are returned in the order in which they were enqueued.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Guid? BatchId { get; init; }
+
+    /// <summary>The ID of the last item of the previous page, in a search with a <see cref="BatchId"/>.</summary>
+    /// <value>Null for the first page. Unlike <see cref="Skip"/>, it reaches every item at the same cost.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Guid? After { get; init; }
+
     /// <summary>The number of runs to skip, for paging.</summary>
     /// <value>0 to 10,000. Default: 0.</value>
     public int Skip { get; init; }

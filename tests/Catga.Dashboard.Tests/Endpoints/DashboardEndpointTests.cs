@@ -45,6 +45,8 @@ public sealed class DashboardEndpointTests(OpenDashboard dashboard) : IClassFixt
     [InlineData("erase?state=failed")]
     [InlineData("discard?state=failed&txet=Ann")]
     [InlineData("discard?state=failed&text=Ann&text=Bob")]
+    [InlineData("discard?state=failed&text=%20")]
+    [InlineData("discard?state=failed&batch=12")]
     [InlineData("discard?state=failed&id=12")]
     [InlineData("discard?state=failed&queue=mail")]
     public async Task An_invalid_search_is_rejected_instead_of_matching_everything(string request)

@@ -5,6 +5,8 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
 {
     public abstract bool IsInTransaction { get; }
 
+    public virtual TimeSpan ReplyWindow => TimeSpan.Zero;
+
     public virtual IHandlerDescriptorStore? Handlers => this;
 
     public IQueueStore Queues => field ??= new OrderedQueueStore(this);

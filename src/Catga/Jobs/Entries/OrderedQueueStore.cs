@@ -69,7 +69,11 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         foreach (Guid[] some in old.Chunk(RemovalBatchSize))
         {
             IReadOnlyList<JobRun> runs = await store.FindRunsAsync(some, cancellationToken).ConfigureAwait(false);
-            JobRun[] removed = [.. runs.Where(run => run.Queue == query.Queue && run.Stage == query.Stage)];
+            JobRun[] removed =
+            [
+                .. runs.Where(run => run.Queue == query.Queue && run.Stage == query.Stage
+                    && !(query.KeepsStoppedItems && run is { State: JobRunState.Cancelled, BatchId: not null })),
+            ];
             await store.SaveAsync(new() { RemovedRuns = removed }, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -1,0 +1,95 @@
+using Catga.Tenancy;
+
+namespace Catga.Jobs.Operating;
+
+/// <summary>Finds and changes the runs that match the searches of one caller.</summary>
+internal sealed class RunSearcher(
+    JobRequestSender sender, RunReader reader, BulkRunChanger bulk, TenantRunHandler tenantRuns,
+    BatchItemHandler items, BulkChangeTracker tracker, TenantDeclaration? tenants = null)
+{
+    internal const int MaxRecords = 1_000;
+
+    private const int MaxSkipped = 10_000;
+
+    internal ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindAsync(
+        RunSearch search, CancellationToken cancellationToken) => (search = Limit(search), FindTenant(search)) switch
+        {
+            ({ BatchId: not null }, var tenant) =>
+                ReadAsync(items, new SearchBatchItems(search, tenant), cancellationToken),
+            ({ After: not null }, _) =>
+                new(CatgaError.Invalid("A search with After needs a BatchId. Use Skip instead.")),
+            (_, { } tenant) =>
+                ReadAsync(tenantRuns, new SearchTenantRuns(tenant, search, search.IsOldestFirst), cancellationToken),
+            _ => ReadAsync(reader, new SearchRuns(search), cancellationToken),
+        };
+
+    internal ValueTask<CatgaResult<int>> ChangeAsync(
+        RunSearch search, RunAction action, CancellationToken cancellationToken) =>
+        RefuseBlank(search) is { } refusal ? new(refusal) : (search = Limit(search), FindTenant(search)) switch
+        {
+            ({ BatchId: not null }, var tenant) =>
+                sender.SendAsync<ChangeBatchItems, int>(items, new(search, action, tenant), cancellationToken),
+            (_, { } tenant) =>
+                sender.SendAsync<ChangeTenantRuns, int>(tenantRuns, new(tenant, search, action), cancellationToken),
+            _ => sender.SendAsync<ChangeRuns, int>(bulk, new(search, action), cancellationToken),
+        };
+
+    /// <summary>Changes runs without the time limit of a forwarded request, and reports their number so far.</summary>
+    internal async ValueTask<CatgaResult<int>> ChangeAsync(
+        RunSearch search, RunAction action, Action<int> report, CancellationToken cancellationToken)
+    {
+        if (RefuseBlank(search) is { } refusal)
+            return refusal;
+
+        for (ContinueBulkChange next = new(Guid.NewGuid(), Limit(search), action, FindTenant(search), Changed: 0); ;)
+        {
+            CatgaResult<BulkChangeProgress> progress = await sender
+                .SendAsync<ContinueBulkChange, BulkChangeProgress>(tracker, next, cancellationToken)
+                .ConfigureAwait(false);
+            if (!progress.IsSuccess)
+                return progress.Error;
+            if (progress.Value.IsFinished)
+                return progress.Value.Changed;
+
+            next = next with { Changed = progress.Value.Changed };
+            report(next.Changed);
+        }
+    }
+
+    internal async ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadAsync<TRequest>(
+        IRequestHandler<TRequest, IReadOnlyList<JobRun>> handler, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<IReadOnlyList<JobRun>>
+    {
+        CatgaResult<IReadOnlyList<JobRun>> found =
+            await sender.SendAsync(handler, request, cancellationToken).ConfigureAwait(false);
+        return found.IsSuccess && tenants is not null
+            ? found.Value.Select(run => run with { Tenant = tenants.Find(run.Headers)?.Id }).ToArray()
+            : found;
+    }
+
+    // An empty form field would otherwise change every run.
+    private static CatgaError? RefuseBlank(RunSearch search)
+    {
+        ArgumentNullException.ThrowIfNull(search);
+        return search.Text?.Trim() is "" || search.Name?.Trim() is ""
+            ? CatgaError.Invalid("The Text or Name of the search is blank. To change all runs, leave it null.")
+            : null;
+    }
+
+    private static RunSearch Limit(RunSearch search)
+    {
+        ArgumentNullException.ThrowIfNull(search);
+        return search with
+        {
+            Skip = int.Clamp(search.Skip, 0, MaxSkipped),
+            Max = int.Clamp(search.Max, 1, MaxRecords),
+            Text = string.IsNullOrEmpty(search.Text) ? null : search.Text.Replace('\0', '\uFFFD'),
+        };
+    }
+
+    private Tenant? FindTenant(RunSearch search) => search.Tenant is not { } id ? null : new(
+        tenants?.Header ?? throw new InvalidOperationException(
+            "The search has a tenant, but the application does not declare tenants. Call AddTenantFromClaim, "
+            + "AddTenantFromHeader or AddTenantFromService."),
+        id);
+}
