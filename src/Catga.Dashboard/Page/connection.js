@@ -176,7 +176,7 @@ export async function ask(path, { method = "GET", timeout = longestRead, signal 
   if (answer.status === 204)
     return { value: null };
   if (answer.ok && answer.headers.get("Content-Type")?.startsWith("application/json"))
-    return { value: await answer.json() };
+    return answer.json().then(value => ({ value }), () => ({ failure: noAnswer })); // The signal can abort it.
   return { failure: await explain(answer) };
 }
 

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
+using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
@@ -149,7 +151,107 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
         (await site.Jobs.RetryRunAsync(failed[2], Token)).GetValueOrThrow();
         await site.RunUntilIdleAsync();
 
-        Assert.All([Assert.Single(Reports).Batch, await ReadAsync(site, id)], batch => Assert.Equal((2, 2), (batch.Succeeded, batch.Failed)));
+        RunBatchStatus last = await WaitForEndAsync(site, id);
+        Assert.Equal((2, 2), Reports.Select(each => (each.Batch.Succeeded, each.Batch.Failed)).Single());
+        Assert.Equal((JobRunState.Failed, 3, 1), (last.State, last.Succeeded, last.Failed));
+    }
+
+    [Fact]
+    public async Task Failed_items_are_listed_in_pages_and_retried_without_a_second_final_command()
+    {
+        bool isRepaired = false;
+        await using TwoReplicaTestApplication site = await CreateSite(call => call.Error = call.Text == "good" || isRepaired ? null : CatgaError.Permanent("No.")).StartAsync();
+        Guid id = await StartAsync(site, [new Mail("good"), .. Enumerable.Range(0, 120).Select(number => new Mail($"bad {number}."))]);
+        Guid other = await site.EnqueueAsync(new Mail("bad 7."));
+        Assert.Equal(JobRunState.Failed, (await WaitForEndAsync(site, id)).State);
+        RunSearch failed = new() { BatchId = id, State = JobRunState.Failed, Max = 100 };
+
+        IReadOnlyList<JobRun> first = await site.FindAsync(failed);
+        JobRun[] all = [.. first, .. await site.FindAsync(failed with { After = first[^1].Id })];
+        Assert.Equal(Enumerable.Range(0, 120).Select(number => $$"""{"text":"bad {{number}}."}"""), all.Select(run => run.Content));
+        Assert.Equal(all[7].Id, Assert.Single(await site.FindAsync(failed with { Text = "bad 7." })).Id);
+        Assert.Equal((id, null), ((await site.FindAsync(all[7].Id)).BatchId, (await site.FindAsync(other)).BatchId));
+        Assert.Equal(CatgaErrorCodes.Invalid, (await site.Jobs.FindRunsAsync(failed with { After = other }, Token)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.NotFound, (await site.Jobs.RetryBatchAsync(other, Token)).Error?.Code);
+
+        isRepaired = true;
+        Assert.Equal(120, (await site.Jobs.RetryBatchAsync(id, Token)).GetValueOrThrow());
+
+        RunBatchStatus last = await WaitForEndAsync(site, id);
+        Assert.Equal((JobRunState.Succeeded, 121, 0), (last.State, last.Succeeded, last.Failed));
+        Assert.Equal(other, Assert.Single(await site.RunUntilIdleAsync()).Id);
+        Assert.Equal([$"export {id}"], await site.ReadEffectsAsync());
+        Assert.Equal(0, (await site.Jobs.RetryBatchAsync(id, Token)).GetValueOrThrow());
+    }
+
+    [Fact]
+    public async Task A_search_of_all_failed_runs_also_corrects_the_counts_of_their_batches()
+    {
+        bool isRepaired = false;
+        await using TwoReplicaTestApplication site = await CreateSite(call => call.Error = isRepaired ? null : CatgaError.Permanent("No.")).StartAsync();
+        Guid[] ids = [await StartAsync(site, [new Ship("a", 1), new Ship("a", 2)]), await StartAsync(site, [new Book("b")])];
+        foreach (Guid id in ids)
+            await WaitForEndAsync(site, id);
+
+        isRepaired = true;
+        Assert.Equal(3, (await site.Jobs.RetryRunsAsync(new(), Token)).GetValueOrThrow());
+
+        foreach (Guid id in ids)
+            Assert.Equal(JobRunState.Succeeded, (await WaitForEndAsync(site, id)).State);
+        Assert.Equal(2, Reports.Count);
+    }
+
+    [Fact]
+    public async Task A_stopped_batch_refuses_a_second_start_and_continues_in_order_after_a_retry()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        (await site.Jobs.PauseQueueAsync(BackgroundAttribute.DefaultQueue, Token)).GetValueOrThrow();
+        Ship[] items = [.. Enumerable.Range(0, 5).Select(step => new Ship("a", step))];
+        Guid id = await StartAsync(site, items);
+        (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+        Assert.Equal(JobRunState.Cancelled, (await WaitForEndAsync(site, id)).State);
+
+        Assert.Contains("RetryBatchAsync", (await site.Jobs.EnqueueBatchAsync(items, new Export($"{id}"), id, Token)).Error?.Message, StringComparison.Ordinal);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.EnqueueAsync(new Book("a"), id, Token)).Error?.Code);
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.PauseQueueAsync(BatchRuns.Queue, Token)).Error?.Code);
+        for (int round = 0; round < 2; round++)
+        {
+            Assert.Equal(5, (await site.Jobs.RetryBatchAsync(id, Token)).GetValueOrThrow());
+            (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+        }
+
+        Assert.Equal(5, (await site.Jobs.RetryBatchAsync(id, Token)).GetValueOrThrow());
+        (await site.Jobs.ResumeQueueAsync(BackgroundAttribute.DefaultQueue, Token)).GetValueOrThrow();
+
+        RunBatchStatus last = await WaitForEndAsync(site, id);
+        Assert.Equal((JobRunState.Succeeded, 5, false), (last.State, last.Succeeded, last.IsStopRequested));
+        string[] effects = await site.ReadEffectsAsync();
+        Assert.Equal([$"export {id}", .. items.Select(item => $"ship a {item.Step}")], effects);
+    }
+
+    [Fact]
+    public async Task A_batch_and_its_stopped_items_are_kept_as_long_as_replies()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.IdWindow = TimeSpan.FromHours(1)).StartAsync(replicas: 1);
+        (await site.Jobs.PauseQueueAsync("mails", Token)).GetValueOrThrow();
+        Guid id = await StartAsync(site, [new Book("done"), new Mail("stopped")]);
+        await site.WakeUntilAsync("a success", async () => (await ReadAsync(site, id)).Succeeded == 1);
+        (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+        await WaitForEndAsync(site, id);
+        TimeSpan replies = TimeSpan.FromDays(store == StoreKind.Replicated ? 1 : 7);
+
+        await TrimAsync(replies - TimeSpan.FromHours(1));
+        Assert.Equal((1, 1), ((await ReadAsync(site, id)).Succeeded, (await ReadAsync(site, id)).Stopped));
+        Assert.Equal(JobRunState.Cancelled, Assert.Single(await site.FindAsync(new RunSearch { BatchId = id })).State);
+
+        await TrimAsync(replies + TimeSpan.FromHours(1));
+        Assert.Empty(await site.FindAsync(new RunSearch()));
+
+        async Task TrimAsync(TimeSpan later)
+        {
+            foreach (string queue in (string[])[BatchRuns.Queue, BackgroundAttribute.DefaultQueue, "mails", "exports"])
+                await site.Replicas[0].GetRequiredService<JobHistoryTrimmer>().TrimQueueAsync(queue, site.Clock.GetUtcNow() + later, Token);
+        }
     }
 
     // The first page waits, so only a sweep sees the later items.
@@ -219,6 +321,12 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
         Assert.Equal(3_000, batch.Succeeded + batch.Stopped);
     }
 
+    private protected static async Task<RunBatchStatus> WaitForEndAsync(TwoReplicaTestApplication site, Guid id)
+    {
+        await site.WakeUntilAsync("the end of the batch", async () => (await ReadAsync(site, id)).State != JobRunState.Running);
+        return await ReadAsync(site, id);
+    }
+
     private Task WaitForReportAsync(TwoReplicaTestApplication site) => site.UntilAsync("the final command", () => Task.FromResult(!Reports.IsEmpty));
 
     private protected static async Task<Guid> StartAsync(TwoReplicaTestApplication site, IEnumerable<object> items)
@@ -250,7 +358,37 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
 }
 
 [Trait("Suite", "Full")]
-public sealed class PostgresBatchTests(DatabaseServersFixture servers) : BatchContractTests(servers, StoreKind.Postgres);
+public sealed class PostgresBatchTests(DatabaseServersFixture servers) : BatchContractTests(servers, StoreKind.Postgres)
+{
+    [Fact(Explicit = true)]
+    public async Task A_page_of_items_costs_the_same_in_a_small_and_a_large_batch()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync(replicas: 1);
+        Dictionary<(int Size, string Page), (RunSearch Search, List<double> Times)> pages = [];
+        foreach (int size in (int[])[1_000, 100_000])
+        {
+            Guid id = await StartAsync(site, Enumerable.Range(0, size).Select(number => new Mail($"{number}")));
+            RunSearch waiting = new() { BatchId = id, State = JobRunState.Waiting };
+            Guid firstId = StoredBatch.Read(await site.FindAsync(id)).FirstId;
+            pages[(size, "first")] = (waiting, []);
+            pages[(size, "last")] = (waiting with { After = StoredBatch.IdAt(firstId, size - 51) }, []);
+        }
+
+        foreach ((RunSearch search, List<double> times) in Enumerable.Repeat(pages.Values, 201).SelectMany(all => all))
+        {
+            long start = Stopwatch.GetTimestamp();
+            Assert.Equal(50, (await site.FindAsync(search)).Count);
+            times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+        }
+
+        foreach (string page in (string[])["first", "last"])
+        {
+            (double small, double large) = (pages[(1_000, page)].Times.Order().ElementAt(100), pages[(100_000, page)].Times.Order().ElementAt(100));
+            TestContext.Current.TestOutputHelper!.WriteLine($"The {page} page: {small:0.00} ms and {large:0.00} ms");
+            Assert.InRange(large, 0, small * 2);
+        }
+    }
+}
 
 [Trait("Suite", "Combinations")]
 public sealed class SqliteBatchTests(DatabaseServersFixture servers) : BatchContractTests(servers, StoreKind.Sqlite);
@@ -322,6 +460,9 @@ public sealed class ReplicatedStoreBatchTests(DatabaseServersFixture servers) : 
         await site.WakeUntilAsync("all events", () => Task.FromResult(!Reports.IsEmpty && stops.Count >= 300));
         Assert.Equal(300, Assert.Single(Reports).Batch.Stopped);
         Assert.DoesNotContain(site.Calls, call => call.Text == "wrong");
+
+        // The handler of the events may have compensated for the items.
+        Assert.Equal(CatgaErrorCodes.Conflict, (await site.Jobs.RetryBatchAsync(id, TestContext.Current.CancellationToken)).Error?.Code);
     }
 
     [Fact]
@@ -397,6 +538,60 @@ public sealed class ReplicatedStoreBatchTests(DatabaseServersFixture servers) : 
 
         await site.WakeUntilAsync("the end of the batch", async () => (await site.FindAsync(id)).State == JobRunState.Succeeded);
         Assert.Equal(final.Id, (await ReadAsync(site, id)).FinalRunId);
+    }
+
+    [Fact]
+    public async Task A_batch_whose_items_do_not_name_it_is_listed_and_retried()
+    {
+        bool isRepaired = false;
+        await using TwoReplicaTestApplication site = await CreateSite(call => call.Error = isRepaired ? null : CatgaError.Permanent("No.")).StartAsync();
+        Guid id = await StartAsync(site, [new Book("a")]);
+        JobRun item = await site.FindAsync(Assert.Single((await WaitForEndAsync(site, id)).FailedRunIds));
+        JobRun batch = await site.FindAsync(id);
+
+        // This is how 1dd489c2 has stored them.
+        string content = (StoredBatch.Read(batch) with { FinalOutcome = default }).Write();
+        Assert.True(await site.Replicas[0].GetRequiredService<IRunStore>().SaveAsync(
+            new() { Runs = [item with { Headers = null }, batch with { Content = content }] }, TestContext.Current.CancellationToken));
+        isRepaired = true;
+
+        Assert.Equal(id, Assert.Single(await site.FindAsync(new RunSearch { BatchId = id })).BatchId);
+        Assert.Equal(1, (await site.Jobs.RetryBatchAsync(id, TestContext.Current.CancellationToken)).GetValueOrThrow());
+        Assert.Equal(JobRunState.Succeeded, (await WaitForEndAsync(site, id)).State);
+        Assert.Single(Reports);
+    }
+
+    [Fact]
+    public async Task Two_tenants_with_one_batch_id_list_and_retry_only_their_own_items()
+    {
+        await using TwoReplicaTestApplication site = await CreateSite(more: static services => services.AddTenantFromHeader()).StartAsync();
+        site.Act = static call => Task.FromResult(call.Error = call.Text == "export end" ? null : CatgaError.Permanent("No."));
+        (Guid id, CancellationToken token) = (Guid.NewGuid(), TestContext.Current.CancellationToken);
+        CurrentTenant tenant = site.Replicas[^1].GetRequiredService<CurrentTenant>();
+        foreach (string name in (string[])["north", "south"])
+        {
+            using IDisposable visit = tenant.Enter(name);
+            (await site.Jobs.EnqueueBatchAsync([new Book(name)], new Export("end"), id, token)).GetValueOrThrow();
+            await WaitForEndAsync(site, id);
+        }
+
+        using (tenant.Enter("west"))
+        {
+            Assert.Equal(CatgaErrorCodes.NotFound, (await site.Jobs.RetryBatchAsync(id, token)).Error?.Code);
+            Assert.Equal(CatgaErrorCodes.NotFound, (await site.Jobs.FindRunsAsync(new() { BatchId = id }, token)).Error?.Code);
+        }
+
+        using (tenant.Enter("south"))
+        {
+            site.Act = static _ => Task.CompletedTask;
+            JobRun item = Assert.Single(await site.FindAsync(new RunSearch { BatchId = id }));
+            Assert.Equal((id, "south"), (item.BatchId, item.Tenant));
+            Assert.Equal(1, (await site.Jobs.RetryBatchAsync(id, token)).GetValueOrThrow());
+            Assert.Equal(JobRunState.Succeeded, (await WaitForEndAsync(site, id)).State);
+        }
+
+        using (tenant.Enter("north"))
+            Assert.Equal(JobRunState.Failed, (await ReadAsync(site, id)).State);
     }
 
     private sealed class StopCounter : ConcurrentBag<Mail>;

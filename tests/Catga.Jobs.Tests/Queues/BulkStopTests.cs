@@ -39,9 +39,7 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
             stopped += (await site.Replicas[0].GetRequiredService<IRunStore>().FindRunsAsync(some, Token)).Count(run => run.State == JobRunState.Cancelled);
         TestContext.Current.TestOutputHelper!.WriteLine($"{started} started after the call; {reported} reported, {stopped} stopped");
         Assert.InRange(started, 0, 200);
-
-        // A handler without a transaction can still succeed after it was asked to stop.
-        Assert.InRange(reported - stopped, 0, started + (2 * JobOptions.DefaultConcurrencyLimit));
+        Assert.Equal(stopped, reported);
         Assert.Equal(Runs, stopped + await CountAsync(site, JobRunState.Succeeded));
         Assert.False((await site.ReadQueueAsync("mails")).IsPaused);
     }
@@ -58,6 +56,43 @@ public sealed class BulkStopTests(DatabaseServersFixture servers)
         Assert.Equal(1, (await site.Jobs.StopRunsAsync(Mails, Token)).GetValueOrThrow());
 
         Assert.True((await site.ReadQueueAsync("mails")).IsPaused);
+    }
+
+    [Fact]
+    public async Task A_run_that_succeeds_after_the_request_to_stop_is_not_counted()
+    {
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Sqlite).StartAsync();
+        site.Act = _ => site.Gate.Task;
+        Guid id = await site.EnqueueAsync(new Mail("late"));
+        await site.WaitForCallsAsync(1);
+
+        // The clocks stand still, so the replica of the handler does not notice the request of the other one.
+        IServiceProvider other = site.Replicas[site.Calls.Single().Replica == "replica 0" ? 1 : 0];
+        Task<CatgaResult<int>> stop = other.GetRequiredService<IJobScheduler>().StopRunsAsync(Mails, Token).AsTask();
+        await site.UntilAsync("the request", async () => (await site.FindAsync(id)).IsStopping);
+        site.Gate.SetResult();
+
+        Assert.Equal(0, (await stop).GetValueOrThrow());
+        Assert.Equal(JobRunState.Succeeded, (await site.FindAsync(id)).State);
+    }
+
+    [Fact]
+    public async Task A_blank_text_or_name_changes_nothing()
+    {
+        await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Replicated)
+        {
+            Configure = static (_, jobs) => jobs.AddQueue("mails", 0),
+        }.StartAsync(replicas: 1);
+        Guid id = await site.EnqueueAsync(new Mail("two words"));
+
+        foreach (RunSearch search in (RunSearch[])[new() { Text = "" }, new() { Text = " " }, new() { Name = "" }])
+        {
+            CatgaResult<int>[] results =
+                [await site.Jobs.StopRunsAsync(search, Token), await site.Jobs.RetryRunsAsync(search, Token), await site.Jobs.DiscardRunsAsync(search, Token)];
+            Assert.All(results, result => Assert.Equal(CatgaErrorCodes.Invalid, result.Error?.Code));
+        }
+
+        Assert.Equal(JobRunState.Waiting, (await site.FindAsync(id)).State);
     }
 
     [Fact]

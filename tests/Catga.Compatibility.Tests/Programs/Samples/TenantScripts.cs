@@ -50,6 +50,7 @@ class Script(int seed, string? tenant)
         ["EnqueueBatchAsync"] = (s, jobs) => Show(jobs.EnqueueBatchAsync(Enumerable.Repeat(new Item(), s.Choose(1, 2)), new Item(), s.BatchId), NameOf),
         ["GetBatchAsync"] = (s, jobs) => Show(jobs.GetBatchAsync(s.BatchId), batch => $"{NameOf(batch.Id)} {batch.Total} {batch.IsStopRequested}"),
         ["StopBatchAsync"] = (s, jobs) => Show(jobs.StopBatchAsync(s.BatchId)),
+        ["RetryBatchAsync"] = (s, jobs) => Show(jobs.RetryBatchAsync(s.BatchId)),
         ["PauseQueueAsync"] = (s, jobs) => s.RefuseAsync(() => jobs.PauseQueueAsync("default")),
         ["ResumeQueueAsync"] = (s, jobs) => s.RefuseAsync(() => jobs.ResumeQueueAsync("default")),
         ["ReadQueuesAsync"] = (s, jobs) => s.RefuseAsync(() => jobs.ReadQueuesAsync()),

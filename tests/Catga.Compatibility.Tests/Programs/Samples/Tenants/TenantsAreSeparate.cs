@@ -72,6 +72,8 @@ async Task CheckAsync(string where, WebApplication app, WebApplication other)
         {
             Assert.Equal("catga.not_found", (await app.JobsAsync(tenant, jobs => jobs.GetBatchAsync(batch))).Error?.Code);
             Assert.Equal("catga.not_found", (await app.JobsAsync(tenant, jobs => jobs.StopBatchAsync(batch))).Error?.Code);
+            Assert.Equal("catga.not_found", (await app.JobsAsync(tenant, jobs => jobs.RetryBatchAsync(batch))).Error?.Code);
+            Assert.Equal("catga.not_found", (await app.JobsAsync(tenant, jobs => jobs.FindRunsAsync(new() { BatchId = batch }))).Error?.Code);
             Assert.Equal("catga.not_found", (await app.JobsAsync(tenant, jobs => jobs.CancelAsync(own))).Error?.Code);
             Assert.Empty((await app.JobsAsync(tenant, jobs => jobs.FindRunsAsync(new()))).GetValueOrThrow());
             Assert.Empty((await app.JobsAsync(tenant, jobs => jobs.FindRunsAsync(new() { Tenant = "north" }))).GetValueOrThrow());
