@@ -1,7 +1,6 @@
 using Catga.Jobs;
 using Catga.Jobs.Entries;
 using Catga.Store.Transactions;
-using Microsoft.Extensions.Options;
 
 namespace Catga.Store.Adapters;
 

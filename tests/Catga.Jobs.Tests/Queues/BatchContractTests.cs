@@ -363,29 +363,32 @@ public sealed class PostgresBatchTests(DatabaseServersFixture servers) : BatchCo
     [Fact(Explicit = true)]
     public async Task A_page_of_items_costs_the_same_in_a_small_and_a_large_batch()
     {
-        await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync(replicas: 1);
-        Dictionary<(int Size, string Page), (RunSearch Search, List<double> Times)> pages = [];
-        foreach (int size in (int[])[1_000, 100_000])
+        await using TwoReplicaTestApplication small = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync(replicas: 1);
+        await using TwoReplicaTestApplication large = await CreateSite(configure: static jobs => jobs.AddQueue("mails", 0)).StartAsync(replicas: 1);
+
+        foreach ((RunSearch ofSmall, RunSearch ofLarge) in (await FillAsync(small, 1_000)).Zip(await FillAsync(large, 100_000)))
         {
-            Guid id = await StartAsync(site, Enumerable.Range(0, size).Select(number => new Mail($"{number}")));
-            RunSearch waiting = new() { BatchId = id, State = JobRunState.Waiting };
-            Guid firstId = StoredBatch.Read(await site.FindAsync(id)).FirstId;
-            pages[(size, "first")] = (waiting, []);
-            pages[(size, "last")] = (waiting with { After = StoredBatch.IdAt(firstId, size - 51) }, []);
+            List<(double Small, double Large)> times = [];
+            while (times.Count < 201)
+                times.Add((await MeasureAsync(small, ofSmall), await MeasureAsync(large, ofLarge)));
+
+            (double usual, double median) = (times.Select(each => each.Small).Order().ElementAt(100), times.Select(each => each.Large).Order().ElementAt(100));
+            TestContext.Current.TestOutputHelper!.WriteLine($"The {(ofSmall.After is null ? "first" : "last")} page: {usual:0.00} ms and {median:0.00} ms");
+            Assert.InRange(median, 0, usual * 2);
         }
 
-        foreach ((RunSearch search, List<double> times) in Enumerable.Repeat(pages.Values, 201).SelectMany(all => all))
+        static async Task<RunSearch[]> FillAsync(TwoReplicaTestApplication site, int size)
+        {
+            Guid id = await StartAsync(site, Enumerable.Range(0, size).Select(number => new Mail($"{number}")));
+            RunSearch first = new() { BatchId = id, State = JobRunState.Waiting };
+            return [first, first with { After = StoredBatch.IdAt(StoredBatch.Read(await site.FindAsync(id)).FirstId, size - 51) }];
+        }
+
+        static async Task<double> MeasureAsync(TwoReplicaTestApplication site, RunSearch search)
         {
             long start = Stopwatch.GetTimestamp();
             Assert.Equal(50, (await site.FindAsync(search)).Count);
-            times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
-        }
-
-        foreach (string page in (string[])["first", "last"])
-        {
-            (double small, double large) = (pages[(1_000, page)].Times.Order().ElementAt(100), pages[(100_000, page)].Times.Order().ElementAt(100));
-            TestContext.Current.TestOutputHelper!.WriteLine($"The {page} page: {small:0.00} ms and {large:0.00} ms");
-            Assert.InRange(large, 0, small * 2);
+            return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
         }
     }
 }
