@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Catga.Cluster;
 using Catga.Dashboard.Lists;
 using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
@@ -17,7 +18,8 @@ internal sealed class EventStream(
     RunAndMessageStatistics statistics,
     BulkActions bulk,
     IHostApplicationLifetime lifetime,
-    TimeProvider clock)
+    TimeProvider clock,
+    IClusterCoordinator? cluster = null)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -42,7 +44,7 @@ internal sealed class EventStream(
 
         NodeQueryRunner queries = ActivatorUtilities.CreateInstance<NodeQueryRunner>(services);
         SnapshotReader reader = ActivatorUtilities.CreateInstance<SnapshotReader>(
-            services, history, queries, statistics, bulk,
+            services, history, queries, statistics,
             ActivatorUtilities.CreateInstance<RequestStatisticsReader>(services, queries));
         using PeriodicTimer timer = new(Interval, clock);
         DateTimeOffset? end = FindEnd(context);
@@ -53,7 +55,9 @@ internal sealed class EventStream(
 
             do
             {
+                Task<BulkAction[]> actions = bulk.ReadAsync(NodeAddress.FindServers(cluster), either.Token);
                 Snapshot snapshot = await reader.ReadAsync(either.Token).ConfigureAwait(false);
+                snapshot = snapshot with { BulkActions = await actions.ConfigureAwait(false) };
                 string json = JsonSerializer.Serialize(snapshot, SnapshotJson.Default.Snapshot);
                 await context.Response.WriteAsync($"data: {json}\n\n", either.Token).ConfigureAwait(false);
                 await context.Response.Body.FlushAsync(either.Token).ConfigureAwait(false);

@@ -42,7 +42,7 @@ internal sealed record Snapshot
 
     public required QueuesState? Runs { get; init; }
 
-    public required IReadOnlyList<BulkAction> BulkActions { get; init; }
+    public IReadOnlyList<BulkAction> BulkActions { get; init; } = [];
 
     /// <summary>Why the runs cannot be counted; null if they can.</summary>
     public required string? RunsFailure { get; init; }

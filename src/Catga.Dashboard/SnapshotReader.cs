@@ -4,7 +4,6 @@ using Catga.Cluster.Locks;
 using Catga.Cluster.Owners;
 using Catga.Cluster.SingletonTasks;
 using Catga.Dashboard.Jobs;
-using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
@@ -17,7 +16,6 @@ internal sealed class SnapshotReader(
     NodeQueryRunner queries,
     RequestStatisticsReader requests,
     RunAndMessageStatistics statistics,
-    BulkActions bulk,
     TimeProvider clock,
     IClusterCoordinator? coordinator = null,
     IClusterOperations? operations = null,
@@ -40,8 +38,6 @@ internal sealed class SnapshotReader(
         Task<(RequestRateAndLatency All, RequestRateAndLatency Forwarded)> traffic =
             requests.ReadTrafficAsync(members, cancellationToken);
         Task<IReadOnlyList<RequestStatisticsByName>?> byName = requests.ReadNamesAsync(members, cancellationToken);
-        Task<BulkAction[]> actions =
-            bulk.ReadAsync(members.Where(member => member.NodeId != status?.NodeId), cancellationToken);
         var readings = (
             Jobs: GetAsync(statistics.Jobs, cancellationToken),
             Runs: GetAsync(statistics.Queues, cancellationToken),
@@ -73,7 +69,6 @@ internal sealed class SnapshotReader(
             JobsFailure = jobs.Failure,
             Runs = runs.Value,
             RunsFailure = runs.Failure,
-            BulkActions = await actions.ConfigureAwait(false),
             ReceivedFailure = received.Failure,
             Unknown = [.. parts.Where(part => !part.IsKnown).Select(part => part.Name)],
             CountedSecondsAgo = new[] { jobs.Age, runs.Age, outbox.Age, received.Age }.Max().TotalSeconds,

@@ -40,10 +40,10 @@ internal sealed class BulkActions
     }
 
     /// <summary>Reads the actions of this process, and of the other nodes of its cluster.</summary>
-    public async Task<BulkAction[]> ReadAsync(IEnumerable<ClusterMember> others, CancellationToken cancellationToken)
+    public async Task<BulkAction[]> ReadAsync(IEnumerable<ClusterMember> nodes, CancellationToken cancellationToken)
     {
         IReadOnlyDictionary<string, BulkAction[]> reports = await _queries.ReadReportsAsync(
-            Report, ListJson.Default.BulkActionArray, others, cancellationToken).ConfigureAwait(false);
+            Report, ListJson.Default.BulkActionArray, nodes, cancellationToken).ConfigureAwait(false);
         IEnumerable<BulkAction> all = ReadOwn().Concat(reports.Values.SelectMany(each => each));
         return [.. all.DistinctBy(each => each.Id).OrderBy(each => each.Id)];
     }

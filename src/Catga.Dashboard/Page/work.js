@@ -59,7 +59,7 @@ function createRow({ view, queue, name }) {
 
 // A pause does not hold up a batch, so its row offers only to end one that an earlier release has accepted.
 function showButtons(container, queue, { pausedAt, heldUntil, waiting, running, retried }) {
-  const buttons = [(queue !== batchQueue || pausedAt) && "pause", waiting + running + retried > 0 && "stop"];
+  const buttons = [waiting + running + retried > 0 && "stop", (queue !== batchQueue || pausedAt) && "pause"];
   list(container, buttons.filter(Boolean), kind => kind, () => element("button", { type: "button" }),
     (button, kind) => kind === "stop" ? showStop(button, queue) : showPause(button, queue, pausedAt, heldUntil));
 }

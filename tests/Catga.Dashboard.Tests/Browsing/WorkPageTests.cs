@@ -15,7 +15,7 @@ public sealed class WorkPageTests(SharedBrowser browser)
     public async Task One_button_stops_the_waiting_and_retrying_runs_of_a_queue_and_a_tab_lists_them()
     {
         await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync();
-        DateTimeOffset tomorrow = DateTimeOffset.UtcNow.AddDays(1);
+        DateTimeOffset tomorrow = TimeProvider.System.GetUtcNow().AddDays(1);
         (await mailroom.Jobs.EnqueueAsync(new SendReminder("Ann"), null, TestToken)).GetValueOrThrow();
         (await mailroom.Jobs.SendAtAsync(new SendReminder("Bob"), tomorrow, null, TestToken)).GetValueOrThrow();
         (await mailroom.Jobs.SendAtAsync(new WriteReport(2025), tomorrow, null, TestToken)).GetValueOrThrow();
