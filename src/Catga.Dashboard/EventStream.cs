@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Catga.Cluster;
+using Catga.Dashboard.Lists;
 using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
 using Microsoft.AspNetCore.Authentication;
@@ -14,8 +16,10 @@ internal sealed class EventStream(
     IServiceProvider services,
     LeaderHistory history,
     RunAndMessageStatistics statistics,
+    BulkActions bulk,
     IHostApplicationLifetime lifetime,
-    TimeProvider clock)
+    TimeProvider clock,
+    IClusterCoordinator? cluster = null)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -51,7 +55,9 @@ internal sealed class EventStream(
 
             do
             {
+                Task<BulkAction[]> actions = bulk.ReadAsync(NodeAddress.FindServers(cluster), either.Token);
                 Snapshot snapshot = await reader.ReadAsync(either.Token).ConfigureAwait(false);
+                snapshot = snapshot with { BulkActions = await actions.ConfigureAwait(false) };
                 string json = JsonSerializer.Serialize(snapshot, SnapshotJson.Default.Snapshot);
                 await context.Response.WriteAsync($"data: {json}\n\n", either.Token).ConfigureAwait(false);
                 await context.Response.Body.FlushAsync(either.Token).ConfigureAwait(false);

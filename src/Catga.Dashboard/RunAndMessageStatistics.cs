@@ -28,7 +28,7 @@ internal sealed class RunAndMessageStatistics
 
         IOutboxOperations? operations = TenantOutboxOperations.Unrestricted(services.GetService<IOutboxOperations>());
         if (DeadLetterList.Choose(services) is { } list)
-            Outbox = new(queries, clock, new OutboxReader(list, operations).ReadAsync, stopping);
+            Outbox = new(queries, clock, new OutboxReader(list, operations, clock).ReadAsync, stopping);
         if (IRestrictedFailedDeliveries.Unwrap(services.GetService<IFailedDeliveries>()) is { } deliveries
             && services.GetService<IMessageReceiver>() is not { Messages.Count: 0 })
         {
