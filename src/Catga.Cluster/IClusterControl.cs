@@ -10,6 +10,7 @@ public interface IClusterControl
     /// Moves a node's keys and leadership to other nodes. The node takes neither until it is resumed or restarted. It
     /// still serves requests, votes, and runs queued work.
     /// </summary>
+    /// <remarks>If you drain the last two nodes at the same time, both calls can fail.</remarks>
     /// <param name="nodeId">The name of the node, which can be this node.</param>
     /// <param name="cancellationToken">Cancels the wait, but not the drain.</param>
     /// <returns>A success, or <see cref="CatgaErrorCodes.Conflict"/> if no other node could take over.</returns>

@@ -10,9 +10,10 @@ public interface IKeyClaims<in TState>
 {
     /// <summary>Claims a key. The newest claim wins: it ends an earlier one on any node.</summary>
     /// <remarks>
-    /// The call waits while the former owner does not respond, until its lock expires, and during the grace period of
-    /// a new leader. If this node is stopping or draining its claims, or a newer claim exists, the returned claim has
-    /// already ended, and <see cref="KeyClaim.EndReason"/> says why.
+    /// The call waits while the former owner does not respond, until its lock expires, and during the grace period of a
+    /// new leader. If this node is stopping or draining its claims, or a newer claim exists, the returned claim has
+    /// already ended, and <see cref="KeyClaim.EndReason"/> says why. Claims that different nodes make at almost the
+    /// same time can count in either order.
     /// </remarks>
     /// <param name="key">The key, 1 to 200 characters long. Keys are case-sensitive.</param>
     /// <param name="state">The value of <see cref="IOwnedKey{TOwner}.State"/>. Catga does not dispose it.</param>

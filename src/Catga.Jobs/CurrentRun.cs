@@ -52,7 +52,10 @@ public sealed class CurrentRun
     /// Pauses the run's queue on all replicas for some time after this attempt, for example after HTTP status 429. If
     /// the attempt fails, it does not count, and the run goes behind the runs that are waiting.
     /// </summary>
-    /// <remarks>If the command was sent directly, this method only returns the error.</remarks>
+    /// <remarks>
+    /// If the command was sent directly, this method only returns the error. After a crash, a hold can last 15 seconds
+    /// longer.
+    /// </remarks>
     /// <param name="time">How long to pause. Values are clamped to the range from 1 second to 1 day.</param>
     /// <returns>
     /// A <see cref="CatgaErrorCodes.Unavailable"/> error for the handler to return. An event handler throws it in a

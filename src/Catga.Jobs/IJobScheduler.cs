@@ -11,7 +11,8 @@ public interface IJobScheduler
     /// <summary>Adds a command to its handler's queue, from which any replica can run it.</summary>
     /// <remarks>
     /// In a transaction, the command runs only after the commit. It carries the caller's headers and trace context.
-    /// <see cref="BackgroundAttribute"/> sets the queue and the number of attempts.
+    /// <see cref="BackgroundAttribute"/> sets the queue and the number of attempts. Resolve the scheduler from the
+    /// request's scope, so that it can call your context hooks.
     /// </remarks>
     /// <typeparam name="TResponse">The response type. See <see cref="BackgroundAttribute.KeepsResult"/>.</typeparam>
     /// <param name="command">The command. It is stored as JSON.</param>
@@ -98,7 +99,7 @@ public interface IJobScheduler
     /// <summary>Sends a command at the specified time.</summary>
     /// <remarks>
     /// In a <c>[Transactional]</c> handler, the delayed command joins the transaction, so it is sent only if the
-    /// handler succeeds.
+    /// handler succeeds. A repeated call with a later time succeeds, and the run keeps its time.
     /// </remarks>
     /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
     /// <param name="command">The command. It is stored as JSON.</param>
@@ -145,7 +146,8 @@ public interface IJobScheduler
     /// <summary>Sets a named timer, which sends a command at the specified time. An existing timer is moved.</summary>
     /// <remarks>
     /// The call joins the caller's transaction. If the timer's handler has a transaction and does not run on an owner,
-    /// a timer that was moved or canceled never takes effect, even if that handler has already started.
+    /// a timer that was moved or canceled never takes effect, even if that handler has already started. A timer's run
+    /// has no key in its queue, so SkipsDuplicates does not apply to it.
     /// </remarks>
     /// <typeparam name="TResponse">The response type. The response is discarded.</typeparam>
     /// <param name="owner">Identifies what the timer belongs to, such as <c>checkout/42</c>.</param>
@@ -303,6 +305,10 @@ public interface IJobScheduler
     ValueTask<CatgaResult<Unit>> StopRunAsync(Guid id, CancellationToken cancellationToken = default);
 
     /// <summary>Retries failed runs, and ends the backoff of runs that are waiting for a retry.</summary>
+    /// <remarks>
+    /// Runs with a key can start before older runs without one, so retry those in an earlier call if they must start
+    /// first.
+    /// </remarks>
     /// <param name="search">The search criteria. The change applies to all matches, not just one page.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The number of changed runs.</returns>
@@ -311,7 +317,8 @@ public interface IJobScheduler
     /// <summary>Stops waiting and running runs.</summary>
     /// <remarks>
     /// Outside a transaction, the call waits up to three seconds for running handlers, and does not count those that
-    /// succeed in that time.
+    /// succeed in that time. Other runs in the affected queues wait until the call returns, or for up to 20 seconds if
+    /// its process crashes.
     /// </remarks>
     /// <param name="search">The search criteria. The change applies to all matches, not just one page.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
@@ -339,7 +346,10 @@ public interface IJobScheduler
     ValueTask<CatgaResult<int>> RetireHandlerAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Pauses a queue on all replicas until you resume it. A restart does not resume it.</summary>
-    /// <remarks>Runs that a replica has already taken continue. You can still enqueue new runs, which wait.</remarks>
+    /// <remarks>
+    /// Runs that a replica has already taken continue. You can still enqueue new runs, which wait. The call turns a
+    /// hold into a pause without an end.
+    /// </remarks>
     /// <param name="queue">The queue name.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>Success, even if the queue was already paused; or <see cref="CatgaErrorCodes.NotFound"/>.</returns>

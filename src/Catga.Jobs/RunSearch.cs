@@ -30,6 +30,7 @@ public sealed record RunSearch
     public string? Text { get; init; }
 
     /// <summary>The tenant of the runs. Code that runs as a tenant finds only its own runs in any case.</summary>
+    /// <remarks>No index has the tenant, so this search reads all runs of the selected state.</remarks>
     [JsonIgnore]
     public string? Tenant { get; init; }
 

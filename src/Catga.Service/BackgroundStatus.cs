@@ -15,6 +15,9 @@ public sealed record BackgroundStatus<TResponse>(
     string State, RunProgress? Progress, TResponse? Result, CatgaError? Error)
 {
     /// <summary>Why the last attempt failed, while the run waits for a retry or is being retried.</summary>
+    /// <remarks>
+    /// It is also null after an operator retries a failed run, and if the process ended during the last attempt.
+    /// </remarks>
     /// <value>Null, and omitted from the JSON, before the first failure and after the run has ended.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CatgaError? LastError { get; init; }

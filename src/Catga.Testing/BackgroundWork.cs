@@ -95,10 +95,10 @@ public static class BackgroundWork
     // A batch is about to continue, unless one of its items waits, such as for a retry.
     private static async Task<bool> IsBatchDueAsync(IJobScheduler jobs, JobRun run)
     {
-        if (!BatchRuns.IsBatch(run) || StoredBatch.Read(run) is not { Final: not null } batch)
+        if (!BatchRuns.IsBatch(run) || !BatchRuns.HasOpenItems(run))
             return BatchRuns.IsPage(run);
 
-        foreach (Guid id in batch.FindItems(ItemOutcome.Pending).Concat(batch.FindItems(ItemOutcome.Failed)))
+        foreach (Guid id in StoredBatch.Read(run).FindItems(ItemOutcome.Pending, ItemOutcome.Failed))
         {
             if (await jobs.FindRunAsync(id).ConfigureAwait(false) is { IsSuccess: true, Value.EndedAt: null })
                 return BatchRuns.IsStopRequested(run);

@@ -30,8 +30,7 @@ internal sealed class JsonBody
     /// <exception cref="BadHttpRequestException">The body is not JSON.</exception>
     internal static JsonBody Parse(ReadOnlyMemory<byte> text, IReadOnlySet<string> known, JsonContract json)
     {
-        ReadOnlySpan<byte> byteOrderMark = "\uFEFF"u8;
-        JsonBody body = new(text.Span.StartsWith(byteOrderMark) ? text[byteOrderMark.Length..] : text, json);
+        JsonBody body = new(text, json);
         try
         {
             body.Read(known, json);

@@ -92,22 +92,9 @@ internal sealed class MemberBinder(RequestActivator activator, IReadOnlyList<Mem
         RequestInput input = new(context, sources);
         if (ReadsForm)
             input.Form = await RequestBody.ReadFormAsync(context).ConfigureAwait(false);
-        if (!ReadsBody || await RequestBody.ReadBytesAsync(context).ConfigureAwait(false) is not { } text)
-            return await BindAsync(input).ConfigureAwait(false);
-
-        try
-        {
+        if (ReadsBody && await RequestBody.ReadBytesAsync(context).ConfigureAwait(false) is { } text)
             SplitBody(JsonBody.Parse(text, Names, Json), input);
-            return await BindAsync(input).ConfigureAwait(false);
-        }
-        finally
-        {
-            RequestBody.Return(text);
-        }
-    }
 
-    private async ValueTask<BoundRequest> BindAsync(RequestInput input)
-    {
         var values = new MemberValue[sources.Count];
         List<MissingMember> missing = [];
         for (int index = 0; index < values.Length; index++)

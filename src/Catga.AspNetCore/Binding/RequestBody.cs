@@ -12,77 +12,46 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Reads the body of an HTTP request. An unreadable body is rejected with the reason.</summary>
 internal static class RequestBody
 {
-    private const int FirstBufferBytes = 4096;
-    private const int Growth = 8;
+    private static readonly PipeOptions Unlimited = new(pauseWriterThreshold: 0, useSynchronizationContext: false);
 
-    /// <summary>Reads the body as UTF-8. Returns null if there is no body.</summary>
-    /// <remarks>Pass the bytes to <see cref="Return"/>. Unpooled buffers would fragment a small heap.</remarks>
-    internal static async Task<ArraySegment<byte>?> ReadBytesAsync(HttpContext context)
+    /// <summary>Reads the body as UTF-8, without a byte order mark. Returns null if there is no body.</summary>
+    internal static async Task<ReadOnlyMemory<byte>?> ReadBytesAsync(HttpContext context)
     {
         if (!await IsPresentAsync(context).ConfigureAwait(false))
             return null;
 
-        // The buffer grows with what has arrived, so that a client cannot reserve memory with Content-Length alone.
-        // The last read needs one free byte to find the end.
-        long expected = Math.Min(context.Request.ContentLength ?? 0, Array.MaxLength) + 1;
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(FirstBufferBytes);
-        int length = 0;
+        // The body arrives in small segments, so that only the requests that are being parsed hold a large array.
+        Pipe received = new(Unlimited);
         Stream json = JsonOf(context);
         await using (json.ConfigureAwait(false))
-        {
-            while (await json.ReadAsync(buffer.AsMemory(length), context.RequestAborted).ConfigureAwait(false)
-                is > 0 and int read)
-            {
-                length += read;
-                if (length < buffer.Length)
-                    continue;
-
-                byte[] larger = ArrayPool<byte>.Shared.Rent(NextSize(length, expected));
-                buffer.CopyTo(larger, 0);
-                Return(buffer);
-                buffer = larger;
-            }
-        }
-
-        return new(buffer, 0, length);
-    }
-
-    /// <summary>Erases the bytes of a body, and returns their buffer to the pool.</summary>
-    internal static void Return(ArraySegment<byte> body)
-    {
-        body.AsSpan().Clear();
-        ArrayPool<byte>.Shared.Return(body.Array!);
-    }
-
-    // The sizes grow toward the declared length, so that all earlier buffers together are a small part of it.
-    private static int NextSize(long length, long expected)
-    {
-        if (length >= Array.MaxLength)
+            await json.CopyToAsync(received.Writer, context.RequestAborted).ConfigureAwait(false);
+        await received.Writer.CompleteAsync().ConfigureAwait(false);
+        ReadOnlySequence<byte> bytes = (await received.Reader.ReadAsync(context.RequestAborted).ConfigureAwait(false))
+            .Buffer;
+        if (bytes.Length > Array.MaxLength)
             throw new BadHttpRequestException("The request body is too large.", StatusCodes.Status413PayloadTooLarge);
-        long size = length < expected ? expected : length * 2;
-        while (size / Growth > length)
-            size /= Growth;
-        return (int)Math.Min(size, Array.MaxLength);
+
+        byte[] body = bytes.ToArray();
+        await received.Reader.CompleteAsync().ConfigureAwait(false);
+        return body.AsMemory(body.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0);
     }
 
     /// <summary>Reads the body as an object of a type. Returns null if there is no body.</summary>
     internal static async Task<object?> ReadAsync(HttpContext context, JsonTypeInfo type)
     {
-        if (!await IsPresentAsync(context).ConfigureAwait(false))
+        // Reading a stream would hold pooled buffers of three times the longest value. With a pipe, converters that
+        // ignore Utf8JsonReader.HasValueSequence would read empty values.
+        if (await ReadBytesAsync(context).ConfigureAwait(false) is not { } json)
             return null;
 
-        Stream json = JsonOf(context);
-        await using (json.ConfigureAwait(false))
+        try
         {
-            try
-            {
-                return await JsonSerializer.DeserializeAsync(json, type, context.RequestAborted).ConfigureAwait(false)
-                    ?? throw BindingErrorFactory.Of(BindingErrorFactory.WrongBody(type));
-            }
-            catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
-            {
-                throw BindingErrorFactory.Of(BindingErrorFactory.Explain(failure, type));
-            }
+            return JsonSerializer.Deserialize(json.Span, type)
+                ?? throw BindingErrorFactory.Of(BindingErrorFactory.WrongBody(type));
+        }
+        catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
+        {
+            throw BindingErrorFactory.Of(BindingErrorFactory.Explain(failure, type));
         }
     }
 

@@ -258,7 +258,7 @@ internal sealed class LeaseEngine
                 if (reason == latest && latest != logged)
                     LeaseLog.Failed(_logger, logged = reason);
                 latest = reason;
-                delay = TimeSpan.FromTicks(long.Min((delay * 2).Ticks, _policy.MaxBackoff.Ticks));
+                delay = ExponentialBackoff.Delay(failures: 2, delay, _policy.MaxBackoff);
             }
             catch (Exception)
             {

@@ -133,8 +133,9 @@ internal sealed class KeyClaimRunner(
     {
         using TimeLimit limit = new(MaxWait, shared.Clock, _end.Token);
         bool mayBeFree = true;
-        for (TimeSpan delay = FirstDelay; !IsEnding; delay = delay * 2 < shared.Round ? delay * 2 : shared.Round)
+        for (int attempt = 1; !IsEnding; attempt++)
         {
+            TimeSpan delay = ExponentialBackoff.Delay(attempt, FirstDelay, shared.Round);
             if (limit.HasPassed)
             {
                 throw new CatgaException(CatgaError.Unavailable(

@@ -28,6 +28,7 @@ internal sealed class TransactionLimiter
     private readonly ConcurrentDictionary<string, Pool?> _pools = new(StringComparer.Ordinal);
 
     /// <summary>Gives background work its share of the pool.</summary>
+    /// <remarks>The wait for a background connection does not count toward a handler's timeout.</remarks>
     internal static BackgroundConnections LimitBackground(IServiceProvider services) => new(() =>
     {
         int? chosen = services.GetRequiredService<IOptions<EntityFrameworkOptions>>().Value.BackgroundConnections;

@@ -65,6 +65,8 @@ internal sealed class RunEventFactory(
         return change with { Runs = runs };
     }
 
+    // In a transaction, a stop uses the handler records that this process read last, so it misses a handler that
+    // another process has just added.
     private async ValueTask<JobRun[]> CreateAsync(
         JobRun ended, DateTimeOffset now, HandlerList? recorded, CancellationToken cancellationToken)
     {

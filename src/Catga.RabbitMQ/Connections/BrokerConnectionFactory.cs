@@ -28,6 +28,8 @@ internal static class BrokerConnectionFactory
             ? host
             : null;
 
+    // If ConfigureConnection sets another Uri, or the same HostName and Ssl.ServerName, only a validation callback can
+    // accept a name mismatch.
     internal static ConnectionFactory Create(RabbitMqOptions options, string applicationName)
     {
         ConnectionFactory factory = new()

@@ -10,6 +10,10 @@ using RabbitMQ.Client.Events;
 namespace Catga.RabbitMQ.Receiving;
 
 /// <summary>Handles a message, and applies its retry policy after a failure.</summary>
+/// <remarks>
+/// If a retry queue is full, the next attempt follows after one second. A message is copied to the dead-letter queue
+/// before it is acknowledged, so after a crash in between, the copy remains and the original is redelivered.
+/// </remarks>
 internal sealed class RetryingMessageProcessor(
     HandlerInvoker invoker,
     IMessageFormat format,

@@ -118,6 +118,8 @@ internal sealed class RoundTripValidator
         }
     }
 
+    // The comparison misses a member that ShouldSerialize omits, and a value that depends on the receiver's clock,
+    // culture or settings.
     private void CompareWithCopy(object value)
     {
         JsonTypeInfo contract = _copyOptions.Value.GetTypeInfo(_contract.Type);

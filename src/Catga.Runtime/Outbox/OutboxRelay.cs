@@ -11,7 +11,9 @@ namespace Catga.Outbox;
 /// Messages with different keys are published in parallel, and messages with the same key sequentially. A failed
 /// message delays only messages with the same key. With Catga's stores, neither retries nor a backlog for one key or
 /// name block other messages. If the process crashes after publishing a message but before the store records that, the
-/// message is published again with the same ID.
+/// message is published again with the same ID. A message still waits behind a backlog of the same name that has many
+/// keys or none, and nothing overtakes a backlog if Parallelism is 1. With a custom IOutboxStore, names share the
+/// parallelism only within the first BatchSize messages.
 /// </remarks>
 /// <param name="store">Stores the messages.</param>
 /// <param name="bus">Receives the messages.</param>

@@ -7,6 +7,10 @@ using Catga.Startup;
 namespace Catga.Cluster.Forwarding.Sending;
 
 /// <summary>Tells the other nodes to send no further commands, just before this node closes its server.</summary>
+/// <remarks>
+/// The node waits up to two seconds for the others, and at most a tenth of ShutdownTimeout; custom forwarders do not
+/// take part.
+/// </remarks>
 internal sealed class StopAnnouncer(
     LeaderProbeState probe,
     HostedServiceOrder order,
