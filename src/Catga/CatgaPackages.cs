@@ -8,7 +8,7 @@ internal static class CatgaPackages
 {
     private static readonly ConcurrentDictionary<Assembly, bool> Known = new();
 
-    /// <remarks>Directory.Build.props marks the assemblies.</remarks>
+    /// <summary>Whether the assembly of a type has the mark that Directory.Build.props adds.</summary>
     internal static bool Contain(Type? type) => type is not null && Known.GetOrAdd(
         type.Assembly,
         static assembly =>

@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using Catga.Cluster;
-using Catga.Execution;
 using Catga.Tenancy;
 
 namespace Catga.AspNetCore.Tenancy;

@@ -1,9 +1,7 @@
 using Catga.Background;
 using Catga.Cluster;
-using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Startup;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.KeyedLocks;
 

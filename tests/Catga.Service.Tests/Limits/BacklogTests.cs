@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Catga.EntityFrameworkCore;
 using Catga.Jobs;
-using Catga.TestKit.Databases;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

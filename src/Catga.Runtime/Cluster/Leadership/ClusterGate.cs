@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Catga.Cluster.Forwarding;
 using Catga.Execution;
 using Microsoft.Extensions.Logging;
