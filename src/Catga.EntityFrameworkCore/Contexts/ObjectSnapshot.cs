@@ -11,6 +11,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class ObjectSnapshot
 {
     private readonly object _target;
+    private readonly FieldComparer _comparer;
     private readonly FieldInfo[] _fields;
     private readonly object?[] _values;
     private readonly (IEnumerable Collection, object?[] Items)[] _collections;
@@ -20,7 +21,9 @@ internal sealed class ObjectSnapshot
     internal ObjectSnapshot(object target, ITypeBase type)
     {
         _target = target;
-        _fields = type.GetOrAddRuntimeAnnotationValue("Catga:Fields", static each => FieldsOf(each!.ClrType), type);
+        _comparer = type.GetOrAddRuntimeAnnotationValue(
+            "Catga:Fields", static each => new FieldComparer(FieldsOf(each!.ClrType)), type);
+        _fields = _comparer.Fields;
         _values = new object?[_fields.Length];
         for (int index = 0; index < _fields.Length; index++)
             _values[index] = _fields[index].GetValue(target);
@@ -45,20 +48,12 @@ internal sealed class ObjectSnapshot
     }
 
     /// <summary>Whether the fields have the same bits and references, and the collections the same items.</summary>
-    internal bool IsCurrent()
-    {
-        for (int index = 0; index < _fields.Length; index++)
-        {
-            if (!RuntimeHelpers.Equals(_fields[index].GetValue(_target), _values[index]))
-                return false;
-        }
-
-        return Array.TrueForAll(
-                _collections,
-                static each => ItemsOf(each.Collection) is { } now && now.Length == each.Items.Length
-                    && now.Zip(each.Items, RuntimeHelpers.Equals).All(isSame => isSame))
-            && Array.TrueForAll(_parts, static part => part.IsCurrent());
-    }
+    internal bool IsCurrent() => _comparer.AreSame(_target, _values)
+        && Array.TrueForAll(
+            _collections,
+            static each => ItemsOf(each.Collection) is { } now && now.Length == each.Items.Length
+                && now.Zip(each.Items, RuntimeHelpers.Equals).All(isSame => isSame))
+        && Array.TrueForAll(_parts, static part => part.IsCurrent());
 
     /// <summary>Makes <see cref="Restore"/> skip the fields that change from now on.</summary>
     internal void RecordFailure() => _valuesAfterFailure = Array.ConvertAll(_fields, field => field.GetValue(_target));

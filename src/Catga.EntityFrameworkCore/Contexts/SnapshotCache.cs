@@ -24,7 +24,8 @@ internal static class SnapshotCache
         DetectChanges(context);
         return TrackedEntries.WithoutDetection(context, () =>
         {
-            EntitySnapshot[] all = [.. context.ChangeTracker.Entries().Select(entry => Find(entry) ?? Add(entry))];
+            EntitySnapshot[] all =
+                Array.ConvertAll(context.ChangeTracker.Entries().ToArray(), static entry => Find(entry) ?? Add(entry));
             if (all.Length > 0)
             {
                 context.ChangeTracker.StateChanged -= Forget;

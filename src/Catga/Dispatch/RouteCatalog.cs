@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Catga.Settings;
 using Catga.Startup;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +16,7 @@ internal sealed class RouteCatalog(IServiceCollection services)
     private readonly List<RunTimeBehavior> _runTimeBehaviors = [];
     private readonly List<Type> _enqueuedMessages = [];
     private readonly List<RemovedHandler> _removedHandlers = [];
+    private readonly ConcurrentDictionary<HandlerRoute, KnownChain> _chains = new();
     private int _registrations;
 
     /// <summary>The routes, in the order in which their messages were first registered.</summary>
@@ -113,11 +115,21 @@ internal sealed class RouteCatalog(IServiceCollection services)
         if (_runTimeBehaviors.Count == 0)
             return route.Behaviors;
 
-        BehaviorPart[] all = BehaviorOrdering.Merge(
-            route.Behaviors,
-            _runTimeBehaviors.Where(each => !declaredOnly || !each.DependsOnChain)
-                .Select(each => each.PartFor(route)).OfType<BehaviorPart>());
-        return all.Length == route.Behaviors.Length ? route.Behaviors : all;
+        // Each startup check asks for every chain. Any registration can change a chain.
+        int version = _registrations + _runTimeBehaviors.Count + services.Count;
+        if (!_chains.TryGetValue(route, out KnownChain? known) || known.Version != version)
+        {
+            BehaviorPart?[] parts =
+                [.. _runTimeBehaviors.Select(each => each.DependsOnChain ? null : each.PartFor(route))];
+            _chains[route] = known = new(version, parts, Merge(parts));
+        }
+
+        return declaredOnly ? known.Declared : known.All ??= Merge(
+            _runTimeBehaviors.Zip(known.Parts, (each, part) => each.DependsOnChain ? each.PartFor(route) : part));
+
+        BehaviorPart[] Merge(IEnumerable<BehaviorPart?> parts) =>
+            BehaviorOrdering.Merge(route.Behaviors, parts.OfType<BehaviorPart>()) is var all
+            && all.Length == route.Behaviors.Length ? route.Behaviors : all;
     }
 
     // The descriptors are created here, because each generic method that created one would be JIT-compiled at startup.
@@ -190,6 +202,11 @@ internal sealed class RouteCatalog(IServiceCollection services)
 
     private bool IsMadeByHand(Route route) =>
         route is HandlerRoute { Handler: var handler } && ReferenceEquals(handler, HandlerByHand(route.MessageType));
+
+    private sealed record KnownChain(int Version, BehaviorPart?[] Parts, BehaviorPart[] Declared)
+    {
+        internal BehaviorPart[]? All { get; set; }
+    }
 
     private sealed record RemovedHandler(Type Notification, Type? Handler);
 }
