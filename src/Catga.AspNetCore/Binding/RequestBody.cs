@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
@@ -12,7 +11,8 @@ namespace Catga.AspNetCore.Binding;
 /// <summary>Reads the body of an HTTP request. An unreadable body is rejected with the reason.</summary>
 internal static class RequestBody
 {
-    private static readonly PipeOptions Unlimited = new(pauseWriterThreshold: 0, useSynchronizationContext: false);
+    private const int FirstBufferBytes = 4096;
+    private const int Growth = 8;
 
     /// <summary>Reads the body as UTF-8, without a byte order mark. Returns null if there is no body.</summary>
     internal static async Task<ReadOnlyMemory<byte>?> ReadBytesAsync(HttpContext context)
@@ -20,20 +20,36 @@ internal static class RequestBody
         if (!await IsPresentAsync(context).ConfigureAwait(false))
             return null;
 
-        // The body arrives in small segments, so that only the requests that are being parsed hold a large array.
-        Pipe received = new(Unlimited);
+        // The buffer grows with what has arrived, so that a client cannot reserve memory with Content-Length alone.
+        // The last read needs one free byte to find the end.
+        long expected = Math.Min(context.Request.ContentLength ?? 0, Array.MaxLength) + 1;
+        byte[] buffer = new byte[expected > 1 ? Math.Min(expected, FirstBufferBytes) : FirstBufferBytes];
+        int length = 0;
         Stream json = JsonOf(context);
         await using (json.ConfigureAwait(false))
-            await json.CopyToAsync(received.Writer, context.RequestAborted).ConfigureAwait(false);
-        await received.Writer.CompleteAsync().ConfigureAwait(false);
-        ReadOnlySequence<byte> bytes = (await received.Reader.ReadAsync(context.RequestAborted).ConfigureAwait(false))
-            .Buffer;
-        if (bytes.Length > Array.MaxLength)
-            throw new BadHttpRequestException("The request body is too large.", StatusCodes.Status413PayloadTooLarge);
+        {
+            while (await json.ReadAsync(buffer.AsMemory(length), context.RequestAborted).ConfigureAwait(false)
+                is > 0 and int read)
+            {
+                length += read;
+                if (length == buffer.Length)
+                    Array.Resize(ref buffer, NextSize(length, expected));
+            }
+        }
 
-        byte[] body = bytes.ToArray();
-        await received.Reader.CompleteAsync().ConfigureAwait(false);
-        return body.AsMemory(body.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0);
+        Memory<byte> body = buffer.AsMemory(0, length);
+        return body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+    }
+
+    // The sizes grow toward the declared length, so that all earlier buffers together are a small part of it.
+    private static int NextSize(long length, long expected)
+    {
+        if (length >= Array.MaxLength)
+            throw new BadHttpRequestException("The request body is too large.", StatusCodes.Status413PayloadTooLarge);
+        long size = length < expected ? expected : length * 2;
+        while (size / Growth > length)
+            size /= Growth;
+        return (int)Math.Min(size, Array.MaxLength);
     }
 
     /// <summary>Reads the body as an object of a type. Returns null if there is no body.</summary>

@@ -6,7 +6,8 @@ using Catga.Outbox;
 namespace Catga.Cluster.Operations;
 
 /// <summary>Sends operator requests to the nodes that can handle them.</summary>
-internal sealed class ClusterOperations(IClusterMessenger messenger) : IClusterOperations
+internal sealed class ClusterOperations(IClusterMessenger messenger, IOutboxDeadLetters? deadLetters = null)
+    : IClusterOperations
 {
     public async ValueTask<CatgaResult<NodeStatus>> GetStatusAsync(
         string nodeId, CancellationToken cancellationToken = default) =>
@@ -18,8 +19,11 @@ internal sealed class ClusterOperations(IClusterMessenger messenger) : IClusterO
 
     public async ValueTask<CatgaResult<Unit>> ReplayDeadLetterAsync(
         Guid messageId, CancellationToken cancellationToken = default) =>
-        (await messenger.SendToLeaderAsync(new ReplayDeadLetter(messageId), cancellationToken).ConfigureAwait(false))
-        .Result;
+        deadLetters is TenantOutboxOperations outbox
+        && await outbox.CheckOwnerAsync(messageId, cancellationToken).ConfigureAwait(false) is { } notFound
+            ? notFound
+            : (await messenger.SendToLeaderAsync(new ReplayDeadLetter(messageId), cancellationToken)
+                .ConfigureAwait(false)).Result;
 }
 
 /// <summary>Asks a node for its status. <see cref="MembershipClient"/> sends it too.</summary>

@@ -21,11 +21,14 @@ internal static class SnapshotCache
     /// <summary>Detects changes, and returns a snapshot of each entity.</summary>
     internal static EntitySnapshot[] Capture(DbContext context)
     {
+        // Without detection, an unchanged entry can hide a change, so its snapshot proves nothing later.
+        bool isDetected = context.ChangeTracker.AutoDetectChangesEnabled;
         DetectChanges(context);
         return TrackedEntries.WithoutDetection(context, () =>
         {
-            EntitySnapshot[] all =
-                Array.ConvertAll(context.ChangeTracker.Entries().ToArray(), static entry => Find(entry) ?? Add(entry));
+            EntitySnapshot[] all = Array.ConvertAll(
+                context.ChangeTracker.Entries().ToArray(),
+                entry => Find(entry) ?? (isDetected ? Add(entry) : new(entry)));
             if (all.Length > 0)
             {
                 context.ChangeTracker.StateChanged -= Forget;
@@ -43,24 +46,33 @@ internal static class SnapshotCache
         if (!tracker.AutoDetectChangesEnabled)
             return;
 
+        if (TrackedEntries.WithoutDetection(context, () => FindFewToDetect(tracker)) is { } few)
+            few.ForEach(static entry => entry.DetectChanges());
+        else
+            tracker.DetectChanges();
+    }
+
+    /// <summary>Lists the entries that may have changed; null if detection in the whole context is faster.</summary>
+    private static List<EntityEntry>? FindFewToDetect(ChangeTracker tracker)
+    {
         (List<EntityEntry> others, int skipped) = ([], 0);
-        foreach (EntityEntry entry in TrackedEntries.WithoutDetection(context, tracker.Entries))
+        foreach (EntityEntry entry in tracker.Entries())
         {
             if (Find(entry) is { ProvesNoChange: true })
                 skipped++;
-            else if (others.Count < AlwaysExamined + (skipped / SkippedPerDetected))
+            else if (others.Count < AlwaysExamined + (skipped / SkippedPerDetected) && !IsInCollection(entry))
                 others.Add(entry);
             else
-                skipped = -1;
-            if (skipped < 0)
-                break;
+                return null;
         }
 
-        if (skipped <= others.Count * SkippedPerDetected)
-            tracker.DetectChanges();
-        else
-            others.ForEach(static entry => entry.DetectChanges());
+        return skipped > others.Count * SkippedPerDetected ? others : null;
     }
+
+    // Detection in one entry includes its principals, each time with all items of their collections.
+    private static bool IsInCollection(EntityEntry entry) => entry.Metadata.GetForeignKeys()
+        .Any(key => key.PrincipalEntityType.GetNavigations().Any(each => each.IsCollection)
+            || key.PrincipalEntityType.GetForeignKeys().Any() || key.PrincipalEntityType.GetSkipNavigations().Any());
 
     private static EntitySnapshot? Find(EntityEntry entry) =>
         Snapshots.TryGetValue(entry.AsUpdateEntry(), out EntitySnapshot? known) && known.Matches(entry) ? known : null;

@@ -62,9 +62,11 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
             first.Where(each => each.Stage == RunStage.Ready).Min(each => (DateTimeOffset?)each.StartAt);
         if (from is null && claims.Backlogs.Suspect(queue, except, Stopwatch.GetElapsedTime(start), own) is { } end)
         {
+            // In a paused queue, the poll has not seen this worker's runs, so nothing counts.
+            RunQuery earlier = new(queue, RunStage.Ready, 1) { Until = end, IsForWorker = true };
             RepeatedQuery count = new(
                 Name: null,
-                context => Rows(context, new(queue, RunStage.Ready, 1) { Until = end }).OrderBy(run => run.StartAt)
+                context => Rows(context, earlier).OrderBy(run => run.StartAt)
                     .Skip(ExcludedBacklogs.MinRuns).Take(1).Select(run => run.StartAt));
             IReadOnlyList<bool> found =
                 await ReadQuietlyAsync(count, static _ => true, cancellationToken).ConfigureAwait(false);

@@ -46,8 +46,12 @@ internal sealed class RunLoop(
 
                     TimeSpan pause = ExponentialBackoff.Delay(++failures, InitialBackoff, MaxBackoff);
                     source.Progress.Fail(failure);
-                    JobLog.StoreFailed(logger, failure, pause);
-                    await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(false);
+                    Task? outage =
+                        await RestartingTaskRunner.FindOutageAsync(failure, cancellationToken).ConfigureAwait(false);
+                    if (outage is null)
+                        JobLog.StoreFailed(logger, failure, pause);
+                    Task delay = Task.Delay(pause, clock, cancellationToken);
+                    await Task.WhenAny(delay, outage ?? delay).ConfigureAwait(false);
                 }
             }
         }

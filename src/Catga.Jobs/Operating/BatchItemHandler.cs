@@ -88,6 +88,13 @@ internal sealed class BatchItemHandler(
             return JobChangeHandler.KeepsChanging;
 
         StoredBatch stored = StoredBatch.Read(batch);
+        if (!isWhole && BatchRuns.IsStopRequested(batch) && stored.FindItems(ItemOutcome.Pending).Any())
+        {
+            return CatgaError.Conflict(
+                "The batch is still stopping, and would stop these items again. Wait until it has stopped, or retry "
+                + "the whole batch.");
+        }
+
         (List<JobRun> ended, List<Guid> backingOff, Dictionary<string, bool> resumable) = ([], [], []);
         bool hasRefused = isWhole && stored.FindItems(ItemOutcome.Failed, ItemOutcome.Stopped).Any();
         await foreach (JobRun item in

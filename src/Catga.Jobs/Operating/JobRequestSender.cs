@@ -10,6 +10,9 @@ internal sealed class JobRequestSender(
 {
     private bool _hasEnqueued;
 
+    /// <summary>Whether a request goes to another node.</summary>
+    internal bool Forwards => !access.IsHere && !store.IsInTransaction;
+
     // An enqueued command also joins a transaction that the application has begun.
     internal ValueTask<bool> IsInTransactionAsync(CancellationToken cancellationToken) => store.RunForCallerAsync(
         newRuns.ScopeOf(services),

@@ -52,10 +52,10 @@ internal sealed class RunEnqueuer(
         ArgumentNullException.ThrowIfNull(then);
         CatgaResult<EnqueueBatch> created = newBatches.Create(items, then, id, chosenIds, services);
         if (!created.TryGetValue(out EnqueueBatch? request, out CatgaError? error))
-            return Report(then, error);
+            return Report(then, error, "the batch of ");
 
         error = await AddOnceAsync(batches, request, cancellationToken).ConfigureAwait(false);
-        return error is null ? request.Batch.Id : Report(then, error);
+        return error is null ? request.Batch.Id : Report(then, error, "the batch of ");
     }
 
     // The next leader deduplicates by ID, so a retry is safe. The caller may not know the ID, and could not retry.
@@ -71,9 +71,9 @@ internal sealed class RunEnqueuer(
     }
 
     // The error is logged, because a caller that ignores the result would lose its work silently.
-    internal CatgaError Report(object command, CatgaError error)
+    internal CatgaError Report(object command, CatgaError error, string prefix = "")
     {
-        JobLog.NotAdded(logger, command.GetType().Name, error);
+        JobLog.NotAdded(logger, prefix + command.GetType().Name, error);
         return error;
     }
 }

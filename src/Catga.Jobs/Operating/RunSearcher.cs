@@ -1,3 +1,4 @@
+using Catga.Cluster;
 using Catga.Tenancy;
 
 namespace Catga.Jobs.Operating;
@@ -23,9 +24,16 @@ internal sealed class RunSearcher(
             _ => ReadAsync(reader, new SearchRuns(search), cancellationToken),
         };
 
+    // A large change takes longer than a follower waits for one response, so the follower polls its progress.
     internal ValueTask<CatgaResult<int>> ChangeAsync(
         RunSearch search, RunAction action, CancellationToken cancellationToken) =>
-        RefuseBlank(search) is { } refusal ? new(refusal) : (search = Limit(search), FindTenant(search)) switch
+        RefuseBlank(search) is { } refusal ? new(refusal)
+        : sender.Forwards ? ChangeAsync(search, action, static _ => { }, cancellationToken)
+        : ChangeAtOnceAsync(search, action, cancellationToken);
+
+    private ValueTask<CatgaResult<int>> ChangeAtOnceAsync(
+        RunSearch search, RunAction action, CancellationToken cancellationToken) =>
+        (search = Limit(search), FindTenant(search)) switch
         {
             ({ BatchId: not null }, var tenant) =>
                 sender.SendAsync<ChangeBatchItems, int>(items, new(search, action, tenant), cancellationToken),
@@ -46,6 +54,10 @@ internal sealed class RunSearcher(
             CatgaResult<BulkChangeProgress> progress = await sender
                 .SendAsync<ContinueBulkChange, BulkChangeProgress>(tracker, next, cancellationToken)
                 .ConfigureAwait(false);
+
+            // During a rolling upgrade, the leader may not know the request yet.
+            if (progress.Error?.Code == ClusterErrorCodes.UnknownMessage)
+                return await ChangeAtOnceAsync(search, action, cancellationToken).ConfigureAwait(false);
             if (!progress.IsSuccess)
                 return progress.Error;
             if (progress.Value.IsFinished)

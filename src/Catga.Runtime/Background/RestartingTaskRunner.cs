@@ -85,7 +85,8 @@ internal sealed class RestartingTaskRunner(
         }
     }
 
-    private static async Task<Task?> FindOutageAsync(Exception failure, CancellationToken cancellationToken) =>
+    /// <summary>Returns a task that ends with the outage that has caused a failure; null if there is none.</summary>
+    internal static async Task<Task?> FindOutageAsync(Exception failure, CancellationToken cancellationToken) =>
         failure.Data[IServerOutages.DataKey] is IServerOutages outages && !cancellationToken.IsCancellationRequested
             ? await outages.FindOutageAsync().ConfigureAwait(false)
             : null;

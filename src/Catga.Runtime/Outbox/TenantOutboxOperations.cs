@@ -54,20 +54,20 @@ internal sealed class TenantOutboxOperations(IOutboxOperations all, CurrentTenan
         return [.. found.Take(max)];
     }
 
-    public ValueTask<CatgaResult<Unit>> ReplayAsync(Guid messageId, CancellationToken cancellationToken = default) =>
-        ChangeAsync(messageId, all.ReplayAsync, cancellationToken);
+    public async ValueTask<CatgaResult<Unit>> ReplayAsync(
+        Guid messageId, CancellationToken cancellationToken = default) =>
+        await CheckOwnerAsync(messageId, cancellationToken).ConfigureAwait(false)
+        ?? await all.ReplayAsync(messageId, cancellationToken).ConfigureAwait(false);
 
-    public ValueTask<CatgaResult<Unit>> DiscardAsync(Guid messageId, CancellationToken cancellationToken = default) =>
-        ChangeAsync(messageId, all.DiscardAsync, cancellationToken);
+    public async ValueTask<CatgaResult<Unit>> DiscardAsync(
+        Guid messageId, CancellationToken cancellationToken = default) =>
+        await CheckOwnerAsync(messageId, cancellationToken).ConfigureAwait(false)
+        ?? await all.DiscardAsync(messageId, cancellationToken).ConfigureAwait(false);
 
-    private async ValueTask<CatgaResult<Unit>> ChangeAsync(
-        Guid id, Func<Guid, CancellationToken, ValueTask<CatgaResult<Unit>>> change,
-        CancellationToken cancellationToken)
-    {
-        Tenant? tenant = current?.Find();
-        return tenant is null
-            || tenant.IsIn((await List.FindAsync(id, cancellationToken).ConfigureAwait(false))?.Message.Headers)
-                ? await change(id, cancellationToken).ConfigureAwait(false)
-                : CatgaError.NotFound($"dead letter {id}");
-    }
+    /// <summary>Returns an error if the caller has a tenant, and the message is not of that tenant.</summary>
+    internal async ValueTask<CatgaError?> CheckOwnerAsync(Guid id, CancellationToken cancellationToken) =>
+        current?.Find() is not { } tenant
+        || tenant.IsIn((await List.FindAsync(id, cancellationToken).ConfigureAwait(false))?.Message.Headers)
+            ? null
+            : CatgaError.NotFound($"dead letter {id}");
 }

@@ -80,7 +80,11 @@ public sealed class InternalNameStabilityTests
         Type[] Load(string folder)
         {
             AssemblyLoadContext context = new(folder);
-            Assembly[] assemblies = [.. libraries.Select(name => context.LoadFromAssemblyPath(Path.Combine(folder, name)))];
+            Assembly[] assemblies =
+            [
+                .. libraries.Union(["Catga.Runtime.dll"]).Select(name => Path.Combine(folder, name)).Where(File.Exists)
+                    .Select(context.LoadFromAssemblyPath),
+            ];
             return [.. assemblies.SelectMany(assembly => assembly.GetTypes())];
         }
     }

@@ -230,6 +230,23 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
     }
 
     [Fact]
+    public async Task Some_items_cannot_be_retried_while_the_stop_of_their_batch_would_stop_them_again()
+    {
+        (TaskCompletionSource started, TaskCompletionSource gate) = (new(), new());
+        await using TwoReplicaTestApplication site = await CreateSite().StartAsync();
+        Func<Call, Task> report = site.Act;
+        site.Act = call => call.Text == "slow" && started.TrySetResult() ? gate.Task : report(call);
+        Guid id = await StartAsync(site, [new Mail("slow")]);
+        await started.Task.WaitAsync(Token);
+        (await site.Jobs.StopBatchAsync(id, Token)).GetValueOrThrow();
+
+        CatgaResult<int> retried = await site.Jobs.RetryRunsAsync(new() { BatchId = id, State = JobRunState.Cancelled }, Token);
+
+        gate.SetResult();
+        Assert.Equal(CatgaErrorCodes.Conflict, retried.Error?.Code);
+    }
+
+    [Fact]
     public async Task A_batch_and_its_stopped_items_are_kept_as_long_as_replies()
     {
         await using TwoReplicaTestApplication site = await CreateSite(configure: static jobs => jobs.IdWindow = TimeSpan.FromHours(1)).StartAsync(replicas: 1);

@@ -35,18 +35,34 @@ public sealed class OutageTests : IDisposable
         await server.StartAsync();
         await using WebApplication app = await StartAsync($"{server.Connection};Database=shop", hasCluster);
         await WorkAsync(app, "before");
+        IJobScheduler jobs = app.Services.GetRequiredService<IJobScheduler>();
+        (await jobs.SaveJobAsync("tick", new Announce("tick"), JobSchedule.Every(TimeSpan.FromSeconds(1)), TestToken)).GetValueOrThrow();
+        await Poll.UntilAsync("the job runs", () => _handled.Contains("tick"));
+        (await jobs.EnqueueAsync(new Announce("interrupted"), null, TestToken)).GetValueOrThrow();
+        await Poll.UntilAsync("a run is in progress", () => _handled.Contains("started"));
         int before = _log.Lines.Length;
 
         await server.CrashAsync();
+        _handled.Enqueue("crashed");
         await Poll.LastAsync(TimeSpan.FromSeconds(seconds));
+        int ticks = CountTicks();
         await server.ContinueAsync();
         var watch = Stopwatch.StartNew();
         await WorkAsync(app, "after");
         await Poll.UntilAsync("the process listens again", () => IsListeningAsync(app));
+        TimeSpan resumed = watch.Elapsed;
+        await Poll.UntilAsync("the job runs again", () => CountTicks() > ticks + 1);
+        TimeSpan scheduled = watch.Elapsed;
+        (await jobs.EnqueueBatchAsync([new Announce("item")], new Announce("final"), null, TestToken)).GetValueOrThrow();
+        await Poll.UntilAsync("a batch ends", () => _handled.Contains("final"));
+        TimeSpan batch = watch.Elapsed;
+        await Poll.UntilAsync("the interrupted run is retried", () => _handled.Contains("interrupted"));
 
-        string[] lines = _log.Lines[before..];
+        // A job reports each of its skipped runs, whatever the cause.
+        string[] lines = [.. _log.Lines[before..].Where(line => !line.Contains("was skipped"))];
         string[] warnings = [.. lines.Where(line => !line.StartsWith("Information", StringComparison.Ordinal))];
-        TestContext.Current.TestOutputHelper!.WriteLine($"{watch.Elapsed.TotalSeconds:F1} s, {warnings.Length} warnings");
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"{resumed.TotalSeconds:F1} s, second tick {scheduled.TotalSeconds:F1} s, batch {batch.TotalSeconds:F1} s, {warnings.Length} warnings");
         Assert.True(warnings.Length <= 10, string.Join('\n', warnings));
         Assert.Single(lines, line => line.Contains("The database is unreachable"));
         Assert.Single(lines, line => line.Contains("The database is back"));
@@ -85,6 +101,8 @@ public sealed class OutageTests : IDisposable
         Assert.Single(lines, line => line.Contains("Connected to RabbitMQ"));
         await app.StopAsync(TestToken);
     }
+
+    private int CountTicks() => _handled.Count(text => text == "tick");
 
     private static async Task<bool> IsListeningAsync(WebApplication app)
     {
@@ -140,10 +158,16 @@ public sealed class OutageTests : IDisposable
     [NotRegistered]
     internal sealed class Handler(ConcurrentQueue<string> handled, IOutbox outbox) : IRequestHandler<Announce, Unit>, INotificationHandler<Announced>
     {
-        public ValueTask<CatgaResult<Unit>> HandleAsync(Announce request, CancellationToken cancellationToken)
+        public async ValueTask<CatgaResult<Unit>> HandleAsync(Announce request, CancellationToken cancellationToken)
         {
+            if (request.Text == "interrupted")
+            {
+                handled.Enqueue("started");
+                await Poll.UntilAsync("the crash", () => handled.Contains("crashed"));
+            }
+
             outbox.Enqueue(new Announced(request.Text));
-            return new(Unit.Value);
+            return Unit.Value;
         }
 
         public ValueTask HandleAsync(Announced notification, CancellationToken cancellationToken)

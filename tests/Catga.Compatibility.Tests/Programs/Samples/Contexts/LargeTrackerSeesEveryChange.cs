@@ -51,6 +51,26 @@ foreach (bool isSavedByHand in (bool[])[false, true])
     }
 }
 
+// A command that is sent while detection is off must not hide the change from later ones.
+ledger.ChangeTracker.AutoDetectChangesEnabled = false;
+parcel.Weight = 7;
+Assert.True(await request.SendAsync(() => Task.CompletedTask));
+ledger.ChangeTracker.AutoDetectChangesEnabled = true;
+Assert.True(await request.SendAsync(async () =>
+{
+    Assert.False(await request.SendAsync(() => ledger.SaveChangesAsync(), refuses: true));
+    Assert.True(ledger.ChangeTracker.HasChanges());
+}));
+
+// The work for a parent with many children grows with their number, and not with its square.
+shelf.Parcels.AddRange(parcels);
+await ledger.SaveChangesAsync();
+int detections = 0;
+ledger.ChangeTracker.DetectingEntityChanges += (_, _) => detections++;
+for (int command = 0; command < 3; command++)
+    Assert.True(await request.SendAsync(async () => Array.ForEach(parcels[..10], each => each.Weight++)));
+Assert.InRange(detections, parcels.Length, 3 * 4 * (parcels.Length + 1));
+
 async Task<string> ReadAsync()
 {
     var row = await ledger.Set<Parcel>().Where(each => each.Id == parcel.Id)
