@@ -45,8 +45,12 @@ public sealed class InternalNameStabilityTests
         typeof(Jobs.JobRun).GetField("StopRequested", Declared)!.GetRawConstantValue());
 
     // The previous release accepts a response without the differences, and an outcome without its command's name.
+    // A link in the dashboard, which has a label and an ID, goes only to the page of the same release.
     private static string[] Optional(HashSet<string> properties) =>
-        properties.Contains("mayRetry") ? ["differences"] : properties.IsSupersetOf(["queue", "result"]) && properties.Count == 6 ? ["message"] : [];
+        properties.Contains("mayRetry") ? ["differences"]
+        : properties.IsSupersetOf(["queue", "result"]) && properties.Count == 6 ? ["message"]
+        : properties.SetEquals(["label", "id"]) ? ["id"]
+        : [];
 
     private static string[] FindRequestNames(Type[] types) =>
     [
@@ -82,7 +86,7 @@ public sealed class InternalNameStabilityTests
             AssemblyLoadContext context = new(folder);
             Assembly[] assemblies =
             [
-                .. libraries.Union(["Catga.Runtime.dll"]).Select(name => Path.Combine(folder, name)).Where(File.Exists)
+                .. libraries.Union(["Catga.Runtime.dll", "Catga.Cluster.Etcd.dll"]).Select(name => Path.Combine(folder, name)).Where(File.Exists)
                     .Select(context.LoadFromAssemblyPath),
             ];
             return [.. assemblies.SelectMany(assembly => assembly.GetTypes())];
