@@ -17,6 +17,7 @@ internal sealed class MessagePublisher(
     private static readonly TimeSpan FailureWindow = TimeSpan.FromMinutes(1);
 
     private readonly FailureStreaks _streaks = new(FailureWindow, clock);
+    private bool _isBusDown;
 
     /// <summary>Whether errors get their details. A custom store expects one short line.</summary>
     internal bool AddsDetails { get; init; }
@@ -58,6 +59,7 @@ internal sealed class MessagePublisher(
             limit = new(options.Timeout, clock, cancellationToken);
             await bus.PublishAsync(message, limit.Token).ConfigureAwait(false);
             _streaks.End(message.Name);
+            Volatile.Write(ref _isBusDown, value: false);
             return null;
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
@@ -94,10 +96,12 @@ internal sealed class MessagePublisher(
         TimeSpan? retryAfter = Policy.Decide(outcome, message.Id, message.Attempts).RetryAfter;
         using IDisposable? scope = WorkLogScope
             .OfDelivery(message.Id, message.Name, CommandContext.OutboxOrigin, attempts, message.Headers).Begin(logger);
-        if (retryAfter is { } delay)
-            OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);
-        else
+
+        // An outage of the bus is logged for its first message only.
+        if (retryAfter is not { } delay)
             OutboxLog.BecameDeadLetter(logger, thrown, message.Name, message.Id, attempts);
+        else if (thrown is not BusUnavailableException || !Interlocked.Exchange(ref _isBusDown, value: true))
+            OutboxLog.PublicationFailed(logger, thrown, message.Name, message.Id, attempts, delay);
 
         KeyValuePair<string, object?> name = new(CatgaTelemetry.MessageName, message.Name);
         CatgaInstruments.OutboxFailed.Add(1, name);

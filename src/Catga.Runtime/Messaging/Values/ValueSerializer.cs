@@ -17,6 +17,7 @@ internal sealed class ValueSerializer(MessageSerializerOptions options) : Inbox.
     private const int MaxNotesLength = 32 * 1024;
 
     private readonly ConcurrentDictionary<JsonTypeInfo, JsonShape?> _shapes = new();
+    private readonly WrittenValues _written = new();
 
     /// <summary>Whether any message of a type can need notes.</summary>
     internal bool NeedsNotes(JsonTypeInfo contract) => FindAnnotated(contract, ValueRole.Message) is not null;
@@ -123,7 +124,7 @@ internal sealed class ValueSerializer(MessageSerializerOptions options) : Inbox.
     /// <returns>Null if there are none, or if the stored value has another type.</returns>
     internal byte[]? KeepUnknownMembers(ReadOnlySpan<byte> stored, ReadOnlySpan<byte> written, JsonTypeInfo contract)
     {
-        if (JsonShape.Of(contract, _shapes) is not { } shape)
+        if (JsonShape.Of(contract, _shapes) is not { } shape || _written.Replace(shape, stored, written))
             return null;
         try
         {
