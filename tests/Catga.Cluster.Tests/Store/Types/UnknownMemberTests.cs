@@ -21,6 +21,21 @@ public sealed class UnknownMemberTests
         await store.Transact(transaction => Assert.Equal(new("Ann B", Blocked: true, Tier.Gold), transaction.Get<Canary>("key")));
     }
 
+    [Fact]
+    public async Task A_member_of_a_large_value_is_kept_after_writes_that_needed_no_scan()
+    {
+        using TestStore store = new();
+        Old large = new(new('a', 10_000), null);
+        for (int write = 0; write < 3; write++)
+            await store.Transact(transaction => transaction.Put("key", large));
+        await store.Transact(transaction => transaction.Put("key", new Canary(large.Name, Blocked: true, Tier.Gold)));
+
+        for (int write = 0; write < 3; write++)
+            await store.Transact(transaction => transaction.Put("key", large));
+
+        await store.Transact(transaction => Assert.True(transaction.Get<Canary>("key")!.Blocked));
+    }
+
     [Theory]
     [InlineData("""{"list":[{"name":"gone"},{"name":"a","extra":1}]}""", """{"name":"a","fax":null,"extra":1}""")]
     [InlineData("""{"map":{"key":{"name":"b","extra":1}}}""", """{"name":"a","fax":null,"extra":1}""")]
