@@ -60,8 +60,10 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
 
         DateTimeOffset? own =
             first.Where(each => each.Stage == RunStage.Ready).Min(each => (DateTimeOffset?)each.StartAt);
-        if (from is null && claims.Backlogs.Suspect(queue, except, Stopwatch.GetElapsedTime(start), own) is { } end)
+        if (from is null && claims.Backlogs.NeedsCount(queue, except))
         {
+            DateTimeOffset end = claims.Backlogs.LimitCount(Stopwatch.GetElapsedTime(start), own);
+
             // In a paused queue, the poll has not seen this worker's runs, so nothing counts.
             RunQuery earlier = new(queue, RunStage.Ready, 1) { Until = end, IsForWorker = true };
             RepeatedQuery count = new(
@@ -76,9 +78,15 @@ internal sealed class DatabaseQueueStore(ApplicationDatabase database, CurrentTr
         return first;
     }
 
-    public ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
-        RunQuery query, string worker, string node, CancellationToken cancellationToken) =>
-        new(claims.TryClaimAsync(query, worker, node, cancellationToken));
+    public async ValueTask<IReadOnlyList<JobRun>?> TryClaimAsync(
+        RunQuery query, string worker, string node, CancellationToken cancellationToken)
+    {
+        // A busy worker claims without polling, and only a poll finds the end of a backlog.
+        if (claims.Backlogs.NeedsCount(query.Queue, query.Except))
+            await PeekAsync(query.Queue, query.Except, cancellationToken).ConfigureAwait(false);
+
+        return await claims.TryClaimAsync(query, worker, node, cancellationToken).ConfigureAwait(false);
+    }
 
     public ValueTask<bool> TryAddAllAsync(JobChanges changes, CancellationToken cancellationToken) =>
         new(Bulk.TryAddAsync(changes, cancellationToken));

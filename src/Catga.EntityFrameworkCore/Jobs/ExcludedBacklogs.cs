@@ -14,7 +14,6 @@ internal sealed class ExcludedBacklogs(TimeProvider clock)
     internal const int MinRuns = 10_000;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan SlowPoll = TimeSpan.FromMilliseconds(10);
 
     // The transaction of a run this recent may not have committed yet.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
@@ -24,18 +23,17 @@ internal sealed class ExcludedBacklogs(TimeProvider clock)
     /// <summary>Returns the time before which a queue has only excluded runs; null if it must be read whole.</summary>
     internal DateTimeOffset? FindEnd(string queue, IReadOnlyList<string> except) => Find(queue, except)?.End;
 
-    /// <summary>Returns the time up to which to count the runs; null if the poll gives no reason to.</summary>
-    /// <param name="queue">The queue.</param>
-    /// <param name="except">The excluded commands.</param>
+    /// <summary>Whether the queue can begin with excluded runs, and no recent poll has counted them.</summary>
+    internal bool NeedsCount(string queue, IReadOnlyList<string> except) =>
+        except.Count > 0 && Find(queue, except) is null;
+
+    /// <summary>Returns the time up to which to count the runs.</summary>
     /// <param name="poll">How long the poll of the whole queue took.</param>
     /// <param name="first">The start time of the first run that is not excluded; null if there is none.</param>
-    internal DateTimeOffset? Suspect(string queue, IReadOnlyList<string> except, TimeSpan poll, DateTimeOffset? first)
+    internal DateTimeOffset LimitCount(TimeSpan poll, DateTimeOffset? first)
     {
-        if (except.Count == 0 || poll < SlowPoll || Find(queue, except) is not null)
-            return null;
-
         DateTimeOffset latest = clock.GetUtcNow() - Margin - poll;
-        return first < latest ? first : latest;
+        return first < latest ? first.Value : latest;
     }
 
     /// <summary>Records the result of the count. The end is null if the queue has few excluded runs.</summary>

@@ -38,6 +38,9 @@ internal sealed class RunClaimer(
 
         async Task<JobRun?> SendAsync(NewRunClaimRequest request)
         {
+            if (Backlogs.NeedsCount(request.Due.Queue, request.Due.Except))
+                return null;
+
             int? starts = null;
             Statement statement = CreateAddAndClaim(context, table, run, request);
             if (!await batcher!.TrySendAsync([statement], ReadAsync, cancellationToken).ConfigureAwait(false)

@@ -91,7 +91,7 @@ public sealed class SchedulerResilienceTests(DatabaseServersFixture servers)
             await office.SendLaterAsync(new Note("short"), TimeSpan.FromSeconds(1));
 
             await server.CrashAsync();
-            await office.WaitForLogAsync("Failed to read or write jobs", step: 1);
+            await office.WaitForLogAsync("The database is unreachable", step: 1);
             await server.ContinueAsync();
 
             await office.WaitForAsync("short", step: 1);

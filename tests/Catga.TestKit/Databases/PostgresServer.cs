@@ -52,7 +52,8 @@ public sealed class PostgresServer(string folder) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_programs is not null)
+        // A test can fail while the server is down.
+        if (File.Exists(Path.Combine(_data, "postmaster.pid")))
             await CrashAsync();
     }
 
