@@ -3,6 +3,9 @@ namespace Catga;
 /// <summary>The limits of Catga's buffers in bytes. They follow the memory that the process can use.</summary>
 internal static class MemoryBudget
 {
+    /// <summary>The shared pool keeps one array of each size for each thread, so larger ones must leave it.</summary>
+    internal const long OfPooledArray = 4 * Mebibyte;
+
     private const long Mebibyte = 1024 * 1024;
 
     private static readonly long Total = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;

@@ -46,7 +46,7 @@ internal sealed record MassTransitEnvelope(
     {
         try
         {
-            using var document = JsonDocument.Parse(ForeignScalarConverter.WithoutByteOrderMark(body));
+            using JsonDocument document = ForeignDocument.Parse(body);
             JsonElement envelope = document.RootElement;
             Dictionary<string, string> headers = ReadHeaders(envelope);
             return new(

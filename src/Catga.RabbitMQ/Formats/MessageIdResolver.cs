@@ -59,7 +59,7 @@ internal sealed class MessageIdResolver(RabbitMqOptions options, ILogger logger)
     {
         try
         {
-            using var document = JsonDocument.Parse(ForeignScalarConverter.WithoutByteOrderMark(content));
+            using JsonDocument document = ForeignDocument.Parse(content);
             return find(document.RootElement);
         }
         catch (Exception failure)

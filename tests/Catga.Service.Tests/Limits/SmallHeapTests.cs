@@ -24,7 +24,7 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
     private static readonly int Count = IterationCount.Of(brief: 300, extended: 1_000);
 
-    private static readonly int LargeCount = IterationCount.Of(brief: 80, extended: 1_000);
+    private static readonly int LargeCount = IterationCount.Of(brief: 50, extended: 1_000);
 
     private readonly LogLineRecorder _log = new();
     private readonly Counter _handled = new();
@@ -129,7 +129,7 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
         await using IConnection connection = await new ConnectionFactory { Uri = address }.CreateConnectionAsync(TestToken);
         await using IChannel channel = await connection.CreateChannelAsync(new(true, true), TestToken);
-        foreach ((int count, int bytes) in ((int, int)[])[(LargeCount, 4_000_000), (Count, 1_000_000)])
+        foreach ((int count, int bytes) in ((int, int)[])[(LargeCount, (16 << 20) - 11), (Count, 1_000_000)])
         {
             byte[] body = Encoding.UTF8.GetBytes($$"""{"text":"{{new string('a', bytes)}}"}""");
             for (int index = 0; index < count; index++)

@@ -26,13 +26,13 @@ internal sealed class ForeignJsonRewriter(
 
     internal ReadOnlyMemory<byte> Adapt(ReadOnlyMemory<byte> content, JsonTypeInfo contract)
     {
-        content = ForeignScalarConverter.WithoutByteOrderMark(content);
+        content = ForeignDocument.WithoutByteOrderMark(content);
         if (json.ReferenceHandler is not null)
             return content;
 
         try
         {
-            using var document = JsonDocument.Parse(content, new()
+            using JsonDocument document = ForeignDocument.Parse(content, new()
             {
                 AllowTrailingCommas = json.AllowTrailingCommas,
                 CommentHandling = json.ReadCommentHandling,
@@ -41,11 +41,12 @@ internal sealed class ForeignJsonRewriter(
             if (IsPlainObject(document.RootElement, contract))
                 Refusal = FindRefusal(document.RootElement, contract);
 
-            ArrayBufferWriter<byte> buffer = new(content.Length + 1);
+            // The writer asks for 4 KiB whenever its space runs out, which would double a large buffer.
+            ArrayBufferWriter<byte> buffer = new(content.Length + int.Min(content.Length + 256, 8_192));
             using (Utf8JsonWriter writer = new(buffer, UnescapedJson))
                 Write(writer, document.RootElement, contract.Type, "$");
 
-            return buffer.WrittenMemory;
+            return buffer.WrittenSpan.SequenceEqual(content.Span) ? content : buffer.WrittenMemory;
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
         {

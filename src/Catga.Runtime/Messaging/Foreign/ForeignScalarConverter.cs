@@ -7,9 +7,6 @@ namespace Catga.Messaging.Foreign;
 /// <summary>Converts scalar values that Python, Node and Java libraries serialize differently from .NET.</summary>
 internal static class ForeignScalarConverter
 {
-    internal static ReadOnlyMemory<byte> WithoutByteOrderMark(ReadOnlyMemory<byte> content) =>
-        content.Span.StartsWith("\uFEFF"u8) ? content[3..] : content;
-
     /// <summary>Writes a value that the serializer would reject or misread.</summary>
     /// <returns>False if nothing was written, because the value can stay as it is, or is not understood.</returns>
     internal static bool TryWrite(Utf8JsonWriter writer, JsonElement value, JsonTypeInfo contract)
