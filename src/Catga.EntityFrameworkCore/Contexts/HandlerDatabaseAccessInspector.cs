@@ -14,7 +14,6 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
 {
     private readonly ConcurrentDictionary<Type, bool> _usesContext = new();
     private readonly ConcurrentDictionary<Type, Type[]?> _injected = new();
-    private readonly ConcurrentDictionary<Type, HashSet<string>> _calls = new();
 
     /// <summary>The outbox and typed HTTP clients have factories, but take no context.</summary>
     internal ServiceGraph Graph => field ??= new(catalog.Services, TakesNoContext);
@@ -57,17 +56,6 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
         .. Reach(message).Intersect(catalog.Services
             .Where(service => service.Lifetime == ServiceLifetime.Scoped).Select(service => service.ServiceType)),
     ];
-
-    /// <summary>Lists the methods that the application's implementations of a service call.</summary>
-    internal IEnumerable<string> CallsOf(Type service) =>
-        ClassesOf(service).SelectMany(type => _calls.GetOrAdd(type, static each => [.. CalledMethodFinder.Of(each)]));
-
-    /// <summary>Lists the application's implementations of a service, as generic type definitions.</summary>
-    internal IEnumerable<Type> ClassesOf(Type service) => Graph.ClassesOf(service).Append(service)
-        .Where(IsOfApplication).Select(type => type.IsGenericType ? type.GetGenericTypeDefinition() : type);
-
-    internal static bool IsOfApplication(Type type) =>
-        type.Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true && !CatgaPackages.Contain(type);
 
     private static bool TakesNoContext(ServiceDescriptor service) =>
         service.ServiceType == typeof(IOutbox) || service.ServiceType == typeof(IAfterCommit)

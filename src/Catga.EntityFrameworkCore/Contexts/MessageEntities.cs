@@ -36,7 +36,7 @@ internal sealed class MessageEntities(ApplicationDatabase database, IOptions<Mes
 
     /// <summary>Returns the first type of entity that a type of message can contain; null if there is none.</summary>
     internal Type? FindType(Type message) =>
-        _entityTypes.GetOrAdd(message, static (type, self) => CalledMethodFinder.Try(() => self.Search(type)), this);
+        _entityTypes.GetOrAdd(message, static (type, self) => self.TrySearch(type), this);
 
     /// <summary>Lists the entities in a message, without those that they refer to.</summary>
     internal object[] FindIn(object message)
@@ -76,6 +76,19 @@ internal sealed class MessageEntities(ApplicationDatabase database, IOptions<Mes
     // Owned and keyless types have no identity, so a copy is as good as the original.
     private bool IsEntity(Type type) =>
         Model.FindRuntimeEntityType(type) is { } entity && !entity.IsOwned() && entity.FindPrimaryKey() is not null;
+
+    private Type? TrySearch(Type message)
+    {
+        try
+        {
+            return Search(message);
+        }
+        catch (SystemException)
+        {
+            // The program lacks an assembly that a member of the message needs.
+            return null;
+        }
+    }
 
     private Type? Search(Type message)
     {

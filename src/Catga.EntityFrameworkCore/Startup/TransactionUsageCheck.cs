@@ -19,7 +19,6 @@ internal sealed class TransactionUsageCheck(
     private const string Silence = "[Transactional] on a handler turns off this warning.";
     private const string Behavior = "IPipelineBehavior`2";
 
-    private readonly CallGraph _calls = new();
     private readonly WarningFilter _warnings = new(root);
 
     public async ValueTask CheckAsync(StartupReport report, CancellationToken cancellationToken)
@@ -96,23 +95,12 @@ internal sealed class TransactionUsageCheck(
         _ => [],
     });
 
-    private void CheckHandlers(StartupReport report, Part[] parts)
-    {
-        Warn(
-            report,
-            parts.Where(part => part.Reached.Any(HandlerDatabaseAccessInspector.OpensSeparateConnections)),
-            WarningCode.SeparateConnection,
-            "These handlers can open connections beside their transaction, so a rollback does not undo what they write",
-            $"Use {database.ContextType.Name} and its connection, or add [NotTransactional] to them. {Silence}");
-        Warn(
-            report,
-            parts.Where(part => Calls(part, name => name is "AccessFailedAsync"
-                || (name.EndsWith("SignInAsync", StringComparison.Ordinal)
-                    && name is not ("SignInAsync" or "RefreshSignInAsync")))),
-            WarningCode.LockoutRolledBack,
-            "These handlers can count failed logins, but a failure rolls back the count, so nobody is locked out",
-            "Add [NotTransactional] to those that check passwords, and [Transactional] to the others.");
-    }
+    private void CheckHandlers(StartupReport report, Part[] parts) => Warn(
+        report,
+        parts.Where(part => part.Reached.Any(HandlerDatabaseAccessInspector.OpensSeparateConnections)),
+        WarningCode.SeparateConnection,
+        "These handlers can open connections beside their transaction, so a rollback does not undo what they write",
+        $"Use {database.ContextType.Name} and its connection, or add [NotTransactional] to them. {Silence}");
 
     private void CheckCookies(StartupReport report) => Warn(
         report,
@@ -121,21 +109,14 @@ internal sealed class TransactionUsageCheck(
             && catalog.HasBehavior(route, typeof(InboxBehavior<,>))
         let handler = catalog.HandlersOf(route).First().Type
         where AttributeReader.Find<HandledOnceAttribute>(handler) is null
-        select new Part(handler, inspector.Graph.Reach(handler)) into part
-        where Calls(part, name => name is not ("CanSignInAsync" or "CheckPasswordSignInAsync")
-            && name.EndsWith("SignInAsync", StringComparison.Ordinal))
-        select part,
+        where NeedsOf(handler).Any(need => need.Name == "SignInManager`1")
+        select new Part(handler, []),
         WarningCode.SignInNotRepeated,
         "These handlers can sign a user in, but a duplicate command gets the stored response without the cookie",
         "Add [NotHandledOnce] to them. [HandledOnce] on a handler turns off this warning.");
 
-    // Following the calls takes longer, so it happens only if one of the classes contains such a call.
-    private bool Calls(Part part, Func<string, bool> isWanted)
-    {
-        IEnumerable<Type> services = part.Reached.Append(part.Type);
-        return services.SelectMany(inspector.CallsOf).Any(isWanted)
-            && _calls.FindCalls(part.Type, [.. services.SelectMany(inspector.ClassesOf)]).Any(isWanted);
-    }
+    private static Type[] NeedsOf(Type type) =>
+        [.. type.GetConstructors().SelectMany(each => each.GetParameters()).Select(need => need.ParameterType)];
 
     private void CheckBehaviors(StartupReport report, Part[] parts)
     {
@@ -145,8 +126,7 @@ internal sealed class TransactionUsageCheck(
             policy.LogInnerBehaviors(StartupReport.List(behaviors.Select(part => TypeNames.Of(part.Type))));
         Warn(
             report,
-            behaviors.Where(part => part.Type.GetConstructors().SelectMany(each => each.GetParameters())
-                .Select(need => need.ParameterType).ToArray() is var needs && !needs.Contains(typeof(IAfterCommit))
+            behaviors.Where(part => NeedsOf(part.Type) is var needs && !needs.Contains(typeof(IAfterCommit))
                 && Array.Exists(needs, need => need.Name.Contains("Cache", StringComparison.Ordinal))),
             WarningCode.CacheInTransaction,
             "These behaviors use a cache inside a transaction, so it can keep values from before the commit",

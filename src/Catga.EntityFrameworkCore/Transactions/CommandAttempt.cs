@@ -56,6 +56,8 @@ internal sealed class CommandAttempt<TResponse>(
         {
             using SecondaryContextEnlistment secondaries = work.Secondaries;
             secondaries.OnContextJoined = caller.Keep;
+            secondaries.OnContextJoined += work.Logins.Watch;
+            work.Logins.Watch(_context);
             await using (work.ConfigureAwait(false))
                 result = await HandleAndCommitAsync(handler, cancellationToken).ConfigureAwait(false);
         }
@@ -91,7 +93,12 @@ internal sealed class CommandAttempt<TResponse>(
         }
         finally
         {
-            work.NotifyEnded(isCommitted: result.FindError(_request) is null);
+            bool isCommitted = result.FindError(_request) is null;
+            work.NotifyEnded(isCommitted);
+
+            // A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
+            await work.Logins.KeepAsync()
+                .ConfigureAwait(isCommitted ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
         }
 
         if (result.FindError(_request) is not { } error)

@@ -57,6 +57,8 @@ internal sealed class UnitOfWork(
 
     internal TransactionReplies Replies { get; } = new(boundary.Context, shared);
 
+    internal FailedLogins Logins { get; } = new(services);
+
     internal NestedCommandChangeSaver NestedSaver => field ??= new(this, shared);
 
     /// <summary>The actions that the handlers have passed to <see cref="IAfterCommit"/>.</summary>

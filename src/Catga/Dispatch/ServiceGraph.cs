@@ -31,9 +31,6 @@ internal sealed class ServiceGraph(IServiceCollection services, Func<ServiceDesc
         return reached;
     }
 
-    internal IEnumerable<Type> ClassesOf(Type service) =>
-        Find(service).Where(each => !each.IsKeyedService).Select(each => each.ImplementationType).OfType<Type>();
-
     private static bool IsStateless(Type service) => service == typeof(TimeProvider) || service.Namespace
         is "Microsoft.Extensions.Logging" or "Microsoft.Extensions.Options" or "Microsoft.Extensions.Configuration";
 

@@ -75,7 +75,6 @@ internal enum WarningCode
     UnguardedContext = 7404,
     [Error] DomainEventsLost = 7405,
     SeparateConnection = 7407,
-    [Error] LockoutRolledBack = 7411,
     SignInNotRepeated = 7412,
     CacheInTransaction = 7413,
     [Error] HandlerRunsTwice = 7414,

@@ -1,0 +1,92 @@
+using System.Reflection;
+using Catga.EntityFrameworkCore.Contexts;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.Extensions.Options;
+
+namespace Catga.EntityFrameworkCore.Transactions;
+
+/// <summary>Stores the failed logins that ASP.NET Core Identity has counted in a transaction, after its end.</summary>
+/// <remarks>A wrong password fails its command, and the rollback would otherwise turn off the lockout.</remarks>
+/// <param name="services">The services of the handler's scope.</param>
+internal sealed class FailedLogins(IServiceProvider services)
+{
+    private const string Count = "AccessFailedCount";
+    private const string End = "LockoutEnd";
+
+    private static readonly MethodInfo Store = ((Delegate)StoreAsync<object>).Method.GetGenericMethodDefinition();
+
+    private List<DbContext>? _contexts;
+    private Dictionary<(IEntityType Type, object? Id), Login>? _logins;
+
+    /// <summary>Records the saves of a context, if its model has users.</summary>
+    internal void Watch(DbContext context)
+    {
+        if (!context.Model.GetOrAddRuntimeAnnotationValue(
+            "Catga:HasUsers", static model => model!.GetEntityTypes().Any(IsUser), context.Model))
+        {
+            return;
+        }
+
+        (_contexts ??= []).Add(context);
+        context.SavingChanges += Record;
+    }
+
+    /// <summary>Writes each saved count again, if the user's row lacks that failure.</summary>
+    /// <remarks>Only the row has the earlier count: Identity attaches an untracked user after it has counted.</remarks>
+    internal async Task KeepAsync()
+    {
+        _contexts?.ForEach(context => context.SavingChanges -= Record);
+        if (_logins is null)
+            return;
+
+        foreach (((IEntityType type, object? id), Login login) in _logins)
+        {
+            // The last allowed failure resets the count. A lockout that an administrator sets rolls back.
+            (int From, int To)? earlier = login.Count > 0 ? (0, login.Count - 1)
+                : login.End is not null && FindMaxAttempts() is { } max ? (max - 1, int.MaxValue)
+                : null;
+            if (earlier is not var (from, to) || !ScopeContexts.IsAlive(login.Context))
+                continue;
+
+            await ((Task)Store.MakeGenericMethod(type.FindProperty(Count)!.DeclaringType.ClrType)
+                .Invoke(null, [KeyOf(type).Name, id, login, from, to])!).ConfigureAwait(false);
+        }
+    }
+
+    private static IProperty KeyOf(IEntityType type) => type.FindPrimaryKey()!.Properties[0];
+
+    private static bool IsUser(IEntityType type) => type.FindProperty(Count)?.ClrType == typeof(int)
+        && type.FindProperty(End)?.ClrType == typeof(DateTimeOffset?) && type.FindPrimaryKey() is { Properties: [_] };
+
+    private static Task<int> StoreAsync<TUser>(string key, object id, Login login, int from, int to)
+        where TUser : class => login.Context.Set<TUser>().IgnoreQueryFilters()
+        .Where(user => Equals(EF.Property<object>(user, key), id))
+        .Where(user => EF.Property<int>(user, Count) >= from && EF.Property<int>(user, Count) <= to)
+        .ExecuteUpdateAsync(row => row
+            .SetProperty(user => EF.Property<int>(user, Count), login.Count)
+            .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), login.End));
+
+    private void Record(object? sender, SavingChangesEventArgs saving)
+    {
+        var context = (DbContext)sender!;
+        foreach (EntityEntry user in new TrackedEntries(context).Unsaved
+            .Where(each => each.State == EntityState.Modified && IsUser(each.Metadata)))
+        {
+            PropertyValues values = user.CurrentValues;
+            (_logins ??= [])[(user.Metadata, values[KeyOf(user.Metadata)])] =
+                new(context, values.GetValue<int>(Count), values.GetValue<DateTimeOffset?>(End));
+        }
+    }
+
+    // This package does not depend on Identity.
+    private int? FindMaxAttempts() =>
+        Type.GetType("Microsoft.AspNetCore.Identity.IdentityOptions, Microsoft.Extensions.Identity.Core") is { } type
+        && services.GetService(typeof(IOptions<>).MakeGenericType(type)) is IOptions<object> options
+        && type.GetProperty("Lockout")?.GetValue(options.Value) is { } lockout
+            ? lockout.GetType().GetProperty("MaxFailedAccessAttempts")?.GetValue(lockout) as int?
+            : null;
+
+    private sealed record Login(DbContext Context, int Count, DateTimeOffset? End);
+}

@@ -1,0 +1,84 @@
+// A wrong password fails its command. The rollback undoes everything except Identity's count and the lockout.
+using Catga.EntityFrameworkCore;
+using Catga.Service;
+using Microsoft.AspNetCore.Identity;
+using Microsoft.AspNetCore.Identity.EntityFrameworkCore;
+
+await CheckAsync(options => options.UseSqlite(NewSqlite()), attempts: 3);
+await CheckAsync(options => options.UseSqlite(NewSqlite()), attempts: 1);
+string postgres = await NewPostgresAsync();
+await CheckAsync(options => options.UseNpgsql(postgres).UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking), attempts: 3);
+
+async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
+{
+    WebApplicationBuilder builder = CreateBuilder();
+    builder.Services.AddDbContext<Members>(connect, optionsLifetime: ServiceLifetime.Singleton).AddCatga().WithDatabase<Members>();
+    builder.Services.AddIdentity<IdentityUser, IdentityRole>(identity => identity.Lockout.MaxFailedAccessAttempts = attempts)
+        .AddEntityFrameworkStores<Members>();
+    WebApplication app = await StartAsync<Members>(builder.Build());
+    foreach (string name in (string[])["returns", "throws", "nested", "ignored", "banned"])
+        Assert.True((await InScopeAsync(app, (UserManager<IdentityUser> users) => users.CreateAsync(new(name), "Secret-4-all"))).Succeeded);
+
+    for (int attempt = 1; attempt <= attempts; attempt++)
+    {
+        Assert.False(await SendAsync(new LogIn("returns", "wrong")));
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => SendAsync(new LogIn("throws", "wrong")));
+        Assert.False(await SendAsync(new Visit("nested")));
+        Assert.True(await SendAsync(new Visit("ignored")));
+
+        IdentityUser[] users = await InScopeAsync(app, (Members members) => members.Users.Where(user => user.UserName != "banned").ToArrayAsync());
+        Assert.All(users, user => Assert.Equal((attempt % attempts, attempt == attempts), (user.AccessFailedCount, user.LockoutEnd is not null)));
+    }
+
+    Assert.False(await SendAsync(new LogIn("returns", "Secret-4-all")));
+    Assert.Equal(0, await InScopeAsync(app, (Members members) => members.Roles.CountAsync()));
+    if (attempts > 1)
+    {
+        Assert.False(await SendAsync(new Ban("banned")));
+        Assert.True(await SendAsync(new LogIn("banned", "Secret-4-all")));
+    }
+
+    Task<bool> SendAsync(ICommand command) => InScopeAsync(app, async (ISender sender) => (await sender.SendAsync(command)).IsSuccess);
+}
+
+record LogIn(string Name, string Password) : ICommand;
+
+record Visit(string Name) : ICommand;
+
+record Ban(string Name) : ICommand;
+
+class Members(DbContextOptions<Members> options) : IdentityDbContext(options)
+{
+    protected override void OnModelCreating(ModelBuilder model)
+    {
+        base.OnModelCreating(model);
+        model.UseCatga();
+    }
+}
+
+class Handlers(SignInManager<IdentityUser> logins, Members members, ISender sender)
+    : IRequestHandler<LogIn>, IRequestHandler<Visit>, IRequestHandler<Ban>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(LogIn login, CancellationToken cancellationToken)
+    {
+        members.Add(new IdentityRole(login.Name));
+        IdentityUser user = (await logins.UserManager.FindByNameAsync(login.Name))!;
+        if ((await logins.CheckPasswordSignInAsync(user, login.Password, lockoutOnFailure: true)).Succeeded)
+            return Unit.Value;
+
+        return login.Name == "throws" ? throw new UnauthorizedAccessException() : CatgaError.Invalid("The password is wrong.");
+    }
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Visit visit, CancellationToken cancellationToken)
+    {
+        CatgaResult<Unit> login = await sender.SendAsync(new LogIn(visit.Name, "wrong"), cancellationToken);
+        return visit.Name == "ignored" ? Unit.Value : login;
+    }
+
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Ban ban, CancellationToken cancellationToken)
+    {
+        IdentityUser user = (await logins.UserManager.FindByNameAsync(ban.Name))!;
+        Assert.True((await logins.UserManager.SetLockoutEndDateAsync(user, DateTimeOffset.MaxValue)).Succeeded);
+        return CatgaError.Conflict("The user has open orders.");
+    }
+}
