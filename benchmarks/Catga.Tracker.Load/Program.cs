@@ -23,7 +23,9 @@ await using (PostgresServer server = await PostgresServer.StartAsync(folder.Full
         new(200, true, 0, 20), new(2_000, true, 0, 20), new(2_000, true, 0, 10_000),
         new(10, false, 5_000, 20), new(10, false, 50_000, 20),
     ];
-    foreach (Workload work in workloads)
+
+    // The arguments select rows by their numbers, for a profiler.
+    foreach (Workload work in workloads.Where((_, row) => args.Length == 0 || args.Contains($"{row + 1}")))
     {
         // The first round warms up.
         List<(double Catga, double Plain)> rounds = [];

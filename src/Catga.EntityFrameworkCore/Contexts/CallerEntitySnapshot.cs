@@ -22,7 +22,7 @@ internal sealed class CallerEntitySnapshot(Type requestType, ScopeContexts scope
     internal void Keep(DbContext context)
     {
         if (!_contexts.Exists(each => ReferenceEquals(each.Context, context)))
-            _contexts.Add(new(context, Request));
+            _contexts.Add(new(context, Request, scope));
     }
 
     /// <summary>Undoes in memory what the database has rolled back, so that no later save repeats it.</summary>

@@ -36,7 +36,7 @@ internal sealed class ChangeTrackerRepair(ScopeContexts scope)
             return;
 
         // The entries of the snapshot are about to be cleared too.
-        using ContextSnapshot intact = new(context, request: null);
+        using ContextSnapshot intact = new(context, request: null, scope);
         _restore = intact.Restore;
         Watch(context);
     }

@@ -14,10 +14,10 @@ internal sealed class ContextSnapshot : IDisposable
     // A handler that works in batches clears its context, and expects that to free the memory.
     private readonly ConditionalWeakTable<object, NewlyTrackedEntry> _arrivals = [];
 
-    internal ContextSnapshot(DbContext context, object? request)
+    internal ContextSnapshot(DbContext context, object? request, ScopeContexts scope)
     {
         (Context, _tracker) = (context, context.ChangeTracker);
-        _entities = SnapshotCache.Capture(context);
+        _entities = SnapshotCache.Capture(context, scope);
         foreach (var carried in request is null ? [] : RequestEntityFinder.Find(request, context.Model))
             _carriedObjects.Add(carried.Entity, new(carried.Entity, carried.Type));
         _tracker.Tracked += OnTracked;

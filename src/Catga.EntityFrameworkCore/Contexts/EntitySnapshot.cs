@@ -18,16 +18,23 @@ internal sealed class EntitySnapshot
     private readonly INavigationBase[] _loadedNavigations;
     private readonly IComplexProperty[] _modifiedCollections;
 
-    internal EntitySnapshot(EntityEntry entry)
+    /// <summary>Takes the snapshot. <paramref name="isDetected"/> says whether the entry's state is current.</summary>
+    internal EntitySnapshot(IUpdateEntry tracked, bool isDetected)
     {
+        EntityEntry entry = tracked.ToEntityEntry();
         (_entity, _type, _state) = (entry.Entity, entry.Metadata, entry.State);
         _shape = _type.GetOrAddRuntimeAnnotationValue("Catga:Shape", static type => new Shape(type!), _type);
         _object = new(_entity, _type);
-        IUpdateEntry tracked = entry.AsUpdateEntry();
-        _values = new Value[_shape.Properties.Length];
+
+        // The tracker knows nothing about the fields of an unchanged entity that the object does not have.
+        IProperty[] properties =
+            isDetected && _state == EntityState.Unchanged && !Array.Exists(_shape.Keys, tracked.HasTemporaryValue)
+                ? _shape.OutsideFields
+                : _shape.Properties;
+        _values = properties.Length == 0 ? [] : new Value[properties.Length];
         for (int index = 0; index < _values.Length; index++)
         {
-            IProperty property = _shape.Properties[index];
+            IProperty property = properties[index];
             _values[index] = new(
                 property,
                 property.GetValueComparer().Snapshot(tracked.GetCurrentValue(property)),
@@ -50,21 +57,19 @@ internal sealed class EntitySnapshot
     internal bool ProvesNoChange => !_shape.NeedsDetection;
 
     /// <summary>Whether the entity was unchanged, and is still as it was.</summary>
-    internal bool Matches(EntityEntry entry)
+    internal bool Matches(IUpdateEntry entry)
     {
-        if (_state != EntityState.Unchanged || entry.State != _state || !_object.IsCurrent())
+        if (_state != EntityState.Unchanged || entry.EntityState != _state || !_object.IsCurrent())
             return false;
 
-        foreach (int index in _shape.OutsideFields)
+        foreach (Value value in _values)
         {
-            IProperty property = _values[index].Property;
-            object? current = entry.AsUpdateEntry().GetCurrentValue(property);
-            if (!property.GetValueComparer().Equals(current, _values[index].Current))
+            if (!value.Property.GetValueComparer().Equals(entry.GetCurrentValue(value.Property), value.Current))
                 return false;
         }
 
         return _shape.Navigations.Length == 0
-            || FindLoaded(entry, _shape.Navigations).SequenceEqual(_loadedNavigations);
+            || FindLoaded(entry.ToEntityEntry(), _shape.Navigations).SequenceEqual(_loadedNavigations);
     }
 
     /// <summary>
@@ -137,9 +142,11 @@ internal sealed class EntitySnapshot
             || type.GetNavigations().Any(each => !each.IsOnDependent || each.FieldInfo is null)
             || type.GetComplexProperties().Any(part => part.IsCollection);
 
-        /// <summary>The indexes of the properties that can change while the entity's fields stay the same.</summary>
-        internal int[] OutsideFields { get; } =
-            [.. type.GetFlattenedProperties().Index().Where(each => !IsInField(each.Item)).Select(each => each.Index)];
+        /// <summary>The properties that can have a temporary value.</summary>
+        internal IProperty[] Keys { get; } = [.. type.GetProperties().Where(one => one.IsKey() || one.IsForeignKey())];
+
+        /// <summary>The properties that can change while the entity's fields stay the same.</summary>
+        internal IProperty[] OutsideFields { get; } = [.. type.GetFlattenedProperties().Where(one => !IsInField(one))];
 
         private static bool IsInField(IProperty property) =>
             property is { FieldInfo.FieldType: var field, DeclaringType: IEntityType }

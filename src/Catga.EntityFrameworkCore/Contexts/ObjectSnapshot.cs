@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -11,26 +12,19 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class ObjectSnapshot
 {
     private readonly object _target;
-    private readonly FieldComparer _comparer;
-    private readonly FieldInfo[] _fields;
-    private readonly object?[] _values;
+    private readonly object _copy;
+    private readonly Shape _shape;
     private readonly (IEnumerable Collection, object?[] Items)[] _collections;
     private readonly ObjectSnapshot[] _parts;
-    private object?[]? _valuesAfterFailure;
+    private object? _copyAfterFailure;
 
     internal ObjectSnapshot(object target, ITypeBase type)
     {
         _target = target;
-        _comparer = type.GetOrAddRuntimeAnnotationValue(
-            "Catga:Fields", static each => new FieldComparer(FieldsOf(each!.ClrType)), type);
-        _fields = _comparer.Fields;
-        _values = new object?[_fields.Length];
-        for (int index = 0; index < _fields.Length; index++)
-            _values[index] = _fields[index].GetValue(target);
-        _collections = Array.Exists(_values, static value => value is IEnumerable and not (string or Array))
-            ? CopyCollections(_values)
-            : [];
-        _parts = type.GetComplexProperties().Any() ? CopyParts(target, type) : [];
+        _shape = type.GetOrAddRuntimeAnnotationValue("Catga:Fields", static each => new Shape(each!), type);
+        _copy = Copy(target);
+        _collections = _shape.Containers.Length > 0 ? CopyCollections(target, _shape.Containers) : [];
+        _parts = _shape.HasParts ? CopyParts(target, type) : [];
     }
 
     /// <summary>Copies the items of a collection. Returns null if it cannot be read.</summary>
@@ -48,7 +42,7 @@ internal sealed class ObjectSnapshot
     }
 
     /// <summary>Whether the fields have the same bits and references, and the collections the same items.</summary>
-    internal bool IsCurrent() => _comparer.AreSame(_target, _values)
+    internal bool IsCurrent() => _shape.Comparer.AreSame(_target, _copy)
         && Array.TrueForAll(
             _collections,
             static each => ItemsOf(each.Collection) is { } now && now.Length == each.Items.Length
@@ -56,14 +50,14 @@ internal sealed class ObjectSnapshot
         && Array.TrueForAll(_parts, static part => part.IsCurrent());
 
     /// <summary>Makes <see cref="Restore"/> skip the fields that change from now on.</summary>
-    internal void RecordFailure() => _valuesAfterFailure = Array.ConvertAll(_fields, field => field.GetValue(_target));
+    internal void RecordFailure() => _copyAfterFailure = Copy(_target);
 
     internal void Restore()
     {
-        for (int index = 0; index < _fields.Length; index++)
+        foreach (FieldInfo field in _shape.Fields)
         {
-            if (_valuesAfterFailure is null || Equals(_valuesAfterFailure[index], _fields[index].GetValue(_target)))
-                _fields[index].SetValue(_target, _values[index]);
+            if (_copyAfterFailure is null || Equals(field.GetValue(_copyAfterFailure), field.GetValue(_target)))
+                field.SetValue(_target, field.GetValue(_copy));
         }
 
         RestoreCollections();
@@ -88,9 +82,20 @@ internal sealed class ObjectSnapshot
         }
     }
 
-    private static (IEnumerable, object?[])[] CopyCollections(object?[] values) =>
+    [SuppressMessage("Usage", "CA1816", Justification = "The finalizer of a copy would release what the entity uses.")]
+    private static object Copy(object target)
+    {
+        object copy = Clone(target);
+        GC.SuppressFinalize(copy);
+        return copy;
+
+        [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
+        static extern object Clone(object target);
+    }
+
+    private static (IEnumerable, object?[])[] CopyCollections(object target, FieldInfo[] fields) =>
     [
-        .. from collection in values.OfType<IEnumerable>()
+        .. from collection in fields.Select(field => field.GetValue(target)).OfType<IEnumerable>()
            where collection is not (string or Array or IList { IsReadOnly: true })
                && FindInterface(collection) is not null
            let items = ItemsOf(collection)
@@ -122,4 +127,27 @@ internal sealed class ObjectSnapshot
                     && field.FieldType != typeof(ILazyLoader)),
             .. FieldsOf(type.BaseType),
         ];
+
+    /// <summary>Caches what reflection and the model know about a type.</summary>
+    private sealed class Shape
+    {
+        internal Shape(ITypeBase type)
+        {
+            Fields = FieldsOf(type.ClrType);
+            Comparer = new(Fields);
+            Containers = Array.FindAll(Fields, static field =>
+                (Nullable.GetUnderlyingType(field.FieldType) ?? field.FieldType) is { IsArray: false } value
+                && value != typeof(string) && (!value.IsSealed || value.IsAssignableTo(typeof(IEnumerable))));
+            HasParts = type.GetComplexProperties().Any();
+        }
+
+        internal FieldInfo[] Fields { get; }
+
+        internal FieldComparer Comparer { get; }
+
+        /// <summary>The fields that can hold a collection.</summary>
+        internal FieldInfo[] Containers { get; }
+
+        internal bool HasParts { get; }
+    }
 }

@@ -10,6 +10,7 @@ internal sealed class ScopeContexts
 {
     private readonly Lock _lock = new();
     private volatile DbContext[] _all = [];
+    private HashSet<SnapshotCache>? _snapshots;
 
     /// <summary>The contexts. The application may have disposed some of them.</summary>
     internal IReadOnlyList<DbContext> All => _all;
@@ -55,6 +56,13 @@ internal sealed class ScopeContexts
 
         SnapshotCache.DetectChanges(context);
         return TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
+    }
+
+    /// <summary>Keeps the snapshots of a context until the scope ends.</summary>
+    internal void KeepAlive(SnapshotCache snapshots)
+    {
+        lock (_lock)
+            (_snapshots ??= []).Add(snapshots);
     }
 
     internal void Add(DbContext context)

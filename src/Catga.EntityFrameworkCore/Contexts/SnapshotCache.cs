@@ -1,62 +1,99 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Update;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
-/// <summary>Keeps the snapshots of unchanged entities for the next command.</summary>
+/// <summary>Keeps the snapshots of a context's unchanged entities for the next command.</summary>
 /// <remarks>
 /// Each command takes a snapshot of its caller's entities, and detects changes several times. Comparing an entity with
-/// its snapshot costs much less than either. A snapshot lives only as long as the tracker's entry.
+/// its snapshot costs much less than either. The cache ends with its scope, even if a pool keeps the context.
 /// </remarks>
-internal static class SnapshotCache
+internal sealed class SnapshotCache(DbContext context)
 {
     // Detection in single entries is slower than in the whole context, so it must save most of the work.
     private const int SkippedPerDetected = 4;
     private const int AlwaysExamined = 16;
 
-    private static readonly ConditionalWeakTable<IUpdateEntry, EntitySnapshot> Snapshots = [];
+    private static readonly ConditionalWeakTable<DbContext, WeakReference<SnapshotCache>> Snapshots = [];
+
+    // Unlike the change tracker, the adapter lists the entries without creating an object for each.
+    private readonly IUpdateAdapter _tracker = context.GetService<IUpdateAdapterFactory>().Create();
+    private Dictionary<IUpdateEntry, EntitySnapshot> _known = [];
 
     /// <summary>Detects changes, and returns a snapshot of each entity.</summary>
-    internal static EntitySnapshot[] Capture(DbContext context)
+    internal static EntitySnapshot[] Capture(DbContext context, ScopeContexts scope)
     {
-        // Without detection, an unchanged entry can hide a change, so its snapshot proves nothing later.
-        bool isDetected = context.ChangeTracker.AutoDetectChangesEnabled;
-        DetectChanges(context);
-        return TrackedEntries.WithoutDetection(context, () =>
+        if (Find(context) is not { } cache)
         {
-            EntitySnapshot[] all = Array.ConvertAll(
-                context.ChangeTracker.Entries().ToArray(),
-                entry => Find(entry) ?? (isDetected ? Add(entry) : new(entry)));
-            if (all.Length > 0)
-            {
-                context.ChangeTracker.StateChanged -= Forget;
-                context.ChangeTracker.StateChanged += Forget;
-            }
+            if (!TrackedEntries.WithoutDetection(context, () => context.ChangeTracker.Entries().Any()))
+                return [];
+            Snapshots.AddOrUpdate(context, new(cache = new(context)));
+        }
 
-            return all;
-        });
+        scope.KeepAlive(cache);
+        return cache.Capture();
     }
 
     /// <summary>Does the automatic change detection, but skips the entities that match their snapshots.</summary>
     internal static void DetectChanges(DbContext context)
     {
-        ChangeTracker tracker = context.ChangeTracker;
-        if (!tracker.AutoDetectChangesEnabled)
+        if (!context.ChangeTracker.AutoDetectChangesEnabled)
             return;
 
-        if (TrackedEntries.WithoutDetection(context, () => FindFewToDetect(tracker)) is { } few)
-            few.ForEach(static entry => entry.DetectChanges());
+        if (Find(context) is { } cache)
+            cache.DetectChanges();
         else
-            tracker.DetectChanges();
+            context.ChangeTracker.DetectChanges();
+    }
+
+    private static SnapshotCache? Find(DbContext context) =>
+        Snapshots.TryGetValue(context, out WeakReference<SnapshotCache>? weak)
+        && weak.TryGetTarget(out SnapshotCache? cache)
+            ? cache
+            : null;
+
+    // Detection in one entry includes its principals, each time with all items of their collections.
+    private static bool IsInCollection(IUpdateEntry entry) => entry.EntityType.GetForeignKeys()
+        .Any(key => key.PrincipalEntityType.GetNavigations().Any(each => each.IsCollection)
+            || key.PrincipalEntityType.GetForeignKeys().Any() || key.PrincipalEntityType.GetSkipNavigations().Any());
+
+    private EntitySnapshot[] Capture()
+    {
+        ChangeTracker tracker = context.ChangeTracker;
+        tracker.StateChanged -= Forget;
+        tracker.StateChanged += Forget;
+
+        // Without detection, an unchanged entry can hide a change, so its snapshot proves nothing later.
+        bool isDetected = tracker.AutoDetectChangesEnabled;
+        if (isDetected)
+            DetectChanges();
+
+        EntitySnapshot[] all = TrackedEntries.WithoutDetection(context, () => _tracker.Entries
+            .Select(entry => Find(entry) ?? (isDetected ? _known[entry] = new(entry, true) : new(entry, false)))
+            .ToArray());
+
+        // Clearing the tracker raises no event.
+        if (_known.Count > 2 * all.Length)
+            _known = [];
+        return all;
+    }
+
+    private void DetectChanges()
+    {
+        if (TrackedEntries.WithoutDetection(context, FindFewToDetect) is { } few)
+            few.ForEach(static entry => entry.ToEntityEntry().DetectChanges());
+        else
+            context.ChangeTracker.DetectChanges();
     }
 
     /// <summary>Lists the entries that may have changed; null if detection in the whole context is faster.</summary>
-    private static List<EntityEntry>? FindFewToDetect(ChangeTracker tracker)
+    private List<IUpdateEntry>? FindFewToDetect()
     {
-        (List<EntityEntry> others, int skipped) = ([], 0);
-        foreach (EntityEntry entry in tracker.Entries())
+        (List<IUpdateEntry> others, int skipped) = ([], 0);
+        foreach (IUpdateEntry entry in _tracker.Entries)
         {
             if (Find(entry) is { ProvesNoChange: true })
                 skipped++;
@@ -69,22 +106,10 @@ internal static class SnapshotCache
         return skipped > others.Count * SkippedPerDetected ? others : null;
     }
 
-    // Detection in one entry includes its principals, each time with all items of their collections.
-    private static bool IsInCollection(EntityEntry entry) => entry.Metadata.GetForeignKeys()
-        .Any(key => key.PrincipalEntityType.GetNavigations().Any(each => each.IsCollection)
-            || key.PrincipalEntityType.GetForeignKeys().Any() || key.PrincipalEntityType.GetSkipNavigations().Any());
-
-    private static EntitySnapshot? Find(EntityEntry entry) =>
-        Snapshots.TryGetValue(entry.AsUpdateEntry(), out EntitySnapshot? known) && known.Matches(entry) ? known : null;
-
-    private static EntitySnapshot Add(EntityEntry entry)
-    {
-        EntitySnapshot snapshot = new(entry);
-        Snapshots.AddOrUpdate(entry.AsUpdateEntry(), snapshot);
-        return snapshot;
-    }
+    private EntitySnapshot? Find(IUpdateEntry entry) =>
+        _known.TryGetValue(entry, out EntitySnapshot? known) && known.Matches(entry) ? known : null;
 
     // After a save, the values of the snapshot would be a change again.
-    private static void Forget(object? sender, EntityStateChangedEventArgs change) =>
-        Snapshots.Remove(change.Entry.AsUpdateEntry());
+    private void Forget(object? sender, EntityStateChangedEventArgs change) =>
+        _known.Remove(change.Entry.AsUpdateEntry());
 }

@@ -10,7 +10,7 @@ internal static class StaticStateRule
 {
     // This counter assigns the slot numbers of chains. The chains themselves belong to containers and scopes.
     // The mark belongs to one thread, and ends with a synchronous call.
-    // The caches have facts about one assembly, or about one entry of a change tracker.
+    // The caches have facts about one assembly, or about one context.
     private static readonly string[] Allowed =
         ["ChainTypeIndexAllocator._takenCount", "ResentRequest._starting", "CatgaPackages.Known", "SnapshotCache.Snapshots"];
 
