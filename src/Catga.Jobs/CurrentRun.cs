@@ -27,25 +27,23 @@ public sealed class CurrentRun
 
     /// <summary>The run ID. It is the same for every attempt, so other services can detect duplicates.</summary>
     /// <value>Null if the command was sent directly. For a timer, the value depends on its time and command.</value>
-    public Guid? Id => Own?.Run is { } run ? TenantRuns.FindChosenId(run) ?? RunIds.OfWork(run) : null;
+    public Guid? Id => Run is { } run ? TenantRuns.FindChosenId(run) ?? RunIds.OfWork(run) : null;
 
     /// <summary>The attempt number. Attempts interrupted by a graceful shutdown do not count.</summary>
     /// <value>1 for the first attempt, and if the command was sent directly.</value>
-    public int Attempt => Own?.Run.Starts ?? 1;
+    public int Attempt => Run?.Starts ?? 1;
 
     /// <summary>The run, as it was stored when the attempt began; null if the command was sent directly.</summary>
     internal JobRun? Run => Active?.Run;
 
     /// <summary>The run that the scheduler's calls belong to. Its handler can make them through a command.</summary>
-    internal ActiveRun? Active => Own ?? (ActiveRun?)_commands.Context.SendingRun;
-
-    private ActiveRun? Own => (ActiveRun?)_commands.Context.Run;
+    internal ActiveRun? Active => (ActiveRun?)(_commands.Context.Run ?? _commands.Context.SendingRun);
 
     /// <summary>Reports progress. The call is inexpensive, and the value becomes visible within two seconds.</summary>
     /// <param name="percent">0 to 100. Other values are clamped to this range.</param>
     /// <param name="text">What the handler is currently doing. Truncated to 200 characters.</param>
     public void Report(int percent, string? text = null) =>
-        Own?.Progress =
+        Active?.Progress =
             new(int.Clamp(percent, 0, 100), text is null ? null : TextTruncation.Cut(text, MaxTextLength));
 
     /// <summary>
@@ -65,7 +63,7 @@ public sealed class CurrentRun
     {
         time = new(long.Clamp(time.Ticks, MinHold.Ticks, MaxHold.Ticks));
         CatgaError error = CatgaError.Unavailable($"The command cannot run now. Try again in {time:c}.");
-        if (Own is not { } active)
+        if (Active is not { } active)
             return error;
 
         if (!(active.Hold > time))

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using System.Text.Json.Serialization;
 using Catga.Cluster.Tests.Fakes;
 using Catga.Messaging;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Cluster.Tests.Values;
@@ -150,9 +151,19 @@ public sealed class MediatorLibraryForwardingParityTests
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task The_handler_has_its_own_scope_on_every_node(MediatorLibrary library)
+    public async Task Without_a_context_the_handler_has_the_scope_of_a_sender_on_the_leader(MediatorLibrary library)
     {
         await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services, library));
+
+        Assert.Equal("north", (await nodes.Leader.Services.SendAsync(library, new Named(1), Enter("north"))).GetValueOrThrow().Tenant);
+    }
+
+    [Theory]
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task With_a_context_the_handler_has_its_own_scope_on_every_node(MediatorLibrary library)
+    {
+        await using LeaderFollowerFixture nodes = await StartAsync(services => Add<Named>(services.AddDbContext<DbContext>(), library));
 
         foreach (HttpNodeWithFakeRaft node in (HttpNodeWithFakeRaft[])[nodes.Leader, nodes.Follower])
             Assert.Null((await node.Services.SendAsync(library, new Named(1), Enter("north"))).GetValueOrThrow().Tenant);

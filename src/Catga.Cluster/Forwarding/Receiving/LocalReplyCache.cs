@@ -20,6 +20,9 @@ internal sealed class LocalReplyCache(
     TimeProvider clock)
     : ILocalReplyCache
 {
+    public bool RunsAgain(Type request) => recordedReplies.HasTransactions
+        && targets.Find(request)?.HandlerType.IsDefined(typeof(NotHandledOnceAttribute), inherit: false) == true;
+
     public async ValueTask<CommandOutcome<T>> RunOnceAsync<T>(
         object request,
         CommandContext context,

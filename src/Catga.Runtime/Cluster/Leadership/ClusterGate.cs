@@ -107,8 +107,12 @@ internal sealed class ClusterGate : IClusterGate
     {
         WrappedMessage? wrapped = WrappedMessage.In(request);
         Type type = wrapped?.MessageType ?? typeof(TRequest);
+        bool isQuery = wrapped?.IsQuery ?? request is IQuery<TResponse>;
+        IIdentified? identified = WrappedMessage.FindIdentified(request);
+        bool usesId = identified is not null && !isQuery && !_replies.RunsAgain(type);
+        var context = CommandContext.Of(usesId ? request : null, _timeout, _caller, _clock);
         GatedSend<TRequest, TNext> send =
-            new(request, next, wrapped, type, CommandContext.Of(request, _timeout, _caller, _clock), canForward);
+            new(request, next, wrapped, type, context, canForward) { HasId = usesId && identified!.MayBeRepeated };
 
         // An invalid tenant must throw here. In the forwarder, its exception would become an unknown outcome.
         _ = _commands.Context.RequestTenant?.Id;
@@ -116,7 +120,7 @@ internal sealed class ClusterGate : IClusterGate
         // A former leader must still be able to release its locks.
         bool isInternal = _scopes.IsInternal(type);
         LeaderWork? work = isInternal ? null : _commands.ActiveLeaderWork;
-        if (work is not null && !(wrapped?.IsQuery ?? request is IQuery<TResponse>))
+        if (work is not null && !isQuery)
             return RunInTermAsync<TRequest, TResponse, TNext>(send, work, cancellationToken);
         if (!canForward || isInternal || work is not null)
             return RouteAsync<TRequest, TResponse, TNext>(send, check: null, cancellationToken);
@@ -159,8 +163,7 @@ internal sealed class ClusterGate : IClusterGate
             {
                 _nodes.Record(status.NodeId);
                 long begun = _clock.GetTimestamp();
-                bool hasId = send.IsSeparate && WrappedMessage.FindIdentified(request) is not null;
-                CommandOutcome<TResponse> outcome = hasId
+                CommandOutcome<TResponse> outcome = send is { IsSeparate: true, HasId: true }
                     ? await RunOnceAsync<TRequest, TResponse, TNext>(send, leadership, cancellationToken)
                         .ConfigureAwait(false)
                     : await RunAsync<TRequest, TResponse, TNext>(send, leadership, record: null, cancellationToken)

@@ -7,22 +7,28 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Catga.Cluster.Leadership;
 
 /// <summary>Gives a command that is sent on the leader its own scope, as if a follower had forwarded it.</summary>
+/// <remarks>
+/// Otherwise, it would save its sender's entities, but only on the leader. An application without a DbContext has none,
+/// so its commands keep the scope of their sender.
+/// </remarks>
 internal sealed class LeaderCommandScopes(
     CommandScope commands, IServiceScopeFactory scopes, RouteCatalog catalog, IWrappedTargets? wrappedTargets = null)
 {
     private readonly ConcurrentDictionary<Type, bool> _needs = new();
 
+    private readonly bool _hasContext = catalog.Services.Any(static service => IsContext(service.ServiceType));
+
     internal bool IsInternal(Type request) => catalog.Find(request) is { IsInternal: true };
 
     /// <summary>Whether the leader's part of a chain can have anything but singletons.</summary>
-    internal bool IsNeeded(Type request, WrappedMessage? wrapped) => wrapped is not null
+    internal bool IsNeeded(Type request, WrappedMessage? wrapped) => _hasContext && (wrapped is not null
         ? wrappedTargets?.Find(wrapped.Name) is not null
         : _needs.GetOrAdd(
             request,
             static (type, catalog) => catalog.Find(type) is HandlerRoute route
                 && catalog.BehaviorsOf(route).Where(part => part.Order > BehaviorOrder.Forward)
                     .Concat(catalog.HandlersOf(route)).Any(part => part.Lifetime != ServiceLifetime.Singleton),
-            catalog);
+            catalog));
 
     /// <summary>Sends an admitted request again, with the services of a new scope.</summary>
     internal async ValueTask<CatgaResult<TResponse>> SendAsync<TRequest, TResponse>(
@@ -47,4 +53,9 @@ internal sealed class LeaderCommandScopes(
                 .ConfigureAwait(false);
         }
     }
+
+    // AddDbContext registers the options, whichever service type the context has.
+    private static bool IsContext(Type? service) => service is not null
+        && (service.FullName is "Microsoft.EntityFrameworkCore.DbContext"
+            or "Microsoft.EntityFrameworkCore.DbContextOptions" || IsContext(service.BaseType));
 }

@@ -14,8 +14,7 @@ WebApplication store = await LaunchAsync(builder => builder.Services.AddCatga().
 
 foreach ((string route, WebApplication first, WebApplication second) in routes)
 {
-    // The store records no reply to a transaction that changes nothing.
-    foreach (string path in first == store ? ["/book", "/plain", "/local"] : (string[])["/book", "/unrecorded", "/plain", "/local"])
+    foreach (string path in (string[])["/book", "/plain", "/local"])
     {
         await cases.RunAsync($"{path} on {route}", async () =>
         {
@@ -28,6 +27,17 @@ foreach ((string route, WebApplication first, WebApplication second) in routes)
             Assert.Contains("AllowHeadersToChange", await SendAsync(second, path, id, tenant: null, "ann"));
             Assert.StartsWith("catga.id_reused: Another user", await SendAsync(second, path, id, "north", "bob"));
             Assert.StartsWith("catga.id_reused: Another user", await SendAsync(second, path, id, "north", user: null));
+        });
+    }
+
+    foreach (string path in (string[])["/again", "/plain-again", "/query"])
+    {
+        Guid id = Guid.NewGuid();
+        await cases.RunAsync($"{path} runs twice on {route}", async () =>
+        {
+            string[] tickets = [await SendAsync(first, path, id, "north", "ann"), await SendAsync(second, path, id, "north", "ann")];
+
+            Assert.Equal(2, tickets.Distinct().Count(ticket => ticket.EndsWith(" north floor 3", StringComparison.Ordinal)));
         });
     }
 
@@ -64,7 +74,9 @@ static async Task<WebApplication> LaunchAsync(Action<WebApplicationBuilder> regi
     WebApplication app = builder.BuildWithLogins();
     app.UseContextHeaders();
     Map("/book", id => new Book(id));
-    Map("/unrecorded", id => new BookUnrecorded(id));
+    Map("/again", id => new BookAgain(id));
+    Map("/plain-again", id => new BookPlainAgain(id));
+    Map("/query", id => new FindTicket(id));
     Map("/plain", id => new BookPlain(id));
     Map("/local", id => new BookLocally(id));
     await (hasDatabase ? StartAsync<Office>(app) : StartAsync(app));
@@ -77,7 +89,11 @@ static async Task<WebApplication> LaunchAsync(Action<WebApplicationBuilder> regi
 
 record Book(Guid MessageId) : ICommand<string>, IIdentified;
 
-record BookUnrecorded(Guid MessageId) : ICommand<string>, IIdentified;
+record BookAgain(Guid MessageId) : ICommand<string>, IIdentified;
+
+record BookPlainAgain(Guid MessageId) : ICommand<string>, IIdentified;
+
+record FindTicket(Guid MessageId) : IQuery<string>, IIdentified;
 
 record BookPlain(Guid MessageId) : ICommand<string>, IIdentified;
 
@@ -95,10 +111,17 @@ class BookHandler(CommandScope scope, IHttpContextAccessor http) : Desk<Book>(sc
 
 [ForwardToLeader]
 [NotHandledOnce]
-class UnrecordedHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookUnrecorded>(scope, http);
+class AgainHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookAgain>(scope, http);
 
 [ForwardToLeader]
 [NotHandledOnce]
+[NotTransactional]
+class PlainAgainHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookPlainAgain>(scope, http);
+
+[ForwardToLeader]
+class FindHandler(CommandScope scope, IHttpContextAccessor http) : Desk<FindTicket>(scope, http);
+
+[ForwardToLeader]
 [NotTransactional]
 class PlainHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookPlain>(scope, http);
 

@@ -5,20 +5,20 @@ using Catga.Service;
 using Catga.Store;
 
 WebApplicationBuilder builder = CreateNodeBuilder($"Cluster:PersistentStatePath={NewFolder()}");
-builder.Services.AddContextHook<HandlerScope>().AddCatga().WithReplicatedStore();
+builder.Services.AddCatga().WithReplicatedStore();
 WebApplication app = await StartAsync(builder.Build());
 await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
 T Get<T>() where T : notnull => scope.ServiceProvider.GetRequiredService<T>();
 void Note(string text)
 {
-    HandlerScope.Get<IStoreTransaction>().Put($"notes/{Guid.NewGuid()}", text);
-    HandlerScope.Get<IOutbox>().Enqueue(new Noted(), delay: TimeSpan.FromDays(1));
+    Get<IStoreTransaction>().Put($"notes/{Guid.NewGuid()}", text);
+    Get<IOutbox>().Enqueue(new Noted(), delay: TimeSpan.FromDays(1));
 }
 
 async Task<bool> DebitAsync(int attempt)
 {
     Note($"debit {attempt}");
-    _ = (await HandlerScope.Get<IJobScheduler>().SendAtAsync(new Remind(), DateTimeOffset.UtcNow.AddDays(1))).GetValueOrThrow();
+    _ = (await Get<IJobScheduler>().SendAtAsync(new Remind(), DateTimeOffset.UtcNow.AddDays(1))).GetValueOrThrow();
     return attempt == 1 ? throw new IOException("The bank is offline.") : attempt == 3;
 }
 
@@ -29,20 +29,6 @@ IStoreReader state = (await Get<IReplicatedStore>().ReadAsync(ReadConsistency.Li
 Assert.Equal(["debit 3", "parked", "received"], state.Scan<string>("notes/").Select(entry => entry.Value).Order());
 Assert.Equal(3, (await Get<IOutboxOperations>().GetStatusAsync()).Pending);
 Assert.Single((await Get<IJobScheduler>().FindRunsAsync(new())).GetValueOrThrow());
-
-// A leader command has its own scope.
-class HandlerScope(IServiceProvider services) : IContextHook
-{
-    private static readonly AsyncLocal<IServiceProvider> Current = new();
-
-    public static T Get<T>() where T : notnull => Current.Value!.GetRequiredService<T>();
-
-    public void Restore(IReadOnlyDictionary<string, string> headers) => Current.Value = services;
-
-    public void Write(IDictionary<string, string> headers)
-    {
-    }
-}
 
 record Noted : INotification;
 
