@@ -5,6 +5,7 @@ using Catga.Execution;
 using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Outbox;
+using Catga.Raft.Hosting;
 using Catga.Settings;
 using Catga.Startup;
 using Catga.Store.Adapters;
@@ -50,6 +51,7 @@ public static class StoreRegistrationExtensions
         services.AddOptions<RaftClusterConfiguration>().PostConfigure(
             static node => node.PersistentStatePath ??=
                 Path.GetFullPath(Path.Combine(node.ContentRoot, DefaultFolder)));
+        services.Configure<RaftHostOptions>(StoreFormat.Announce);
         services.AddOutbox();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<StoreStateMachine>();

@@ -21,9 +21,19 @@ internal sealed class StoreInbox(
 {
     private readonly InboxKeyLocks _locks = new();
 
+    // A nested command takes no lock, because two senders could wait for each other. The commit detects a duplicate.
+    private StoreTransaction? Joined => current.Transaction is { IsInNestedCommand: true } joined ? joined : null;
+
     public async ValueTask<InboxTurn<TResponse>> BeginAsync<TResponse>(
         InboxKey key, CancellationToken cancellationToken = default)
     {
+        if (Joined is { } joined)
+        {
+            return joined.FindNestedReply(ReplyFormat.KeyOf(key)) is { } pending
+                ? Repeat<TResponse>(key, pending.Digest, pending.Reply.Span, serializer)
+                : Find<TResponse>(key, log, serializer);
+        }
+
         if (await _locks.TakeAsync(key, cancellationToken).ConfigureAwait(false) is { } reused)
             return InboxTurn<TResponse>.Repeat(reused);
 
@@ -52,7 +62,8 @@ internal sealed class StoreInbox(
     public async ValueTask RecordAsync<TResponse>(
         InboxKey key, CatgaResult<TResponse> reply, CancellationToken cancellationToken = default)
     {
-        _locks.Require(key);
+        if (Joined is null)
+            _locks.Require(key);
         byte[] bytes = ReplyFormat.Write(reply, serializer);
         if (bytes.Length > options.Value.MaxReplyBytes)
         {
@@ -64,8 +75,11 @@ internal sealed class StoreInbox(
         RecordedReply recorded = capacity.CreateReply(ReplyFormat.KeyOf(key), key.Digest.ToArray(), bytes);
         if (current.Transaction is { } transaction)
         {
+            transaction.Record(recorded);
+
             // A repeat must wait until the transaction has ended, because there is no reply before.
-            transaction.Record(recorded, onEnded: () => _locks.End(key));
+            if (Joined is null)
+                transaction.WhenEnded(() => _locks.End(key));
             return;
         }
 
@@ -80,20 +94,23 @@ internal sealed class StoreInbox(
 
     public ValueTask AbandonAsync(InboxKey key, CancellationToken cancellationToken = default)
     {
+        if (Joined is not null)
+            return ValueTask.CompletedTask;
+
         _locks.Require(key);
         _locks.End(key);
         return ValueTask.CompletedTask;
     }
 
     internal static InboxTurn<TResponse> Find<TResponse>(InboxKey key, StoreLogClient log, IStoreSerializer serializer)
-    {
-        if (ReplyTable.FindHandled(ReplyFormat.KeyOf(key), log.State, log.Time) is not { } reply)
-            return InboxTurn<TResponse>.First;
+        => ReplyTable.FindHandled(ReplyFormat.KeyOf(key), log.State, log.Time) is { } reply
+            ? Repeat<TResponse>(key, reply.Digest.Span, reply.Reply.Span, serializer)
+            : InboxTurn<TResponse>.First;
 
-        return InboxTurn<TResponse>.Repeat(ReplyFormat.CheckDigest(key, reply.Digest.Span, serializer) is { } reused
-            ? reused
-            : ReplyFormat.Read<TResponse>(reply.Reply.Span, serializer));
-    }
+    private static InboxTurn<TResponse> Repeat<TResponse>(
+        InboxKey key, ReadOnlySpan<byte> digest, ReadOnlySpan<byte> reply, IStoreSerializer serializer) =>
+        InboxTurn<TResponse>.Repeat(
+            ReplyFormat.CheckDigest(key, digest, serializer) ?? ReplyFormat.Read<TResponse>(reply, serializer));
 }
 
 /// <summary>Adds the caller and a digest of the content to the key of a message.</summary>

@@ -109,7 +109,7 @@ internal sealed class StoreTransactionRunner(
             WarningCode.TooManyConflicts,
             $"The handler of {request.Name} conflicted with other transactions in all its attempts. Set "
             + "Catga:Store:MaxTurnDuration to more than the handler takes, such as 00:00:01, or add [OneAtATime]. "
-            + "Otherwise, use more keys, and let no nested command with an ID change what the handler has read.");
+            + "Otherwise, use more keys, and let no other transaction of the handler change what it has read.");
     }
 
     // This is a separate method because the value of AmbientStoreTransaction ends with the method that sets it.

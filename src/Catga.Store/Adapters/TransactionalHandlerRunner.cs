@@ -32,9 +32,12 @@ internal sealed class TransactionalHandlerRunner(
         TState state,
         CancellationToken cancellationToken)
     {
-        // A command with an ID commits separately, because a commit can record only one reply.
-        if (current.Transaction is { } outer && !requestType.IsAssignableTo(typeof(IIdentified)))
+        // During a rolling upgrade, a command with an ID commits separately, as it does on the older members.
+        if (current.Transaction is { } outer
+            && !(requestType.IsAssignableTo(typeof(IIdentified)) && StoreFormat.HasOlderMember(log.Status)))
+        {
             return JoinAsync(outer, requestType, token => handler(state, token), cancellationToken);
+        }
 
         return commands.FindOwn(requestType, isNested: current.Transaction is not null) is { } command
             ? RunCommandAsync(command, handler, state, cancellationToken)

@@ -55,6 +55,8 @@ internal sealed class StoreLogClient(
         cancellationToken.ThrowIfCancellationRequested();
         if (host.Leadership is not { } leadership)
             return CreateLeaderError();
+        if (command.Kind == StoreCommandKind.NestedCommit && StoreFormat.HasOlderMember(Status))
+            return CatgaError.Unavailable("A member must be updated to read this transaction. Nothing was written.");
 
         ByteWriter writer = new();
         long term = leadership.Term.Value;

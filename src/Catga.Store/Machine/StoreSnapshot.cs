@@ -7,7 +7,10 @@ namespace Catga.Store.Machine;
 /// <summary>Writes and reads a state. The same state has the same bytes on every node.</summary>
 internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
 {
-    private const byte Version = 1;
+    private const byte FirstVersion = 1;
+
+    // An index has several records with one log index. A node that reads only the first version would damage it.
+    private const byte Version = 2;
     private const int BufferBytes = 64 * 1024;
 
     // A snapshot starts and ends with this text.
@@ -17,7 +20,7 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
     {
         ByteWriter writer = new();
         writer.Raw(MagicBytes);
-        writer.Byte(Version);
+        writer.Byte(state.Tables.Any(RepeatsLogIndex) ? Version : FirstVersion);
         writer.Number(state.Counters.Index);
         writer.Number(state.Counters.Time);
         writer.Number(state.Counters.Term);
@@ -68,7 +71,7 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
             return StoreState.Empty;
 
         CheckMagicBytes(start);
-        if (reader.ReadByte() is not Version and var version)
+        if (reader.ReadByte() is not (FirstVersion or Version) and var version)
             throw new InvalidDataException($"The snapshot has version {version}, but this node reads {Version}.");
 
         StoreCounters counters = new()
@@ -94,6 +97,9 @@ internal sealed class StoreSnapshot(StoreState state) : IStateSnapshot
         CheckMagicBytes(reader.ReadBytes(MagicBytes.Length));
         return new StoreState(counters, tables);
     }
+
+    private static bool RepeatsLogIndex(OrderedMap table) =>
+        table.IsIndex && table.All.Zip(table.All.Skip(1)).Any(pair => pair.First.Version == pair.Second.Version);
 
     private static OrderedMap ReadTable(BinaryReader reader, OrderedMap former)
     {

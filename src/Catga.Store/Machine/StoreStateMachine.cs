@@ -65,7 +65,8 @@ internal sealed class StoreStateMachine : IBuiltInState
 
     private static StoreCommand ReadCommand(StoreCommandKind kind, ref ByteReader reader) => kind switch
     {
-        StoreCommandKind.Commit or StoreCommandKind.RecordedCommit => CommitCommand.Read(kind, ref reader),
+        StoreCommandKind.Commit or StoreCommandKind.RecordedCommit or StoreCommandKind.NestedCommit =>
+            CommitCommand.Read(kind, ref reader),
         StoreCommandKind.OutboxClaim => OutboxClaim.Read(ref reader),
         StoreCommandKind.OutboxComplete => OutboxComplete.Read(ref reader),
         StoreCommandKind.OutboxFail => OutboxFail.Read(ref reader),

@@ -160,7 +160,7 @@ internal sealed class OrderedMap
         internal bool IsByVersion => isByVersion;
 
         public int Compare(StoredRecord x, StoredRecord y) =>
-            isByVersion ? x.Version.CompareTo(y.Version) : x.Key.SequenceCompareTo(y.Key);
+            isByVersion && x.Version != y.Version ? x.Version.CompareTo(y.Version) : x.Key.SequenceCompareTo(y.Key);
 
         public int Compare(StoredRecord[]? x, StoredRecord[]? y) => Compare(x![0], y![0]);
     }

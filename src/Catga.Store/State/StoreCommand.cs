@@ -42,4 +42,7 @@ internal enum StoreCommandKind : byte
 
     /// <summary>A transaction that also records the reply to a forwarded command.</summary>
     RecordedCommit = 21,
+
+    /// <summary>A transaction that records several replies of the inbox.</summary>
+    NestedCommit = 22,
 }

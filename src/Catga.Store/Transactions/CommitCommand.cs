@@ -25,6 +25,9 @@ internal sealed record CommitCommand : StoreCommand
     /// <summary>The reply that the inbox records.</summary>
     internal RecordedReply? Reply { get; init; }
 
+    /// <summary>The further replies that the inbox records, if nested commands have IDs.</summary>
+    internal IReadOnlyList<RecordedReply> OtherReplies { get; init; } = [];
+
     /// <summary>The reply that is recorded because another node has forwarded the command.</summary>
     internal RecordedReply? CommandReply { get; init; }
 
@@ -34,10 +37,14 @@ internal sealed record CommitCommand : StoreCommand
     /// <summary>How many messages the outbox can contain after a transaction that adds messages.</summary>
     internal long OutboxCapacity { get; init; } = long.MaxValue;
 
-    internal override StoreCommandKind Kind =>
-        CommandReply is null ? StoreCommandKind.Commit : StoreCommandKind.RecordedCommit;
+    internal override StoreCommandKind Kind => OtherReplies.Count > 0 ? StoreCommandKind.NestedCommit
+        : CommandReply is null ? StoreCommandKind.Commit
+        : StoreCommandKind.RecordedCommit;
 
-    internal bool WritesNothing => Writes.Count == 0 && Messages.Count == 0 && Reply is null && CommandReply is null;
+    internal bool WritesNothing => Writes.Count == 0 && Messages.Count == 0 && !AllReplies.Any();
+
+    private IEnumerable<RecordedReply> AllReplies =>
+        ((RecordedReply?[])[Reply, .. OtherReplies, CommandReply]).OfType<RecordedReply>();
 
     internal override void Write(ByteWriter writer)
     {
@@ -70,6 +77,14 @@ internal sealed record CommitCommand : StoreCommand
         Reply?.Write(writer);
         writer.Number(MaxCost);
         writer.Number(OutboxCapacity);
+        if (Kind == StoreCommandKind.NestedCommit)
+        {
+            writer.Number(OtherReplies.Count);
+            foreach (RecordedReply reply in OtherReplies)
+                reply.Write(writer);
+            writer.Flag(CommandReply is not null);
+        }
+
         CommandReply?.Write(writer);
     }
 
@@ -86,7 +101,12 @@ internal sealed record CommitCommand : StoreCommand
         Reply = reader.Flag() ? RecordedReply.Read(ref reader) : null,
         MaxCost = reader.Number(),
         OutboxCapacity = reader.Number(),
-        CommandReply = kind == StoreCommandKind.RecordedCommit ? RecordedReply.Read(ref reader) : null,
+        OtherReplies =
+            kind == StoreCommandKind.NestedCommit ? ReadList(ref reader, minBytesPerItem: 6, RecordedReply.Read) : [],
+        CommandReply = kind == StoreCommandKind.RecordedCommit
+            || (kind == StoreCommandKind.NestedCommit && reader.Flag())
+                ? RecordedReply.Read(ref reader)
+                : null,
     };
 
     internal override object Apply(StoreStateBuilder update)
@@ -103,10 +123,8 @@ internal sealed record CommitCommand : StoreCommand
         update.Put(StoreTable.Entries, Writes);
         foreach (EnqueuedMessage message in Messages)
             OutboxTable.Add(update, message);
-        if (Reply is not null)
-            ReplyTable.Record(Reply, update);
-        if (CommandReply is not null)
-            ReplyTable.Record(CommandReply, update);
+        foreach (RecordedReply reply in AllReplies)
+            ReplyTable.Record(reply, update);
         ReplyTable.RemoveExpired(update);
         return Unit.Value;
     }
@@ -127,12 +145,9 @@ internal sealed record CommitCommand : StoreCommand
 
     private CatgaError? FindError(StoreStateBuilder update)
     {
-        if ((Reply is not null && ReplyTable.Contains(Reply, update))
-            || (CommandReply is not null && ReplyTable.Contains(CommandReply, update)))
-        {
-            // The next attempt finds the recorded reply.
+        // The next attempt finds the recorded reply.
+        if (AllReplies.Any(reply => ReplyTable.Contains(reply, update)))
             return CatgaError.Conflict("Another transaction handled the same message concurrently.");
-        }
 
         if (FindConflict(update[StoreTable.Entries]) is { } conflict)
             return conflict;
@@ -156,7 +171,7 @@ internal sealed record CommitCommand : StoreCommand
         // Replies of other kinds have their own space.
         long growth = Writes.Sum(write => write.Value is null ? 0 : StoredRecord.CostOf(write.Key, write.Value))
             + Messages.Sum(OutboxTable.CostOf)
-            + (Reply is { Kind: ReplyKind.Client } ? Reply.Cost : 0);
+            + AllReplies.Sum(reply => reply.Kind == ReplyKind.Client ? reply.Cost : 0);
 
         // Finding the replaced entries takes time, so it is done only if the store is almost full.
         if (update.Cost + growth <= MaxCost)

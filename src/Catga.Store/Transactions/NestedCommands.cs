@@ -9,6 +9,9 @@ internal sealed class NestedCommands(Lock sync)
     private readonly List<NestedCommandSavepoint> _open = [];
     private bool _isClosed;
 
+    /// <summary>Whether the caller's work belongs to a nested command.</summary>
+    internal bool IsCurrent => _current.Value is not null;
+
     /// <summary>Runs a command, and undoes its changes if it fails.</summary>
     /// <returns>The result; null if the transaction has ended first, and so contains none of its changes.</returns>
     internal async ValueTask<CatgaResult<T>?> RunAsync<T>(

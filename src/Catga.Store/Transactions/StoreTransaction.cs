@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
@@ -14,6 +15,9 @@ internal sealed class StoreTransaction(
     StoreState state, IStoreSerializer serializer, StoreOptions options, LostMemberCheck? lostMembers = null)
     : StoreReader(state, serializer, options), IStoreTransaction, IEnqueueObserver, IChecksBeforeCommit
 {
+    private static readonly ImmutableDictionary<byte[], RecordedReply> NoReplies =
+        ImmutableDictionary.Create<byte[], RecordedReply>(ByteKeyComparer.Instance);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<byte[], long> _reads = new(ByteKeyComparer.Instance);
     private readonly List<ScannedRange> _ranges = [];
@@ -22,6 +26,7 @@ internal sealed class StoreTransaction(
 
     // The committed entries with the changes of this transaction.
     private OrderedMap _entries = state[StoreTable.Entries];
+    private ImmutableDictionary<byte[], RecordedReply> _nestedReplies = NoReplies;
     private RecordedReply? _reply;
     private RecordedReply? _commandReply;
     private bool _mustRecordCommandReply;
@@ -40,6 +45,9 @@ internal sealed class StoreTransaction(
 
     /// <summary>Whether the attempt is running in its own turn, or in that of an enclosing transaction.</summary>
     internal bool IsInTurn { get; set; }
+
+    /// <summary>Whether the caller's work belongs to a command that has joined the transaction.</summary>
+    internal bool IsInNestedCommand => _nested is { IsCurrent: true };
 
     internal NestedCommands Nested
     {
@@ -157,16 +165,34 @@ internal sealed class StoreTransaction(
             return _messages.Contains(messageId);
     }
 
-    /// <summary>Records the inbox reply at the commit. The callback runs at the end, even without a commit.</summary>
-    internal void Record(RecordedReply reply, Action? onEnded = null)
+    /// <summary>Records an inbox reply at the commit. That of a nested command is undone with its changes.</summary>
+    internal void Record(RecordedReply reply)
     {
         lock (_lock)
         {
             RequireOpen();
-            if (_reply is not null)
-                throw new InvalidOperationException("A transaction can store only one response.");
-            (_reply, _onEnded) = (reply, _onEnded + onEnded);
+            if (_nestedReplies.ContainsKey(reply.Key))
+                throw new InvalidOperationException("A handler has sent its own command with the same ID.");
+
+            if (IsInNestedCommand)
+            {
+                _nestedReplies = _nestedReplies.Add(reply.Key, reply);
+                Nested.OnUndo(() => _nestedReplies = _nestedReplies.Remove(reply.Key));
+            }
+            else
+            {
+                _reply = _reply is null
+                    ? reply
+                    : throw new InvalidOperationException("A transaction can store only one response.");
+            }
         }
+    }
+
+    /// <summary>Finds the reply that the commit will record for a nested command.</summary>
+    internal RecordedReply? FindNestedReply(byte[] key)
+    {
+        lock (_lock)
+            return _nestedReplies.GetValueOrDefault(key);
     }
 
     /// <summary>Records the reply to a forwarded command when the transaction commits.</summary>
@@ -188,6 +214,7 @@ internal sealed class StoreTransaction(
         {
             (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes, int messages) =
                 (_entries, [.. _writes], _writtenBytes, _messages.Count);
+            ImmutableDictionary<byte[], RecordedReply> replies = _nestedReplies;
 
             return () =>
             {
@@ -196,7 +223,7 @@ internal sealed class StoreTransaction(
                     if (_isClosed)
                         return;
 
-                    (_entries, _writtenBytes) = (entries, bytes);
+                    (_entries, _writtenBytes, _nestedReplies) = (entries, bytes, replies);
                     _messages.KeepFirst(messages);
                     _writes.Clear();
                     Array.ForEach(writes, write => _writes.Add(write.Key, write.Value));
@@ -205,13 +232,13 @@ internal sealed class StoreTransaction(
         }
     }
 
-    /// <summary>Undoes the changes of a handler that has returned an error. The replies are still recorded.</summary>
+    /// <summary>Undoes the changes of a handler that has returned an error. Its own reply is still recorded.</summary>
     internal void Undo()
     {
         lock (_lock)
         {
             _nested?.Close();
-            _entries = State[StoreTable.Entries];
+            (_entries, _nestedReplies) = (State[StoreTable.Entries], NoReplies);
             _writes.Clear();
             _messages.KeepFirst(0);
         }
@@ -228,8 +255,9 @@ internal sealed class StoreTransaction(
             // If the inbox records a reply to the same message with the same retention, one record is enough.
             bool isRecorded = _reply is { Kind: ReplyKind.Client } reply
                 && reply.Key.AsSpan().SequenceEqual(_commandReply?.Key);
+            RecordedReply[] replies = [.. _nestedReplies.Values.Prepend(_reply).OfType<RecordedReply>()];
             bool recordsCommand = !isRecorded
-                && (_mustRecordCommandReply || _writes.Count > 0 || _messages.Count > 0 || _reply is not null);
+                && (_mustRecordCommandReply || _writes.Count > 0 || _messages.Count > 0 || replies.Length > 0);
             return new CommitCommand
             {
                 ReadAt = State.Counters.Index,
@@ -237,7 +265,8 @@ internal sealed class StoreTransaction(
                 Ranges = [.. _ranges],
                 Writes = [.. _writes.Select(write => (write.Key, write.Value))],
                 Messages = _messages.Sort(),
-                Reply = _reply,
+                Reply = replies.FirstOrDefault(),
+                OtherReplies = [.. replies.Skip(1)],
                 CommandReply = recordsCommand ? _commandReply : null,
                 MaxCost = capacity.GetLimit(
                     addsEntries: !UsesReserve && _entries.Count > State[StoreTable.Entries].Count),

@@ -135,12 +135,12 @@ public sealed class ConflictRetryPriorityTests : IDisposable
     }
 
     [Fact]
-    public async Task A_nested_command_does_not_wait_for_its_sender_and_a_warning_explains_the_conflict()
+    public async Task An_inner_transaction_does_not_wait_for_its_handler_and_a_warning_explains_the_conflict()
     {
         using LogLineRecorder log = new();
         using TestStore store = new(
             new TurnClock(_clock), EnableTurns, more: services => services.AddShop().AddLogging(logging => logging.AddProvider(log)));
-        Buy outer = new(Guid.NewGuid(), "tea") { Then = _ => StoreTestApplication.Buy(store, new(Guid.NewGuid(), "tea"), TestStore.TestToken) };
+        Buy outer = new(Guid.NewGuid(), "tea") { Then = async _ => $"{await store.Transact(inner => Increment(inner, "tea"))}" };
 
         CatgaResult<string> result = await StoreTestApplication.Buy(store, outer, TestStore.TestToken).InTimeAsync();
 

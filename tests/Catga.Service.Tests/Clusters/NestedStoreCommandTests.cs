@@ -5,7 +5,7 @@ using Catga.TestKit.Waiting;
 
 namespace Catga.Service.Tests.Clusters;
 
-/// <summary>A command without an ID joins the transaction of the handler that sends it.</summary>
+/// <summary>A command joins the transaction of the handler that sends it.</summary>
 public sealed class NestedStoreCommandTests : IAsyncLifetime
 {
     private readonly TestService _service = new()
@@ -102,16 +102,16 @@ public sealed class NestedStoreCommandTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_command_with_an_ID_is_refused_only_if_its_message_would_overtake_one_with_its_key(bool isNested)
+    public async Task A_separate_transaction_is_refused_only_if_its_message_would_overtake_one_with_its_key(bool isNested)
     {
         Work enqueue = Work.That(services => services.Get<IOutbox>().Enqueue(new OrderPlaced(Guid.NewGuid()), key: "ann"));
 
         CatgaResult<Unit> result = await _service.SendAsync(Work.Of(async services =>
         {
-            (await SendAsync(services, new Notify(Guid.NewGuid(), "ann"))).GetValueOrThrow();
+            (await NotifySeparatelyAsync(services, "ann")).GetValueOrThrow();
             (await (isNested ? SendAsync(services, enqueue) : enqueue.Run(services))).GetValueOrThrow();
-            (await SendAsync(services, new Notify(Guid.NewGuid(), "bob"))).GetValueOrThrow();
-            Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(services, new Notify(Guid.NewGuid(), "ann")));
+            (await NotifySeparatelyAsync(services, "bob")).GetValueOrThrow();
+            Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => NotifySeparatelyAsync(services, "ann"));
             Assert.StartsWith("CATGA7215", refusal.Message, StringComparison.Ordinal);
         }));
 
@@ -138,6 +138,9 @@ public sealed class NestedStoreCommandTests : IAsyncLifetime
 
     private static Work Deposit(int amount) => Work.That(services =>
         services.Get<IStoreTransaction>().Put("balance", services.Get<IStoreTransaction>().Get<int>("balance") + amount));
+
+    private static Task<CatgaResult<Unit>> NotifySeparatelyAsync(IServiceProvider services, string key) => services.Get<IReplicatedStore>()
+        .TransactAsync<Unit>(async (_, _) => await SendAsync(services, new Notify(Guid.NewGuid(), key)), TestToken).AsTask();
 
     private static Task<CatgaResult<T>> SendAsync<T>(IServiceProvider services, IRequest<T> request) =>
         services.Get<ISender>().SendAsync(request, TestToken).AsTask();
