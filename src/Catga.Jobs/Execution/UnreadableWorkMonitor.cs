@@ -57,6 +57,10 @@ internal sealed class UnreadableWorkMonitor(
     /// <summary>Forgets the findings, because this process can no longer read the store.</summary>
     internal void Reset() => (_found, _isCheckNeeded) = ([], true);
 
+    /// <summary>Describes the unreadable work of each queue that has some.</summary>
+    internal IEnumerable<string> DescribeAll() =>
+        _found.Select(work => work.Queue).Distinct(StringComparer.Ordinal).Select(Describe).OfType<string>();
+
     /// <summary>Describes the unreadable work of a queue; null if there is none.</summary>
     internal string? Describe(string queue) =>
         Array.FindAll(_found, work => work.Queue == queue) is [_, ..] found

@@ -40,6 +40,17 @@ internal sealed class ConcurrencyKeyScheduler(
             .ConfigureAwait(false);
         Dictionary<string, JobRun?> lines =
             await FindHoldersAsync(queue, asking, cancellationToken).ConfigureAwait(false);
+
+        // A key without a holder can still have runs that wait for it. They come first, and the next pass continues.
+        string[] free = [.. asking.Select(run => run.Key!).Except(lines.Keys, StringComparer.Ordinal)];
+        if (free.Length > 0 && await store.Queues
+            .FindAsync(new(queue, RunStage.Blocked, MaxAtOnce) { Keys = free }, cancellationToken)
+            .ConfigureAwait(false) is [_, ..] left)
+        {
+            await UnblockFirstAsync(left, queueVersion, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         IEnumerable<JobRun> behindOthers = asking.Where(run => SkipsDuplicates(run) && lines.ContainsKey(run.Key!));
         foreach (JobRun run in behindOthers.DistinctBy(run => run.Key))
         {
@@ -66,11 +77,16 @@ internal sealed class ConcurrencyKeyScheduler(
             .FindAsync(new(queue, RunStage.Blocked, MaxAtOnce), cancellationToken).ConfigureAwait(false);
         Dictionary<string, JobRun?> taken =
             await FindHoldersAsync(queue, blocked, cancellationToken).ConfigureAwait(false);
-        IEnumerable<JobRun> left = blocked.Where(run => !taken.ContainsKey(run.Key!)).DistinctBy(run => run.Key);
-        await writer.SaveFirstAsync(
-            [.. left.Select(run => (JobRun[])[ConcurrencyKeyPlanner.Unblock(run)])], queueVersion, cancellationToken)
+        await UnblockFirstAsync(blocked.Where(run => !taken.ContainsKey(run.Key!)), queueVersion, cancellationToken)
             .ConfigureAwait(false);
     }
+
+    private async Task UnblockFirstAsync(
+        IEnumerable<JobRun> blocked, CoordinationRecord queueVersion, CancellationToken cancellationToken) =>
+        await writer.SaveFirstAsync(
+            [.. blocked.DistinctBy(run => run.Key).Select(run => (JobRun[])[ConcurrencyKeyPlanner.Unblock(run)])],
+            queueVersion,
+            cancellationToken).ConfigureAwait(false);
 
     private bool SkipsDuplicates(JobRun run) => run.Job.Length == 0 && handlers.SettingsOf(run).SkipsDuplicates;
 

@@ -1,13 +1,15 @@
 using Catga.Background;
+using Catga.Jobs.Execution;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Jobs.Queues;
 
 /// <summary>Reports stalled queues and jobs, and wrong clocks, to the health check and the log.</summary>
 internal sealed class QueueHealthReporter(
-    DeclaredJobMonitor jobs, ClockSkewRepair skew, StalledWorkMonitor monitor, ILogger<QueueHealthReporter> logger)
+    DeclaredJobMonitor jobs, ClockSkewRepair skew, UnreadableWorkMonitor unreadable, StalledWorkMonitor monitor,
+    ILogger<QueueHealthReporter> logger)
 {
-    private readonly StallTracker _progress = monitor.Watch("queues");
+    private readonly StallTracker _progress = Watch(monitor, unreadable);
 
     internal async Task CheckAsync(
         IReadOnlyList<QueueStatus> queues, IReadOnlyList<QueueStatus>? beforeClockJump, DateTimeOffset now,
@@ -27,6 +29,13 @@ internal sealed class QueueHealthReporter(
     }
 
     internal void MarkIdle() => _progress.MarkIdle();
+
+    // Waiting does not make work readable, so the health check reports it at once.
+    private static StallTracker Watch(StalledWorkMonitor monitor, UnreadableWorkMonitor unreadable)
+    {
+        monitor.ProblemSources.Enqueue(unreadable.DescribeAll);
+        return monitor.Watch("queues");
+    }
 
     private void Report(string problems)
     {

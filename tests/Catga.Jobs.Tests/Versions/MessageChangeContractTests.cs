@@ -47,6 +47,19 @@ public abstract class MessageChangeContractTests(DatabaseServersFixture servers,
     }
 
     [Fact]
+    public async Task The_health_check_reports_unreadable_work_before_it_counts_as_stalled()
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(
+            services => services.AddCommand<First.Bill>(), services => services.AddCommand<Second.Bill>());
+        (await JobsOf(site, 0).SendAtAsync(new First.Bill(7), site.Clock.GetUtcNow().AddDays(1), null, TestToken)).GetValueOrThrow();
+
+        await DeployAsync(site, 1);
+        await site.WakeUntilAsync("the health check", async () => await HealthAsync(site.Replicas[1]) is not null);
+
+        Assert.StartsWith("Work of bill is kept, but cannot run.", await HealthAsync(site.Replicas[1]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_timer_and_a_saved_job_keep_the_names_of_their_enums()
     {
         await using TwoReplicaTestApplication site = await StartAsync(
