@@ -235,7 +235,7 @@ public interface IJobScheduler
 
     /// <summary>Reads the jobs, ordered by name.</summary>
     /// <param name="after">The name after which to start; null to start with the first job.</param>
-    /// <param name="max">The maximum number of jobs; 1 to 1,000.</param>
+    /// <param name="max">The maximum number of jobs. The call fails if it would return more than 1,000.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The jobs.</returns>
     ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
@@ -243,14 +243,14 @@ public interface IJobScheduler
 
     /// <summary>Reads the newest runs of a job.</summary>
     /// <param name="job">The job name.</param>
-    /// <param name="max">The maximum number of runs; 1 to 1,000.</param>
+    /// <param name="max">The maximum number of runs. The call fails if it would return more than 1,000.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The runs, ordered by due time, latest first.</returns>
     ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(
         string job, int max = 50, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the runs that have failed permanently.</summary>
-    /// <param name="max">The maximum number of runs; 1 to 1,000.</param>
+    /// <param name="max">The maximum number of runs. The call fails if it would return more than 1,000.</param>
     /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
     /// <returns>The runs, oldest first.</returns>
     ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadFailedRunsAsync(

@@ -44,6 +44,13 @@ public sealed class JobOptions
     /// <value>Zero to 1 day. Default: two thirds of the host's shutdown timeout, which is usually 20 s.</value>
     public TimeSpan StopTimeout { get => ChosenStop ?? TimeSpan.FromSeconds(20); set => ChosenStop = value; }
 
+    /// <summary>
+    /// Returns the tenant of a run, timer, batch or saved job that was stored before the application declared tenants,
+    /// or null if it belongs to none. For a saved job, the function gets a run of that job.
+    /// </summary>
+    /// <value>Default: null, which means that a tenant's call fails with a conflict if it finds such work.</value>
+    public Func<JobRun, string?>? TenantOfOlderWork { get; set; }
+
     internal TimeSpan? ChosenStop { get; private set; }
 
     /// <summary>

@@ -48,7 +48,7 @@ public sealed record RunSearch
     public int Skip { get; init; }
 
     /// <summary>The maximum number of runs.</summary>
-    /// <value>1 to 1,000. Default: 50.</value>
+    /// <value>At least 1. A search fails if it would return more than 1,000 runs. Default: 50.</value>
     public int Max { get; init; } = 50;
 
     /// <summary>Runs with a later <see cref="JobRun.StartAt"/> are left out.</summary>

@@ -141,9 +141,13 @@ public sealed class RecordingMessageBus : IMessageBus
             return null;
         }
 
+        return await FindAsync(JobRunState.Waiting).ConfigureAwait(false)
+            ?? await FindAsync(JobRunState.Running).ConfigureAwait(false);
+
         // The name of every event's run contains '#'.
-        return (await jobs.FindRunsAsync(new() { Text = "#", Max = int.MaxValue }, cancellationToken)
-            .ConfigureAwait(false)).GetValueOrThrow().FirstOrDefault(run => run is { IsDelivery: true, EndedAt: null });
+        async Task<JobRun?> FindAsync(JobRunState state) =>
+            (await jobs.FindRunsAsync(new() { Text = "#", State = state, Max = 1_000 }, cancellationToken)
+                .ConfigureAwait(false)).GetValueOrThrow().FirstOrDefault(run => run.IsDelivery);
     }
 
     private async ValueTask<string?> DescribeFailuresAsync(

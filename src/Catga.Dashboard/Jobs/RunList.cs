@@ -171,7 +171,7 @@ internal sealed class RunList(
             Id = search.Id ?? (isBatch ? null : named?.Id),
             BatchId = isBatch ? id : search.Batch,
             After = search.After,
-            Skip = (int)long.Min(search.From, MaxSkipped),
+            Skip = (int)long.Clamp(search.From, 0, MaxSkipped),
             Max = IRunOrMessageList.PartSize + 1,
         };
     }

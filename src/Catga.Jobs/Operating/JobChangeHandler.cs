@@ -1,6 +1,7 @@
 using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
@@ -10,6 +11,7 @@ internal sealed class JobChangeHandler(
     DeclaredJobs declared,
     RunningProcessRegistry processes,
     BackgroundHandlerRegistry handlers,
+    IOptions<JobOptions> options,
     TimeProvider clock)
     : IRequestHandler<ChangeJob, Unit>
 {
@@ -25,6 +27,9 @@ internal sealed class JobChangeHandler(
         for (int attempt = 0; attempt < MaxConflictAttempts; attempt++)
         {
             JobRecord? job = await FindAsync(request, cancellationToken).ConfigureAwait(false);
+            if (job is not null && job.Name == request.UnassignedName && options.Value.TenantOfOlderWork is null)
+                return TenantRuns.OwnerIsUnknown;
+
             if (job is { IsCreatedAtRunTime: false }
                 && !declared.Names.Contains(job.Name) && request.Action is JobAction.Save or JobAction.Remove
                 && await processes.HaveJobAsync(job.Name, cancellationToken).ConfigureAwait(false))
@@ -60,7 +65,10 @@ internal sealed class JobChangeHandler(
         string[] names = request.UnassignedName is { } former ? [request.Name, former] : [request.Name];
         IReadOnlyList<JobRecord> found = await store.FindJobsAsync(names, cancellationToken).ConfigureAwait(false);
         return found.FirstOrDefault(job => job.Name != request.UnassignedName)
-            ?? found.FirstOrDefault(TenantJobs.IsUnassigned);
+            ?? found.FirstOrDefault(job => TenantJobs.IsUnassigned(job) && MayBelongToCaller(job));
+
+        bool MayBelongToCaller(JobRecord job) => options.Value.TenantOfOlderWork is not { } assign
+            || (assign(JobPlanner.Create(job, clock.GetUtcNow())) is { } owner && owner == request.TenantId);
     }
 
     private CatgaResult<JobChanges> Change(JobRecord? job, ChangeJob request)

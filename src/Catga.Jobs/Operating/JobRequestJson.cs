@@ -54,6 +54,10 @@ internal sealed record ChangeJob(string Name, JobAction Action, JobRecord? Descr
     /// <summary>The name that a tenant's job had if it was saved before tenants were declared.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? UnassignedName { get; init; }
+
+    /// <summary>The tenant of the caller; null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TenantId { get; init; }
 }
 
 internal enum JobAction

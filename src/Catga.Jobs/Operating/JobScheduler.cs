@@ -32,8 +32,6 @@ internal sealed class JobScheduler(
     TenantDeclaration? tenants = null)
     : IJobScheduler
 {
-    private const int MaxRecords = RunSearcher.MaxRecords;
-
     internal bool HasTenants => tenants is not null;
 
     internal RunEnqueuer Enqueuer => enqueuer;
@@ -180,25 +178,34 @@ internal sealed class JobScheduler(
         RunSearch search, CancellationToken cancellationToken = default) =>
         searcher.ChangeAsync(search, RunAction.Discard, cancellationToken);
 
-    public async ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
-        string? after = null, int max = 100, CancellationToken cancellationToken = default)
+    public ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
+        string? after = null, int max = 100, CancellationToken cancellationToken = default) =>
+        RunSearcher.ReadPageAsync(max, count => ReadJobsAsync(owner: null, after, count, cancellationToken));
+
+    /// <summary>Reads the jobs of a tenant, with their chosen names, or else all jobs.</summary>
+    internal async ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
+        Tenant? owner, string? after, int max, CancellationToken cancellationToken)
     {
         CatgaResult<IReadOnlyList<JobRecord>> found = await sender.SendAsync<ReadJobs, IReadOnlyList<JobRecord>>(
-            reader, new(after, int.Clamp(max, 1, MaxRecords)), cancellationToken).ConfigureAwait(false);
+            reader, new(owner is null ? after : TenantJobs.PrefixOf(owner) + after, max), cancellationToken)
+            .ConfigureAwait(false);
         return !found.IsSuccess ? found : (
             from job in found.Value
             let content = TenantJobs.ReadContent(job.Content)
-            select job with { Content = content.Command, Tenant = content.Tenant?.Id }).ToArray();
+            where owner is null || content.Tenant?.Id == owner.Id
+            let name = owner is null ? job.Name : TenantJobs.ChosenName(job.Name)
+            select job with { Name = name, Content = content.Command, Tenant = content.Tenant?.Id }).ToArray();
     }
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(
         string job, int max = 50, CancellationToken cancellationToken = default) => job is ""
         ? new(CatgaError.Invalid("The name of the job is empty. To list other runs, call FindRunsAsync."))
-        : searcher.ReadAsync(reader, new ReadRuns(job, int.Clamp(max, 1, MaxRecords)), cancellationToken);
+        : RunSearcher.ReadPageAsync(
+            max, count => searcher.ReadAsync(reader, new ReadRuns(job, count), cancellationToken));
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadFailedRunsAsync(
-        int max = 50, CancellationToken cancellationToken = default) =>
-        searcher.ReadAsync(reader, new ReadRuns(Job: null, int.Clamp(max, 1, MaxRecords)), cancellationToken);
+        int max = 50, CancellationToken cancellationToken = default) => RunSearcher.ReadPageAsync(
+            max, count => searcher.ReadAsync(reader, new ReadRuns(Job: null, count), cancellationToken));
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindRunsAsync(
         RunSearch search, CancellationToken cancellationToken = default) =>

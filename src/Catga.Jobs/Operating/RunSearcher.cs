@@ -8,12 +8,35 @@ internal sealed class RunSearcher(
     JobRequestSender sender, RunReader reader, BulkRunChanger bulk, TenantRunHandler tenantRuns,
     BatchItemHandler items, BulkChangeTracker tracker, TenantDeclaration? tenants = null)
 {
-    internal const int MaxRecords = 1_000;
+    private const int MaxRecords = 1_000;
 
     private const int MaxSkipped = 10_000;
 
+    /// <summary>Reads up to <paramref name="max"/> records, or fails if they don't fit in one page.</summary>
+    internal static async ValueTask<CatgaResult<IReadOnlyList<T>>> ReadPageAsync<T>(
+        int max, Func<int, ValueTask<CatgaResult<IReadOnlyList<T>>>> read)
+    {
+        if (max < 1)
+            return CatgaError.Invalid($"The maximum number of results is {max}, but it must be at least 1.");
+
+        CatgaResult<IReadOnlyList<T>> found = await read(int.Min(max, MaxRecords + 1)).ConfigureAwait(false);
+        return found is not { IsSuccess: true, Value.Count: > MaxRecords } ? found : new CatgaError(
+            ClusterErrorCodes.TooLarge,
+            $"There are more than {MaxRecords} results. Ask for at most {MaxRecords}, and read the others in pages.");
+    }
+
     internal ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindAsync(
-        RunSearch search, CancellationToken cancellationToken) => (search = Limit(search), FindTenant(search)) switch
+        RunSearch search, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(search);
+        return search.Skip is >= 0 and <= MaxSkipped
+            ? ReadPageAsync(search.Max, max => FindPageAsync(Limit(search) with { Max = max }, cancellationToken))
+            : new(CatgaError.Invalid(
+                $"Skip is {search.Skip}, but it must be 0 to {MaxSkipped}. To reach other runs, narrow the search."));
+    }
+
+    private ValueTask<CatgaResult<IReadOnlyList<JobRun>>> FindPageAsync(
+        RunSearch search, CancellationToken cancellationToken) => (search, FindTenant(search)) switch
         {
             ({ BatchId: not null }, var tenant) =>
                 ReadAsync(items, new SearchBatchItems(search, tenant), cancellationToken),
@@ -88,16 +111,12 @@ internal sealed class RunSearcher(
             : null;
     }
 
-    private static RunSearch Limit(RunSearch search)
+    private static RunSearch Limit(RunSearch search) => search with
     {
-        ArgumentNullException.ThrowIfNull(search);
-        return search with
-        {
-            Skip = int.Clamp(search.Skip, 0, MaxSkipped),
-            Max = int.Clamp(search.Max, 1, MaxRecords),
-            Text = string.IsNullOrEmpty(search.Text) ? null : search.Text.Replace('\0', '\uFFFD'),
-        };
-    }
+        Skip = int.Clamp(search.Skip, 0, MaxSkipped),
+        Max = int.Clamp(search.Max, 1, MaxRecords),
+        Text = string.IsNullOrEmpty(search.Text) ? null : search.Text.Replace('\0', '\uFFFD'),
+    };
 
     private Tenant? FindTenant(RunSearch search) => search.Tenant is not { } id ? null : new(
         tenants?.Header ?? throw new InvalidOperationException(

@@ -179,17 +179,9 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
     public ValueTask<CatgaResult<Unit>> RunNowAsync(string name, CancellationToken cancellationToken = default) =>
         ChangeJobAsync(new(name, JobAction.RunNow), cancellationToken);
 
-    public async ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
-        string? after = null, int max = 100, CancellationToken cancellationToken = default)
-    {
-        if (all.FindTenant() is not { } tenant)
-            return await all.ReadJobsAsync(after, max, cancellationToken).ConfigureAwait(false);
-
-        CatgaResult<IReadOnlyList<JobRecord>> jobs =
-            await all.ReadJobsAsync(TenantJobs.PrefixOf(tenant) + after, max, cancellationToken).ConfigureAwait(false);
-        return !jobs.IsSuccess ? jobs : jobs.Value.Where(job => job.Tenant == tenant.Id)
-            .Select(job => job with { Name = TenantJobs.ChosenName(job.Name) }).ToArray();
-    }
+    public ValueTask<CatgaResult<IReadOnlyList<JobRecord>>> ReadJobsAsync(
+        string? after = null, int max = 100, CancellationToken cancellationToken = default) =>
+        RunSearcher.ReadPageAsync(max, count => all.ReadJobsAsync(all.FindTenant(), after, count, cancellationToken));
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(
         string job, int max = 50, CancellationToken cancellationToken = default) => ShowAsync(all.ReadRunsAsync(
@@ -284,6 +276,7 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
             new(stored, change.Action, change.Description is { } job ? job with { Name = stored } : null)
             {
                 UnassignedName = change.Name,
+                TenantId = tenant.Id,
             },
             cancellationToken).ConfigureAwait(false);
         return result.IsSuccess ? result : TenantRunLocator.Reword(result.Error, stored, change.Name);

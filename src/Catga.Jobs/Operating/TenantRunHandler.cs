@@ -1,6 +1,7 @@
 using Catga.Jobs.Entries;
 using Catga.Jobs.Planning;
 using Catga.Tenancy;
+using Microsoft.Extensions.Options;
 
 namespace Catga.Jobs.Operating;
 
@@ -9,7 +10,8 @@ namespace Catga.Jobs.Operating;
 /// The requests have their own names, because a leader of an earlier release would ignore a new member, and apply the
 /// request to all tenants. They contain the header name, because the leader may not declare tenants yet.
 /// </remarks>
-internal sealed class TenantRunHandler(IRunStore store, RunReader reader, BulkRunChanger changes)
+internal sealed class TenantRunHandler(
+    IRunStore store, RunReader reader, BulkRunChanger changes, IOptions<JobOptions> options)
     : IRequestHandler<LocateRuns, IReadOnlyList<RunPlace>>, IRequestHandler<SearchTenantRuns, IReadOnlyList<JobRun>>,
         IRequestHandler<ChangeTenantRuns, int>
 {
@@ -17,6 +19,7 @@ internal sealed class TenantRunHandler(IRunStore store, RunReader reader, BulkRu
         LocateRuns request, CancellationToken cancellationToken)
     {
         Tenant tenant = request.Tenant;
+        Func<JobRun, string?>? assign = options.Value.TenantOfOlderWork;
         Guid[] derived = [.. request.Ids.Select(id => Tenant.Derive(tenant.Id, id))];
         Guid[] all = [.. request.Ids.Union(derived)];
 
@@ -25,7 +28,7 @@ internal sealed class TenantRunHandler(IRunStore store, RunReader reader, BulkRu
             ? await ordered.ReadCommittedAsync(entries => all.SelectMany(entries.FindRuns), cancellationToken)
                 .ConfigureAwait(false)
             : [];
-        if (!found.Any(run => TenantRuns.IsOpenTo(run, tenant)))
+        if (!found.Any(run => TenantRuns.MayBelongTo(run, tenant, assign)))
             found = await store.FindRunsAsync(all, cancellationToken).ConfigureAwait(false);
 
         ILookup<Guid, JobRun> runs = found.ToLookup(run => run.Id);
@@ -33,8 +36,12 @@ internal sealed class TenantRunHandler(IRunStore store, RunReader reader, BulkRu
 
         // The other tenant's run may have been removed since, so the derived ID comes first.
         RunPlace Locate(Guid chosen, Guid own) =>
-            runs[own].Concat(runs[chosen]).FirstOrDefault(run => TenantRuns.IsOpenTo(run, tenant)) is { } run
-                ? new(run.Id, Exists: true, IsOpen: run.EndedAt is null || run.State == JobRunState.Failed)
+            runs[own].Concat(runs[chosen]).FirstOrDefault(run => TenantRuns.MayBelongTo(run, tenant, assign)) is { } run
+                ? new(
+                    run.Id,
+                    Exists: true,
+                    IsOpen: run.EndedAt is null || run.State == JobRunState.Failed,
+                    IsOwnerUnknown: assign is null && !tenant.IsIn(run.Headers))
                 : new(runs.Contains(chosen) ? own : chosen, Exists: false, IsOpen: false);
     }
 
@@ -63,7 +70,8 @@ internal sealed record LocateRuns(Tenant Tenant, IReadOnlyList<Guid> Ids, bool I
 /// <param name="Id">The stored ID. If the tenant has no such run, the ID under which to add it.</param>
 /// <param name="Exists">Whether the tenant has the run.</param>
 /// <param name="IsOpen">Whether the run can still be executed.</param>
-internal sealed record RunPlace(Guid Id, bool Exists, bool IsOpen);
+/// <param name="IsOwnerUnknown">Whether the run can also belong to another tenant.</param>
+internal sealed record RunPlace(Guid Id, bool Exists, bool IsOpen, bool IsOwnerUnknown = false);
 
 [MessageName("catga.jobs.search_tenant_runs")]
 internal sealed record SearchTenantRuns(Tenant Tenant, RunSearch Search, bool IsOldestFirst)

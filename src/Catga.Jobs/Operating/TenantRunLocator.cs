@@ -18,7 +18,7 @@ internal sealed class TenantRunLocator(JobScheduler all, Tenant tenant, CurrentR
         CancellationToken cancellationToken)
     {
         CatgaResult<IReadOnlyList<RunPlace>> places =
-            await all.LocateAsync(new(tenant, [id], isBatch), cancellationToken).ConfigureAwait(false);
+            await LocateAsync([id], isBatch, cancellationToken).ConfigureAwait(false);
         if (!places.IsSuccess)
             return places.Error;
 
@@ -40,7 +40,7 @@ internal sealed class TenantRunLocator(JobScheduler all, Tenant tenant, CurrentR
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             CatgaResult<IReadOnlyList<RunPlace>> places =
-                await all.LocateAsync(new(tenant, ids), cancellationToken).ConfigureAwait(false);
+                await LocateAsync(ids, isBatch: false, cancellationToken).ConfigureAwait(false);
             if (!places.IsSuccess)
                 return places.Error;
 
@@ -66,19 +66,27 @@ internal sealed class TenantRunLocator(JobScheduler all, Tenant tenant, CurrentR
         string owner, string name, Func<Guid[], ValueTask<CatgaResult<T>>> call, CancellationToken cancellationToken)
     {
         Guid[] shared = RunIds.OfTimer(owner, name);
-        if (current.Run is { } run && DetachedTimerRuns.IsCopy(run, shared) && TenantRuns.IsOpenTo(run, tenant))
+        if (current.Run is { } run && DetachedTimerRuns.IsCopy(run, shared) && TenantRuns.MayBelongTo(run, tenant))
             return await call(shared).ConfigureAwait(false);
 
         CatgaResult<IReadOnlyList<RunPlace>> places =
             await all.LocateAsync(new(tenant, shared), cancellationToken).ConfigureAwait(false);
-        return places.IsSuccess
-            ? await call(places.Value.Any(place => place.IsOpen) ? shared : RunIds.OfTimer(owner, name, tenant))
-                .ConfigureAwait(false)
-            : places.Error;
+        return !places.IsSuccess ? places.Error
+            : places.Value.Any(place => place is { IsOpen: true, IsOwnerUnknown: true }) ? TenantRuns.OwnerIsUnknown
+            : await call(places.Value.Any(place => place.IsOpen) ? shared : RunIds.OfTimer(owner, name, tenant))
+                .ConfigureAwait(false);
     }
 
     internal static CatgaError Reword(CatgaError error, string stored, string chosen) =>
         error.Message.Contains(stored, StringComparison.Ordinal)
             ? error with { Message = error.Message.Replace(stored, chosen, StringComparison.Ordinal) }
             : error;
+
+    private async ValueTask<CatgaResult<IReadOnlyList<RunPlace>>> LocateAsync(
+        Guid[] ids, bool isBatch, CancellationToken cancellationToken)
+    {
+        CatgaResult<IReadOnlyList<RunPlace>> places =
+            await all.LocateAsync(new(tenant, ids, isBatch), cancellationToken).ConfigureAwait(false);
+        return places.IsSuccess && places.Value.Any(place => place.IsOwnerUnknown) ? TenantRuns.OwnerIsUnknown : places;
+    }
 }

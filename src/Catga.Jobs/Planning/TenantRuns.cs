@@ -12,9 +12,13 @@ internal static class TenantRuns
     private const string ChosenIdHeader = "catga-run-chosen-id";
     private const string NoTenantHeader = "catga-run-no-tenant";
 
-    /// <summary>Whether a tenant can reach a run by its ID.</summary>
-    internal static bool IsOpenTo(JobRun run, Tenant tenant) =>
-        tenant.IsIn(run.Headers) || IsUnassigned(run, tenant.Header);
+    internal static CatgaError OwnerIsUnknown { get; } = CatgaError.Conflict(
+        "This ID or name belongs to work that was stored before tenants were declared, so its tenant is unknown. Set "
+        + "JobOptions.TenantOfOlderWork.");
+
+    /// <summary>Whether a run belongs to a tenant, or may belong to it because no function assigns it.</summary>
+    internal static bool MayBelongTo(JobRun run, Tenant tenant, Func<JobRun, string?>? assign = null) =>
+        tenant.IsIn(run.Headers) || (IsUnassigned(run, tenant.Header) && (assign is null || assign(run) == tenant.Id));
 
     /// <summary>Whether a command was stored before tenants were declared, and can belong to any of them.</summary>
     internal static bool IsUnassigned(JobRun run, string header) =>

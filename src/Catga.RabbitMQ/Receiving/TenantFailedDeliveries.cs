@@ -1,4 +1,5 @@
 using Catga.Messaging;
+using Catga.Outbox;
 
 namespace Catga.RabbitMQ.Receiving;
 
@@ -8,8 +9,11 @@ internal sealed class TenantFailedDeliveries(FailedMessageOperations all, Curren
 {
     public IFailedDeliveries Unrestricted => all;
 
-    public ValueTask<int> CountAsync(CancellationToken cancellationToken = default) =>
-        all.CountAsync(cancellationToken);
+    public ValueTask<int> CountAsync(CancellationToken cancellationToken = default)
+    {
+        TenantOutboxOperations.RequireNoTenant(current);
+        return all.CountAsync(cancellationToken);
+    }
 
     public ValueTask<IReadOnlyList<FailedDelivery>> GetFailedAsync(
         int max, CancellationToken cancellationToken = default) =>

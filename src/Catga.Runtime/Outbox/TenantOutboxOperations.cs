@@ -28,8 +28,22 @@ internal sealed class TenantOutboxOperations(IOutboxOperations all, CurrentTenan
         where TOutbox : class, IOutboxDeadLetters =>
         outbox is TenantOutboxOperations restricted ? (TOutbox)restricted.All : outbox;
 
-    public ValueTask<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
-        all.GetStatusAsync(cancellationToken);
+    /// <summary>Throws if a tenant asks for a count. A request without one, such as a health probe, may ask.</summary>
+    internal static void RequireNoTenant(CurrentTenant? caller)
+    {
+        if (caller?.Id is not null)
+        {
+            throw new CatgaException(CatgaError.Forbidden(
+                "The counts include the messages of all tenants, so a tenant cannot read them. List the tenant's "
+                + "messages instead. In an operator's code, call CurrentTenant.EnterAll first."));
+        }
+    }
+
+    public ValueTask<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default)
+    {
+        RequireNoTenant(current);
+        return all.GetStatusAsync(cancellationToken);
+    }
 
     public async ValueTask<IReadOnlyList<OutboxMessage>> GetDeadAsync(
         int max, CancellationToken cancellationToken = default)

@@ -31,9 +31,31 @@ static async Task CheckAsync(string store, bool hadHeader)
     Assert.Equal((bought, booked), (await app.BuyAsync("north", "1"), await app.BookAsync("north", id)));
     Assert.EndsWith(" south", await app.BookAsync("south", id, hadHeader ? "ann" : "bob"));
 
+    if (!hadHeader)
+    {
+        // No tenant gets the older work until the application has assigned it.
+        CatgaError?[] refusals =
+        [
+            (await app.JobsAsync("south", jobs => jobs.FindRunAsync(id))).Error,
+            (await app.JobsAsync("south", jobs => jobs.SendAtAsync(new Note("delayed"), Tomorrow, id))).Error,
+            (await app.JobsAsync("south", jobs => jobs.GetBatchAsync(batch))).Error,
+            (await app.JobsAsync("south", jobs => jobs.SetTimerAsync("invoice/1", "due", new Note("other"), Tomorrow))).Error,
+            (await app.JobsAsync("south", jobs => jobs.RemoveJobAsync("report"))).Error,
+        ];
+        Assert.All(refusals, refusal => Assert.Contains("TenantOfOlderWork", refusal?.Message));
+        (await app.JobsAsync("south", jobs => jobs.SetTimerAsync("invoice/2", "due", new Note("other"), Tomorrow))).GetValueOrThrow();
+    }
+
+    // A saved job has never had headers.
+    Assert.Equal(CatgaErrorCodes.Conflict, (await app.JobsAsync("north", jobs => jobs.PauseAsync("report"))).Error?.Code);
+    app.Services.GetRequiredService<IOptions<JobOptions>>().Value.TenantOfOlderWork = _ => "north";
+    (await app.JobsAsync("south", jobs => jobs.SetTimerAsync("invoice/1", "due", new Note("other"), Tomorrow))).GetValueOrThrow();
+    Assert.True((await app.JobsAsync("south", jobs => jobs.TryCancelTimerAsync("invoice/1", "due"))).GetValueOrThrow());
+    Assert.Equal(CatgaErrorCodes.NotFound, (await app.JobsAsync("south", jobs => jobs.RemoveJobAsync("report"))).Error?.Code);
+
     (await app.JobsAsync("north", jobs => jobs.SendAtAsync(new Note("delayed"), Tomorrow, id))).GetValueOrThrow();
     Assert.Single((await operators.FindRunsAsync(new() { Text = "delayed" })).GetValueOrThrow());
-    Assert.Equal(!hadHeader, (await app.JobsAsync("south", jobs => jobs.FindRunAsync(id))).IsSuccess);
+    Assert.Equal(CatgaErrorCodes.NotFound, (await app.JobsAsync("south", jobs => jobs.FindRunAsync(id))).Error?.Code);
     (await app.JobsAsync("north", jobs => jobs.CancelAsync(id))).GetValueOrThrow();
     Assert.Equal(1, (await app.JobsAsync("north", jobs => jobs.GetBatchAsync(batch))).GetValueOrThrow().Total);
 

@@ -8,7 +8,9 @@ WebApplicationBuilder builder = CreateBuilder("Catga:Outbox:MaxAttempts=1");
 string database = NewSqlite();
 builder.Services.AddDbContext<Books>(options => options.UseSqlite(database))
     .AddTenantFromHeader().AddCatga().AddNotificationHandler<Shipped, Mailer>().WithDatabase<Books>();
-WebApplication app = await StartAsync<Books>(builder.Build());
+WebApplication app = builder.Build();
+app.MapGet("/probe", async (IOutboxOperations operations) => (await operations.GetStatusAsync()).Dead);
+await StartAsync<Books>(app);
 IOutboxOperations outbox = app.Services.GetRequiredService<IOutboxOperations>();
 IFailedDeliveries deliveries = receiver.Services.GetRequiredService<IFailedDeliveries>();
 foreach (string name in (string[])["north", "north", "south"])
@@ -19,6 +21,8 @@ foreach (string name in (string[])["north", "north", "south"])
 }
 
 await UntilAsync("all have failed", async () => (await outbox.GetStatusAsync()).Dead == 3 && await deliveries.CountAsync() == 3);
+using HttpClient probe = ClientOf(app);
+Assert.Equal("3", await probe.GetStringAsync("/probe"));
 Guid letterOfNorth = (await outbox.GetDeadAsync(9)).First(IsOfNorth).Id;
 Guid deliveryOfNorth = (await deliveries.GetFailedAsync(9)).First(IsOfNorth).Id;
 
@@ -33,6 +37,8 @@ using (Enter(receiver, "south"))
         await deliveries.SendAgainAsync(deliveryOfNorth), await deliveries.DiscardAsync(deliveryOfNorth),
     ];
     Assert.All(refusals, refusal => Assert.Equal(CatgaErrorCodes.NotFound, refusal.Error?.Code));
+    Assert.Equal(CatgaErrorCodes.Forbidden, (await Assert.ThrowsAsync<CatgaException>(async () => await outbox.GetStatusAsync())).Error.Code);
+    Assert.Equal(CatgaErrorCodes.Forbidden, (await Assert.ThrowsAsync<CatgaException>(async () => await deliveries.CountAsync())).Error.Code);
     Assert.True((await outbox.DiscardAsync(letter.Id)).IsSuccess);
     Assert.Equal(0, (await outbox.ReplayAllAsync()).Value);
     Assert.Equal(1, await deliveries.DiscardAllAsync());
