@@ -140,7 +140,7 @@ public sealed class ConflictRetryPriorityTests : IDisposable
         using LogLineRecorder log = new();
         using TestStore store = new(
             new TurnClock(_clock), EnableTurns, more: services => services.AddShop().AddLogging(logging => logging.AddProvider(log)));
-        Buy outer = new(Guid.NewGuid(), "tea") { Then = async _ => $"{await store.Transact(inner => Increment(inner, "tea"))}" };
+        Buy outer = new(Guid.NewGuid(), "tea") { Then = async _ => (await store.Transact(inner => Increment(inner, "tea"))).Error?.Code ?? "sold" };
 
         CatgaResult<string> result = await StoreTestApplication.Buy(store, outer, TestStore.TestToken).InTimeAsync();
 

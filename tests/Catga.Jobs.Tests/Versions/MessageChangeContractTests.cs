@@ -34,6 +34,8 @@ public abstract class MessageChangeContractTests(DatabaseServersFixture servers,
         IReadOnlyList<UnreadableWork> foreseen = await site.Replicas[1].FindUnreadableWorkAsync(TestToken);
         await site.AdvanceUntilAsync("the health check", async () => await HealthAsync(site.Replicas[1]) is { } text
             && text.Contains("'vatRate'", StringComparison.Ordinal) && text.Contains("'total'", StringComparison.Ordinal), only: 1, steps: 4);
+        await site.AdvanceUntilAsync(
+            "an attempt", async () => (await JobsOf(site, 1).FindRunAsync(id, TestToken)).GetValueOrThrow().Error is not null, only: 1, steps: 4);
         JobRun kept = (await JobsOf(site, 1).FindRunAsync(id, TestToken)).GetValueOrThrow();
         int early = _recording.Received.Count;
         await DeployAsync(site, 2);
@@ -54,7 +56,7 @@ public abstract class MessageChangeContractTests(DatabaseServersFixture servers,
         (await JobsOf(site, 0).SendAtAsync(new First.Bill(7), site.Clock.GetUtcNow().AddDays(1), null, TestToken)).GetValueOrThrow();
 
         await DeployAsync(site, 1);
-        await site.WakeUntilAsync("the health check", async () => await HealthAsync(site.Replicas[1]) is not null);
+        await site.AdvanceUntilAsync("the health check", async () => await HealthAsync(site.Replicas[1]) is not null, only: 1);
 
         Assert.StartsWith("Work of bill is kept, but cannot run.", await HealthAsync(site.Replicas[1]), StringComparison.Ordinal);
     }
