@@ -2,13 +2,12 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Catga.Messaging.Foreign;
-using Microsoft.Extensions.Logging;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Finds the id of a received message. A duplicate must have the same id.</summary>
-internal sealed class MessageIdResolver(RabbitMqOptions options, ILogger logger)
+internal sealed class MessageIdResolver(RabbitMqOptions options)
 {
     /// <summary>Finds the id in the properties, or with the function from the options.</summary>
     /// <exception cref="FormatException">The message has no ID, or two and no setting that chooses.</exception>
@@ -23,7 +22,6 @@ internal sealed class MessageIdResolver(RabbitMqOptions options, ILogger logger)
         if (options.PrefersIdInContent is not null || !HasOtherId(content, find, id))
             return id;
 
-        RabbitMqLog.TwoIds(logger, id);
         throw new FormatException(
             "The message has one ID in its message_id property and another in its content. Set "
             + "Catga:RabbitMq:PrefersIdInContent to true if a duplicate can have a new message_id, or else to false.");
