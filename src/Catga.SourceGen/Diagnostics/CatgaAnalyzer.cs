@@ -26,6 +26,10 @@ internal abstract class CatgaAnalyzer(DiagnosticDescriptor rule) : DiagnosticAna
         });
     }
 
+    /// <summary>The severity of a warning whose worst case is an error. Test doubles never fail a build.</summary>
+    protected static DiagnosticSeverity SeverityOf(bool isWorstCase, AnalyzerOptions options) =>
+        isWorstCase && !TestProject.IsTestProject(options) ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning;
+
     /// <summary>Registers the actions of the analyzer. It is called only if the project references Catga.</summary>
     protected abstract void Start(CompilationStartAnalysisContext context, KnownSymbols symbols);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -56,14 +57,24 @@ internal sealed class ChangedFieldAnalyzer() : CatgaAnalyzer(Rule)
             return;
         }
 
+        INamedTypeSymbol type = member.ContainingType;
+        bool isSingleton = HandlerOrBehaviorReader.LifetimeOf(type) == Models.Lifetime.Singleton;
         context.ReportDiagnostic(Diagnostic.Create(
             Rule,
             changed.Syntax.GetLocation(),
-            member.ContainingType.Name,
+            SeverityOf(isSingleton && !type.IsAbstract && KeepsValueOfCall(context.Operation), context.Options),
+            additionalLocations: null,
+            properties: null,
+            type.Name,
             member.Name,
-            HandlerOrBehaviorReader.LifetimeOf(member.ContainingType) == Models.Lifetime.Singleton
-                ? "application" : "scope"));
+            isSingleton ? "application" : "scope"));
     }
+
+    // Other users would see such a value. Counters, lazy caches and state under a lock are shared on purpose.
+    private static bool KeepsValueOfCall(IOperation change) =>
+        !change.Syntax.Ancestors().Any(each => each is LockStatementSyntax or AccessorDeclarationSyntax)
+        && change.Descendants().Any(each => each is IParameterReferenceOperation or ILocalReferenceOperation
+            && each.Type?.Name != nameof(CancellationToken));
 
     // An author who has chosen the lifetime knows who shares the instance.
     private static bool IsShared(INamedTypeSymbol type, KnownSymbols symbols) =>

@@ -36,7 +36,11 @@ internal sealed class SkippedHandlerAnalyzer() : CatgaAnalyzer(Rule)
         ImmutableDictionary<string, string?> properties = IsHiddenByItself(type, symbols.Compilation)
             ? ImmutableDictionary<string, string?>.Empty.Add(DiagnosticProperties.IsHidden, "true")
             : ImmutableDictionary<string, string?>.Empty;
-        context.ReportDiagnostic(Diagnostic.Create(Rule, SymbolWalk.NameOf(type), properties, type.Name, reason));
+
+        // A request without a handler throws, but a notification is silently lost.
+        DiagnosticSeverity severity = SeverityOf(!handlers.All(symbols.IsRequestHandlerInterface), context.Options);
+        context.ReportDiagnostic(Diagnostic.Create(
+            Rule, SymbolWalk.NameOf(type), severity, additionalLocations: null, properties, type.Name, reason));
     }
 
     private static string? ReasonToSkip(INamedTypeSymbol type, INamedTypeSymbol[] handlers, Compilation compilation)

@@ -34,6 +34,10 @@ internal sealed class AnalyzerVerifier<TAnalyzer>
             Assert.Equal(messages, reported.Select(each => each.GetMessage(CultureInfo.InvariantCulture)));
     }
 
+    /// <summary>Gets the severity of the only diagnostic of a compilation.</summary>
+    internal static async Task<DiagnosticSeverity> SeverityOfAsync(Compilation compilation, bool isTestProject) => Assert.Single(
+        await DiagnosticsOf(compilation, new Dictionary<string, string> { ["build_property.IsTestProject"] = $"{isTestProject}" })).Severity;
+
     /// <summary>Gets the diagnostics of a compilation, ordered by location.</summary>
     internal static async Task<IReadOnlyList<Diagnostic>> DiagnosticsOf(
         Compilation compilation, IReadOnlyDictionary<string, string> options)

@@ -1,5 +1,6 @@
 using Catga.CodeFixes;
 using Catga.SourceGen.Diagnostics;
+using Microsoft.CodeAnalysis;
 
 namespace Catga.SourceGen.Tests.Diagnostics;
 
@@ -33,6 +34,38 @@ public sealed class MutableSingletonFieldTests
                 }
             }
             """);
+
+    [Theory]
+    [InlineData("", "_user = request.User;", DiagnosticSeverity.Error)]
+    [InlineData("", "string user = request.User; _user = user;", DiagnosticSeverity.Error)]
+    [InlineData("", "_text.Append(request.User);", DiagnosticSeverity.Error)]
+    [InlineData("", "_calls++;", DiagnosticSeverity.Warning)]
+    [InlineData("", """_user ??= await System.IO.File.ReadAllTextAsync("user", token);""", DiagnosticSeverity.Warning)]
+    [InlineData("", "lock (_text) _calls += request.User.Length;", DiagnosticSeverity.Warning)]
+    [InlineData("(IServiceProvider scope)", "_user = request.User;", DiagnosticSeverity.Warning)]
+    public async Task Only_a_singleton_that_keeps_a_value_of_a_call_fails_the_build(string constructor, string statement, DiagnosticSeverity severity)
+    {
+        Compilation project = TestCompilation.Of("Shop", $$"""
+            public sealed record Pay(string User) : ICommand;
+
+            public sealed class PayHandler{{constructor}} : IRequestHandler<Pay>
+            {
+                private readonly System.Text.StringBuilder _text = new();
+                private string? _user;
+                private int _calls;
+
+                public async ValueTask<CatgaResult<Unit>> HandleAsync(Pay request, CancellationToken token)
+                {
+                    {{statement}}
+                    return Unit.Value;
+                }
+            }
+            """);
+
+        Assert.Empty(TestCompilation.ErrorsOf(project));
+        Assert.Equal(severity, await AnalyzerVerifier<ChangedFieldAnalyzer>.SeverityOfAsync(project, isTestProject: false));
+        Assert.Equal(DiagnosticSeverity.Warning, await AnalyzerVerifier<ChangedFieldAnalyzer>.SeverityOfAsync(project, isTestProject: true));
+    }
 
     [Fact]
     public Task A_chosen_lifetime_and_other_classes_are_not_reported() =>

@@ -1,5 +1,6 @@
 using Catga.CodeFixes;
 using Catga.SourceGen.Diagnostics;
+using Microsoft.CodeAnalysis;
 
 namespace Catga.SourceGen.Tests.Diagnostics;
 
@@ -48,6 +49,19 @@ public sealed class SkippedHandlerTests
             }
             """ + Around,
             Unnameable("InFile"), Unnameable("Private"), Unnameable("PrivateProtected"), Unnameable("Deep"));
+
+    [Theory]
+    [InlineData("Handler<GetOrder, string>;", DiagnosticSeverity.Warning)]
+    [InlineData(
+        "INotificationHandler<OrderPlaced> { public ValueTask HandleAsync(OrderPlaced placed, CancellationToken token) => default; }",
+        DiagnosticSeverity.Error)]
+    public async Task Only_a_skipped_notification_handler_fails_the_build(string declaration, DiagnosticSeverity severity)
+    {
+        Compilation project = TestCompilation.Of("Shop", $"file sealed class Hidden : {declaration}{Around}");
+
+        Assert.Equal(severity, await AnalyzerVerifier<SkippedHandlerAnalyzer>.SeverityOfAsync(project, isTestProject: false));
+        Assert.Equal(DiagnosticSeverity.Warning, await AnalyzerVerifier<SkippedHandlerAnalyzer>.SeverityOfAsync(project, isTestProject: true));
+    }
 
     [Fact]
     public Task A_handler_of_a_private_message_is_reported() =>
