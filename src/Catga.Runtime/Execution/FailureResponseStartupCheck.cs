@@ -24,7 +24,8 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
             if (ResultType.FindChoice(route.MessageType) != false
                 && (kind?.UnknownCases ?? [response]) is [_, ..] unknown)
             {
-                (kind is null && ResultType.DescribesErrors(response) ? refused : saved)
+                bool isEvident = kind is null ? ResultType.DescribesErrors(response) : unknown.Any(ResultType.IsError);
+                (isEvident ? refused : saved)
                     .Add($"{TypeNames.Of(route.MessageType)} ({string.Join(", ", unknown.Select(TypeNames.Of))})");
             }
         }

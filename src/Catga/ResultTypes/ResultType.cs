@@ -68,8 +68,17 @@ internal class ResultType(Type type)
     /// Whether a type that <see cref="LooksLikeOne"/> also has a name or a member that leaves no doubt.
     /// </summary>
     internal static bool DescribesErrors(Type type) => type.Name.Split('`')[0] is "Result"
+        || Array.Exists(type.GetProperties(), static member =>
+            member.Name.StartsWith("Error", StringComparison.Ordinal) || member.Name
+                is "Message" or "Messages" or "Reason" or "Problem" or "Problems" or "Exception" or "Failure"
+                or "Failures" or "FailureReason" or "ValidationErrors");
+
+    /// <summary>Whether a case of a union is an exception, is named like an error, or is a list of those.</summary>
+    internal static bool IsError(Type type) => type.IsAssignableTo(typeof(Exception))
         || Array.Exists(
-            type.GetProperties(), static member => member.Name.StartsWith("Error", StringComparison.Ordinal));
+            ["Error", "Errors", "Failure", "Failed"],
+            end => type.Name.Split('`', '[')[0].EndsWith(end, StringComparison.Ordinal))
+        || (type.GenericTypeArguments is [var item] && IsError(item));
 
     internal CatgaError? FindError(object? result) =>
         result is IResultType declared ? declared.ToError() : result is null ? null : ReadError(result);
