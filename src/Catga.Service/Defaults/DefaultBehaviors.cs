@@ -19,6 +19,7 @@ internal static class DefaultBehaviors
             static (_, handler) => !Has<NotValidatedAttribute>(handler));
         Add(services, typeof(ValidatedStreamBehavior<,>), BehaviorOrder.Validation, ServiceLifetime.Singleton,
             static (_, handler) => !Has<NotValidatedAttribute>(handler));
+        RegisteredValidators.AddTo(services);
         Add(services, typeof(OneAtATimeBehavior<,>), BehaviorOrder.OneAtATime, ServiceLifetime.Singleton,
             static (_, handler) => Has<OneAtATimeAttribute>(handler));
         Add(services, typeof(TransactionalBehavior<,>), BehaviorOrder.Transaction, ServiceLifetime.Scoped,

@@ -23,9 +23,8 @@ internal sealed class MissingValidationCheck(RouteCatalog catalog)
 
         HashSet<Type> validated = [.. catalog.Services.Select(service => service.ServiceType).Where(IsValidator)
             .SelectMany(validator => validator.GenericTypeArguments)];
-        HandlerRoute[] fluent = validated.Count == 0 ? [] : [.. FindRoutes().Where(route =>
-            validated.Contains(route.MessageType)
-            && !catalog.HandlersOf(route).Concat(catalog.BehaviorsOf(route)).Any(MayRunValidators))];
+        HandlerRoute[] fluent = [.. catalog.Routes.OfType<HandlerRoute>()
+            .Where(route => validated.Contains(route.MessageType) && LacksValidators(route, declaredOnly: false))];
         Warn(
             report, WarningCode.MissingFluentValidated, fluent.Where(route => !route.IsStream),
             "runs the FluentValidation validators of these requests",
@@ -35,6 +34,10 @@ internal sealed class MissingValidationCheck(RouteCatalog catalog)
             "runs the FluentValidation validators of these streams",
             $"Add [assembly: FluentValidatedStream] from the Catga.FluentValidation package, or add {OptOut}");
     }
+
+    /// <summary>Whether neither the handler nor a behavior would run the validators of a request.</summary>
+    internal bool LacksValidators(HandlerRoute route, bool declaredOnly) => NeedsValidation(route)
+        && !catalog.HandlersOf(route).Concat(catalog.BehaviorsOf(route, declaredOnly)).Any(MayRunValidators);
 
     private static void Warn(
         StartupReport report, WarningCode code, IEnumerable<HandlerRoute> routes, string omission, string remedy)
@@ -55,7 +58,8 @@ internal sealed class MissingValidationCheck(RouteCatalog catalog)
         part.Needs.SelectMany(need => need.GenericTypeArguments.Append(need)).Any(IsValidator)
         || (part is BehaviorPart { Type.Namespace: not "Catga.Behaviors" } && MayValidate(part));
 
-    private IEnumerable<HandlerRoute> FindRoutes() => catalog.Routes.OfType<HandlerRoute>().Where(route =>
-        !route.IsInternal
-        && !catalog.HandlersOf(route).First().Type.IsDefined(typeof(NotValidatedAttribute), inherit: false));
+    private IEnumerable<HandlerRoute> FindRoutes() => catalog.Routes.OfType<HandlerRoute>().Where(NeedsValidation);
+
+    private bool NeedsValidation(HandlerRoute route) => !route.IsInternal
+        && !catalog.HandlersOf(route).First().Type.IsDefined(typeof(NotValidatedAttribute), inherit: false);
 }

@@ -29,22 +29,27 @@ public sealed class StreamValidationTests(TestDatabaseFixture databases)
     }
 
     [Fact]
-    public async Task Annotations_apply_by_default_and_unused_validators_are_reported()
+    public async Task Annotations_and_validators_apply_by_default()
     {
-        await using TestService web = await Create(static _ => { }).StartAsync();
+        await using TestService web = await Create(static services => services.WithSafetyLevel(1)).StartAsync();
 
-        using HttpResponseMessage response = await web.Http.GetAsync("/export?take=5000&skip=0", TestToken);
+        using HttpResponseMessage annotated = await web.Http.GetAsync("/export?take=5000&skip=0", TestToken);
+        using HttpResponseMessage validated = await web.Http.GetAsync("/export?take=1&skip=-1", TestToken);
 
-        Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
-        Assert.Equal(1, web.CountWarnings("CATGA7117"));
+        Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.BadRequest), (annotated.StatusCode, validated.StatusCode));
+        Assert.Equal("data: 1\n\n", await web.Http.GetStringAsync("/export?take=1&skip=0", TestToken));
     }
 
     [Fact]
-    public async Task At_level_1_the_startup_names_the_missing_attribute()
+    public async Task Without_the_service_setup_the_startup_names_the_missing_attribute()
     {
-        await using TestService web = Create(static services => services.WithSafetyLevel(1));
+        await using TestService web = new()
+        {
+            Register = static services => services
+                .AddStreamRequestHandler<Export, int, ExportHandler>().AddScoped<IValidator<Export>, ExportValidator>().WithSafetyLevel(1),
+        };
 
-        Assert.Contains("[assembly: FluentValidatedStream]", Assert.Single((await web.FailToStartAsync()).Split('\n')), StringComparison.Ordinal);
+        Assert.Contains("[assembly: FluentValidatedStream]", await web.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     private static IServiceCollection AddFluent(IServiceCollection services) =>

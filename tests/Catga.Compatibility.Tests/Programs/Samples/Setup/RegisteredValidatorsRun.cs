@@ -1,20 +1,51 @@
-// The start names a validator that neither a behavior nor the handler takes.
+// The service runs a validator that neither a behavior nor the handler takes. Without the service, the start names it.
 // Uses: Logins
 using FluentValidation;
 
 WebApplicationBuilder builder = CreateBuilder().WithDatabase();
-builder.Services.AddScoped<IValidator<Ping>, InlineValidator<Ping>>().AddScoped<IValidator<Checked>, InlineValidator<Checked>>();
-await StartAsync<Office>(builder.Build());
+AddValidators(builder.Services);
+WebApplication app = builder.Build();
+await StartAsync<Office>(app);
+
+CatgaError? refusal = (await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Ping("")))).Error;
+Assert.Equal((CatgaErrorCodes.Invalid, "'Text' must not be empty."), (refusal?.Code, refusal?.Details?["Text"].Single()));
+Assert.True((await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Ping("a")))).IsSuccess);
+Assert.True((await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Unchecked("")))).IsSuccess);
+Assert.False((await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Checked("")))).Value);
+Assert.Equal(0, Logged("CATGA7106"));
+
+WebApplicationBuilder plain = CreateBuilder();
+AddValidators(plain.Services.AddCatga());
+await StartAsync(plain.Build());
+
 Assert.Equal(1, Logged("Warning", "requests: Ping.", "FluentValidated"));
 
-record Checked : ICommand<bool>;
+static void AddValidators(IServiceCollection services) => services
+    .AddScoped<IValidator<Ping>, TextValidator<Ping>>()
+    .AddScoped<IValidator<Checked>, TextValidator<Checked>>()
+    .AddScoped<IValidator<Unchecked>, TextValidator<Unchecked>>();
 
-class CheckedHandler(IEnumerable<IValidator<Checked>> validators) : IRequestHandler<Checked, bool>
+abstract record Note(string Text);
+
+class TextValidator<TNote> : AbstractValidator<TNote>
+    where TNote : Note
 {
-    public ValueTask<CatgaResult<bool>> HandleAsync(Checked request, CancellationToken cancellationToken) =>
-        new(validators.All(validator => validator.Validate(request).IsValid));
+    public TextValidator() => RuleFor(note => note.Text).NotEmpty().MustAsync((_, _) => Task.FromResult(true));
 }
 
-record Ping : ICommand<Guid>;
+record Checked(string Text) : Note(Text), ICommand<bool>;
+
+class CheckedHandler(IValidator<Checked> validator) : IRequestHandler<Checked, bool>
+{
+    public async ValueTask<CatgaResult<bool>> HandleAsync(Checked request, CancellationToken cancellationToken) =>
+        (await validator.ValidateAsync(request, cancellationToken)).IsValid;
+}
+
+record Ping(string Text) : Note(Text), ICommand<Guid>;
 
 class PingHandler : Tickets<Ping>;
+
+record Unchecked(string Text) : Note(Text), ICommand<Guid>;
+
+[NotValidated]
+class UncheckedHandler : Tickets<Unchecked>;

@@ -1,26 +1,20 @@
 // A warning has a code, with which a setting or an option suppresses it. An unknown code is reported.
 // Uses: Logins
-using FluentValidation;
-
 await LaunchAsync(CreateBuilder());
-Assert.Equal(1, Logged("Warning", "CATGA7106"));
+Assert.Equal(1, Logged("Warning", "CATGA7104"));
 
-await LaunchAsync(CreateBuilder("Catga:NoWarn:0=CATGA7106"));
-await LaunchAsync(CreateBuilder("Catga:NoWarn=CATGA7004;catga7106"));
+await LaunchAsync(CreateBuilder("Catga:NoWarn:0=CATGA7104"));
+await LaunchAsync(CreateBuilder("Catga:NoWarn=CATGA7004;catga7104"));
 WebApplicationBuilder inCode = CreateBuilder();
-inCode.Services.Configure<CatgaOptions>(options => options.NoWarn.Add("CATGA7106"));
+inCode.Services.Configure<CatgaOptions>(options => options.NoWarn.Add("CATGA7104"));
 await LaunchAsync(inCode);
-Assert.Equal((1, 0), (Logged("Warning", "CATGA7106"), Logged("Warning", "CATGA7001")));
+Assert.Equal((1, 0), (Logged("Warning", "CATGA7104"), Logged("Warning", "CATGA7001")));
 
 await LaunchAsync(CreateBuilder("Catga:NoWarn=CATGA9999"));
 Assert.Equal(1, Logged("Warning", "CATGA7001", "CATGA9999"));
 
-static Task LaunchAsync(WebApplicationBuilder builder)
-{
-    builder.WithDatabase().Services.AddScoped<IValidator<Ping>, InlineValidator<Ping>>();
-    return StartAsync<Office>(builder.Build());
-}
+static Task LaunchAsync(WebApplicationBuilder builder) => StartAsync<Office>(builder.WithDatabase().Build());
 
-record Ping : ICommand<Guid>;
+record Ping(Guid MessageId) : ICommand<Guid>;
 
 class PingHandler : Tickets<Ping>;
