@@ -1,20 +1,23 @@
 using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
+using System.Security.Claims;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Startup;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Policy;
+using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.AspNetCore;
 
 /// <summary>Enforces <c>[Authorize]</c> of a request that the application's own endpoint or controller sends.</summary>
 /// <remarks>
-/// It checks only the outermost send during an HTTP request. What a handler sends is the application's decision, and a
-/// mapped endpoint has checked its own request.
+/// It checks only the outermost send of an HTTP request or a hub connection. What a handler sends is the application's
+/// decision, and a mapped endpoint has checked its own request.
 /// </remarks>
-internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope commands)
+internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope commands, IServiceScopeFactory scopes)
 {
     private const int Order = BehaviorOrder.Tracing + 1;
 
@@ -52,7 +55,7 @@ internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope com
     internal async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         // A task can outlive the request, whose context is then reused.
-        StrongBox<HttpContext?> current = new(context);
+        StrongBox<object?> current = new(context);
         commands.Context = commands.Context with { HttpRequest = current };
         try
         {
@@ -60,7 +63,10 @@ internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope com
         }
         finally
         {
-            current.Value = null;
+            // With long polling, the methods of a hub run after the request that has opened the connection.
+            current.Value = context.GetEndpoint()?.Metadata.GetMetadata<HubMetadata>() is null ? null : new HubUser(
+                context.User,
+                context.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Ticket?.AuthenticationScheme);
         }
     }
 
@@ -79,26 +85,29 @@ internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope com
         }
     }
 
-    /// <summary>Returns the HTTP request, and hides it from later sends until the caller's method returns.</summary>
-    private HttpContext? Take()
+    /// <summary>Returns the HTTP request or hub user, and hides it until the caller's method returns.</summary>
+    private object? Take()
     {
-        if (commands.Context.HttpRequest is not StrongBox<HttpContext?> current)
+        if (commands.Context.HttpRequest is not StrongBox<object?> current)
             return null;
         commands.Context = commands.Context with { HttpRequest = null };
         return current.Value;
     }
 
-    private async ValueTask<CatgaError?> CheckAsync(HttpContext? http, Type type, object request)
+    private async ValueTask<CatgaError?> CheckAsync(object? sender, Type type, object request)
     {
-        if (http is null || !_attributes.TryGetValue(type, out object[]? attributes)
-            || http.GetEndpoint()?.Metadata.GetMetadata<EndpointRequestPipeline>()?.Request == type)
-        {
+        if (sender is null || !_attributes.TryGetValue(type, out object[]? attributes))
             return null;
-        }
+
+        if (sender is not HttpContext http)
+            return await CheckAsync((HubUser)sender, attributes, type, request).ConfigureAwait(false);
+
+        if (http.GetEndpoint()?.Metadata.GetMetadata<EndpointRequestPipeline>()?.Request == type)
+            return null;
 
         IPolicyEvaluator evaluator = http.RequestServices.GetService<IPolicyEvaluator>()
             ?? throw new InvalidOperationException($"{TypeNames.Of(type)} has [Authorize]. Call AddAuthorization().");
-        AuthorizationPolicy policy = await CombineAsync(http, attributes).ConfigureAwait(false);
+        AuthorizationPolicy policy = await CombineAsync(http.RequestServices, attributes).ConfigureAwait(false);
         var user = await evaluator.AuthenticateAsync(policy, http).ConfigureAwait(false);
 
         // As for a mapped endpoint, a policy can decide by the HTTP context or by the request.
@@ -110,27 +119,47 @@ internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope com
             return null;
         }
 
-        return result.Challenged
-            ? new(CatgaErrorCodes.Unauthorized, $"{TypeNames.Of(type)} requires a signed-in user.")
-            : new(CatgaErrorCodes.Forbidden, $"The user is not allowed to send {TypeNames.Of(type)}.");
+        return Refuse(type, isSignedIn: !result.Challenged);
 
         Task<PolicyAuthorizationResult> AuthorizeAsync(object resource) =>
             evaluator.AuthorizeAsync(policy, user, http, resource);
     }
 
-    private static async Task<AuthorizationPolicy> CombineAsync(HttpContext http, object[] attributes)
+    private async Task<CatgaError?> CheckAsync(HubUser sender, object[] attributes, Type type, object request)
+    {
+        AsyncServiceScope scope = scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            // Without a request, no other scheme can authenticate the user.
+            AuthorizationPolicy policy = await CombineAsync(scope.ServiceProvider, attributes).ConfigureAwait(false);
+            ClaimsPrincipal user = policy.AuthenticationSchemes is []
+                || policy.AuthenticationSchemes.Intersect(sender.Schemes?.Split(';') ?? []).Any()
+                ? sender.User
+                : new(new ClaimsIdentity());
+            AuthorizationResult result = await scope.ServiceProvider.GetRequiredService<IAuthorizationService>()
+                .AuthorizeAsync(user, request, policy).ConfigureAwait(false);
+            return result.Succeeded ? null : Refuse(type, user.Identity?.IsAuthenticated == true);
+        }
+    }
+
+    private static CatgaError Refuse(Type type, bool isSignedIn) => isSignedIn
+        ? new(CatgaErrorCodes.Forbidden, $"The user is not allowed to send {TypeNames.Of(type)}.")
+        : new(CatgaErrorCodes.Unauthorized, $"{TypeNames.Of(type)} requires a signed-in user.");
+
+    private static async Task<AuthorizationPolicy> CombineAsync(IServiceProvider services, object[] attributes)
     {
         AuthorizationPolicyBuilder all = new();
         if (attributes.OfType<IAuthorizeData>().ToArray() is [_, ..] named)
         {
-            IAuthorizationPolicyProvider policies =
-                http.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>();
+            IAuthorizationPolicyProvider policies = services.GetRequiredService<IAuthorizationPolicyProvider>();
             all.Combine((await AuthorizationPolicy.CombineAsync(policies, named).ConfigureAwait(false))!);
         }
 
         return all.AddRequirements(
             [.. attributes.OfType<IAuthorizationRequirementData>().SelectMany(each => each.GetRequirements())]).Build();
     }
+
+    private sealed record HubUser(ClaimsPrincipal User, string? Schemes);
 
     private sealed class Behavior<TRequest, TResponse>(SenderAuthorization authorization)
         : IPipelineBehavior<TRequest, TResponse>
