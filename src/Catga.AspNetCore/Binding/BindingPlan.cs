@@ -26,10 +26,10 @@ internal sealed class BindingPlan
         IsCompletedLater = isCompletedLater;
         _request = request;
         _services = services;
-        _json = new JsonContract(
-            services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions, !isCompletedLater);
+        JsonOptions application = services.GetRequiredService<IOptions<JsonOptions>>().Value;
+        _json = new JsonContract(application.SerializerOptions, request.ParameterType, !isCompletedLater);
         if (takesKey)
-            _json.MakeIdentityOptional(request.ParameterType);
+            _json.MakeIdentityOptional();
         _activator = new RequestActivator(request.ParameterType, _json.Options);
     }
 
@@ -37,7 +37,7 @@ internal sealed class BindingPlan
 
     /// <summary>
     /// Whether the pattern of the endpoint itself has parameters. Such endpoints also read simple values from the
-    /// query, and they reject a body in which a required number is missing.
+    /// query, and they reject a body in which a required <c>bool</c> is missing.
     /// </summary>
     internal required bool HasOwnParameters { get; init; }
 
@@ -80,7 +80,7 @@ internal sealed class BindingPlan
             Json = _json,
             ReadsForm = readsForm,
             IsCompletedLater = IsCompletedLater,
-            RefusesUnknownMembers = _json.RefusesUnknownMembers(_request.ParameterType)
+            RefusesUnknownMembers = _json.RefusesUnknownMembers
                 && !_activator.Members.Any(member => member.IsExtensionData),
             ImplicitBody = FindImplicitBody(sources!),
         };

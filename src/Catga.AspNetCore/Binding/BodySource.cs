@@ -8,7 +8,7 @@ namespace Catga.AspNetCore.Binding;
 /// <param name="json">Reads the JSON.</param>
 /// <param name="query">Reads the query. Null if the value must be in the body.</param>
 /// <param name="needsValueTypes">
-/// Whether a missing number, date or <c>bool</c> is rejected. Otherwise, it has the default of its type.
+/// Whether every missing value type is rejected, even a <c>bool</c> or one that <c>prepare</c> has left unchanged.
 /// </param>
 internal sealed class BodySource(RequestMember member, JsonContract json, TextSource? query, bool needsValueTypes)
     : MemberSource(member, ValueLocation.Body, member.JsonName)
@@ -16,7 +16,8 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
     private readonly Lazy<JsonTypeInfo> _type = new(() => json.Of(member));
 
     internal override bool IsRequired =>
-        Member.IsRequired && (needsValueTypes || Member.Parameter is null || !Member.Type.IsValueType);
+        Member.IsRequired && (needsValueTypes || Member.Parameter is null || !Member.Type.IsValueType
+            || (json.RefusesNull && !Member.IsJsonIgnored && !RequiredParameters.CanOmit(Member.Name, Member.Type)));
 
     internal bool IsAlsoInQuery => query is not null;
 
@@ -57,7 +58,7 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
             return ConvertNull(input);
         try
         {
-            return MemberValue.Of(JsonSerializer.Deserialize(value.Span, _type.Value));
+            return MemberValue.Of(JsonValueReader.Read(value.Span, _type.Value, json.Reader));
         }
         catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
         {

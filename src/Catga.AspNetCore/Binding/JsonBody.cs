@@ -101,7 +101,7 @@ internal sealed class JsonBody
         _knownMembers[name] = value;
     }
 
-    private static string NameAt(ref Utf8JsonReader reader)
+    internal static string NameAt(ref Utf8JsonReader reader)
     {
         try
         {

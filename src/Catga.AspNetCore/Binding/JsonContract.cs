@@ -5,13 +5,20 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Catga.AspNetCore.Binding;
 
-/// <summary>Reads JSON with the application's settings, and can reject a null that the type does not allow.</summary>
-internal sealed class JsonContract(JsonSerializerOptions application, bool refusesNull)
+/// <summary>Reads JSON with the application's settings, and can reject null and missing values.</summary>
+internal sealed class JsonContract(JsonSerializerOptions application, Type request, bool refusesNull)
 {
     private readonly JsonSerializerOptions _options = new(application)
     {
         RespectNullableAnnotations = refusesNull || application.RespectNullableAnnotations,
-        TypeInfoResolver = application.TypeInfoResolver?.WithAddedModifier(NeverBoundMembers.Protect),
+        TypeInfoResolver = application.TypeInfoResolver?.WithAddedModifier(contract =>
+        {
+            // The binder checks the members of the request itself, because an endpoint filter can still set them.
+            if (refusesNull && contract.Type != request)
+                RequiredParameters.Require(contract);
+
+            NeverBoundMembers.Protect(contract);
+        }),
     };
 
     internal bool RefusesNull => refusesNull;
@@ -29,7 +36,7 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
         _options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
     /// <summary>Whether a request with unknown members is rejected.</summary>
-    internal bool RefusesUnknownMembers(Type request) => JsonUnmappedMemberHandling.Disallow ==
+    internal bool RefusesUnknownMembers => JsonUnmappedMemberHandling.Disallow ==
         (request.GetCustomAttribute<JsonUnmappedMemberHandlingAttribute>()?.UnmappedMemberHandling
             ?? _options.UnmappedMemberHandling);
 
@@ -76,7 +83,7 @@ internal sealed class JsonContract(JsonSerializerOptions application, bool refus
         && type is { Kind: JsonTypeInfoKind.Object, CreateObject: null, PolymorphismOptions: null };
 
     /// <summary>Lets clients omit the id of a request, even if it is <c>required</c>.</summary>
-    internal void MakeIdentityOptional(Type request) =>
+    internal void MakeIdentityOptional() =>
         _options.TypeInfoResolver = _options.TypeInfoResolver?.WithAddedModifier(contract =>
         {
             foreach (JsonPropertyInfo property in contract.Type == request ? contract.Properties : [])

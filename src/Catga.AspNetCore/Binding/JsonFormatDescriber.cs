@@ -59,6 +59,13 @@ internal static partial class JsonFormatDescriber
             ? NamesOf(parent)
             : null;
 
+    /// <summary>Lists the members that a body can set, unless derived types disagree about their types.</summary>
+    internal static Dictionary<string, JsonTypeInfo> MemberTypesOf(JsonTypeInfo type) => (
+        from name in SelfAndDerived(type).SelectMany(NamesOf).Distinct(ComparerOf(type))
+        let found = Find(type, [name])
+        where found.Length == 1
+        select (name, found[0])).ToDictionary(ComparerOf(type));
+
     private static JsonTypeInfo[] Find(JsonTypeInfo root, string?[] steps) => steps.Aggregate(
         (JsonTypeInfo[])[Unwrap(root)],
         (types, step) => [.. types.SelectMany(type => PartsOf(type, step)).Select(Unwrap).Distinct()]);
@@ -68,16 +75,20 @@ internal static partial class JsonFormatDescriber
         if (type.Kind == (name is null ? JsonTypeInfoKind.Enumerable : JsonTypeInfoKind.Dictionary))
             return [type.Options.GetTypeInfo(type.ElementType!)];
 
-        StringComparer names =
-            type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
-        return (type.PolymorphismOptions?.DerivedTypes ?? [])
-            .Select(derived => type.Options.GetTypeInfo(derived.DerivedType))
-            .Prepend(type)
+        return SelfAndDerived(type)
             .SelectMany(MembersOf)
-            .Where(property => names.Equals(property.Name, name))
+            .Where(property => ComparerOf(type).Equals(property.Name, name))
             .Select(TypeOf)
             .OfType<JsonTypeInfo>();
     }
+
+    private static IEnumerable<JsonTypeInfo> SelfAndDerived(JsonTypeInfo type) =>
+        (type.PolymorphismOptions?.DerivedTypes ?? [])
+            .Select(derived => type.Options.GetTypeInfo(derived.DerivedType))
+            .Prepend(type);
+
+    private static StringComparer ComparerOf(JsonTypeInfo type) =>
+        type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
     private static JsonTypeInfo? TypeOf(JsonPropertyInfo property)
     {
@@ -100,7 +111,7 @@ internal static partial class JsonFormatDescriber
             ? (JsonConverter?)Activator.CreateInstance(declared)
             : property.CustomConverter;
 
-    private static bool IsBuiltIn(JsonConverter converter) =>
+    internal static bool IsBuiltIn(JsonConverter converter) =>
         converter.GetType().Assembly == typeof(JsonConverter).Assembly;
 
     // An ignored property has neither accessor.
@@ -113,7 +124,7 @@ internal static partial class JsonFormatDescriber
             .Select(property => property.Name),
     ];
 
-    private static JsonTypeInfo Unwrap(JsonTypeInfo type) =>
+    internal static JsonTypeInfo Unwrap(JsonTypeInfo type) =>
         Nullable.GetUnderlyingType(type.Type) is { } underlying && !HasCustomConverter(type)
             ? type.Options.GetTypeInfo(underlying)
             : type;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -27,17 +28,27 @@ internal sealed class BodyBinder(Type request, RequestActivator activator, JsonC
         && json.Options.TryGetTypeInfo(request, out JsonTypeInfo? type)
         && type is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
 
+    private HashSet<string> RequiredNames => field ??=
+        new(_type.Value.Properties.Where(RequiredParameters.IsRequired).Select(each => each.Name), json.Names);
+
     internal override async ValueTask<BoundRequest> BindAsync(HttpContext context)
     {
-        object bound = await RequestBody.ReadAsync(context, _type.Value).ConfigureAwait(false) ?? CreateEmpty(context);
+        if (await RequestBody.ReadBytesAsync(context).ConfigureAwait(false) is not { } text)
+            return new(CreateEmpty(context), Missing: []);
 
-        // System.Text.Json sets a missing parameter of the constructor to null, whatever its type says.
+        // System.Text.Json sets a missing parameter of the constructor to null or 0, whatever its type says.
+        object bound = RequestBody.Deserialize(text, _type.Value, json);
+        JsonBody? body = null;
         return new(bound, [.. activator.Members
-            .Where(member => member is { IsRequiredReference: true, Parameter: not null, CanBeRead: true }
-                && member.ReadFrom(bound) is null)
+            .Where(member => member is { IsRequired: true, Parameter: not null, CanBeRead: true } && IsMissing(member))
             .Select(member => new MissingMember(
                 member, member.JsonName, ValueLocation.Body,
                 () => JsonFormatDescriber.Describe(_type.Value, member.JsonName)))]);
+
+        bool IsMissing(RequestMember member) => member.ReadFrom(bound) is not { } value
+            || (json.RefusesNull && member.Type.IsValueType && RequiredNames.Contains(member.JsonName)
+                && value.Equals(RuntimeHelpers.GetUninitializedObject(member.Type))
+                && !(body ??= JsonBody.Parse(text, RequiredNames, json)).TryGet(member.JsonName, out _));
     }
 
     private object CreateEmpty(HttpContext context)

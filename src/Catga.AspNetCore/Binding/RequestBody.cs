@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Net.Http.Headers;
+using Microsoft.AspNetCore.Mvc.Formatters;
 
 namespace Catga.AspNetCore.Binding;
 
@@ -52,17 +52,16 @@ internal static class RequestBody
         return (int)Math.Min(size, Array.MaxLength);
     }
 
-    /// <summary>Reads the body as an object of a type. Returns null if there is no body.</summary>
-    internal static async Task<object?> ReadAsync(HttpContext context, JsonTypeInfo type)
+    /// <summary>Reads a whole body as an object of a type.</summary>
+    /// <remarks>
+    /// Reading a stream would hold pooled buffers of three times the longest value. With a pipe, converters that ignore
+    /// <see cref="Utf8JsonReader.HasValueSequence"/> would read empty values.
+    /// </remarks>
+    internal static object Deserialize(ReadOnlyMemory<byte> text, JsonTypeInfo type, JsonContract json)
     {
-        // Reading a stream would hold pooled buffers of three times the longest value. With a pipe, converters that
-        // ignore Utf8JsonReader.HasValueSequence would read empty values.
-        if (await ReadBytesAsync(context).ConfigureAwait(false) is not { } json)
-            return null;
-
         try
         {
-            return JsonSerializer.Deserialize(json.Span, type)
+            return JsonValueReader.Read(text.Span, type, json.Reader)
                 ?? throw BindingErrorFactory.Of(BindingErrorFactory.WrongBody(type));
         }
         catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
@@ -124,20 +123,10 @@ internal static class RequestBody
         if (!context.Request.HasJsonContentType())
             throw ContentTypeError.Of(context, ContentTypeError.Json);
 
+        MediaType type = new(context.Request.ContentType!);
+        Encoding encoding = (type.Charset.HasValue ? type.Encoding : Encoding.UTF8)
+            ?? throw ContentTypeError.UnsupportedCharset(context);
         Stream body = context.Request.BodyReader.AsStream(leaveOpen: true);
-        MediaTypeHeaderValue type = MediaTypeHeaderValue.Parse(context.Request.ContentType);
-        if (!type.Charset.HasValue)
-            return body;
-        try
-        {
-            var encoding = Encoding.GetEncoding(HeaderUtilities.RemoveQuotes(type.Charset).ToString());
-            return encoding.CodePage == Encoding.UTF8.CodePage
-                ? body
-                : Encoding.CreateTranscodingStream(body, encoding, Encoding.UTF8);
-        }
-        catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
-        {
-            throw ContentTypeError.UnsupportedCharset(context);
-        }
+        return encoding is UTF8Encoding ? body : Encoding.CreateTranscodingStream(body, encoding, Encoding.UTF8);
     }
 }

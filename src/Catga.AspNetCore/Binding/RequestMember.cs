@@ -68,9 +68,6 @@ internal sealed class RequestMember
     /// <summary>Whether the client must send a value.</summary>
     internal bool IsRequired { get; private init; }
 
-    /// <summary>Whether a missing value would leave a null where the type does not allow it.</summary>
-    internal bool IsRequiredReference => IsRequired && !Type.IsValueType;
-
     internal static RequestMember Of(ParameterInfo parameter, MemberInfo? declared, JsonSerializerOptions json)
     {
         bool acceptsNull =

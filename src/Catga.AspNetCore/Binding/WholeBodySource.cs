@@ -9,8 +9,8 @@ internal sealed class WholeBodySource(RequestMember member, JsonContract json)
     private readonly Lazy<JsonTypeInfo> _type = new(() => json.Of(member));
 
     internal override async ValueTask<MemberValue> ReadAsync(RequestInput input) =>
-        await RequestBody.ReadAsync(input.Context, _type.Value).ConfigureAwait(false) is { } value
-            ? MemberValue.Of(value)
+        await RequestBody.ReadBytesAsync(input.Context).ConfigureAwait(false) is { } text
+            ? MemberValue.Of(RequestBody.Deserialize(text, _type.Value, json))
             : MemberValue.Missing;
 
     internal override string? Describe() => json.Describe(Member);

@@ -1,0 +1,84 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Deserializes JSON, and rejects the enums, numbers and durations that a query string cannot have.</summary>
+/// <remarks>It reads the JSON twice, because converters would lose the application's number and enum formats.</remarks>
+internal static class JsonValueReader
+{
+    private static readonly ConditionalWeakTable<JsonTypeInfo, Dictionary<string, JsonTypeInfo>> Members = [];
+
+    /// <summary>Reads a value of a type.</summary>
+    /// <exception cref="JsonException">The JSON does not fit the type.</exception>
+    internal static object? Read(ReadOnlySpan<byte> json, JsonTypeInfo type, JsonReaderOptions options)
+    {
+        object? value = JsonSerializer.Deserialize(json, type);
+        Utf8JsonReader reader = new(json, options);
+        reader.Read();
+        return FindMisread(ref reader, JsonFormatDescriber.Unwrap(type)) is { } path
+            ? throw new JsonException("The value is ambiguous.", $"${path}", lineNumber: null, bytePositionInLine: null)
+            : value;
+    }
+
+    /// <summary>Returns the path of the first rejected value inside the current one; null if there is none.</summary>
+    private static string? FindMisread(ref Utf8JsonReader reader, JsonTypeInfo? type)
+    {
+        if (type is null or { Kind: JsonTypeInfoKind.None }
+            || reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
+        {
+            reader.Skip();
+            return type is not null && IsMisread(reader, type) ? "" : null;
+        }
+
+        JsonTypeInfo? item = type.Kind == JsonTypeInfoKind.Object
+            ? null
+            : JsonFormatDescriber.Unwrap(type.Options.GetTypeInfo(type.ElementType!));
+        for (int index = 0;
+            reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray);
+            index++)
+        {
+            string? name = reader.TokenType == JsonTokenType.PropertyName ? JsonBody.NameAt(ref reader) : null;
+            if (name is not null)
+                reader.Read();
+
+            JsonTypeInfo? part =
+                item ?? Members.GetValue(type, JsonFormatDescriber.MemberTypesOf).GetValueOrDefault(name ?? "");
+            if (FindMisread(ref reader, part) is { } path)
+                return (name is null ? $"[{index}]" : name.ContainsAny('.', '[') ? $"['{name}']" : $".{name}") + path;
+        }
+
+        return null;
+    }
+
+    private static bool IsMisread(Utf8JsonReader reader, JsonTypeInfo contract)
+    {
+        Type type = contract.Type;
+        if (!(type.IsEnum || type == typeof(double) || type == typeof(float) || type == typeof(TimeSpan))
+            || reader.TokenType is not (JsonTokenType.Number or JsonTokenType.String)
+            || !JsonFormatDescriber.IsBuiltIn(contract.Converter))
+        {
+            return false;
+        }
+
+        try
+        {
+            string text = Encoding.UTF8.GetString(reader.ValueSpan);
+            return AmbiguousTextDetector.IsAmbiguous(
+                reader.ValueIsEscaped ? reader.GetString()! : text, JsonSerializer.Deserialize(ref reader, contract))
+                && !IsOpenEnum(type);
+        }
+        catch (JsonException)
+        {
+            // The member has its own number handling, or belongs to another derived type.
+            return false;
+        }
+    }
+
+    // The names do not list all valid values. An enum without names is a strongly typed number.
+    private static bool IsOpenEnum(Type type) =>
+        type == typeof(HttpStatusCode) || (type.IsEnum && Enum.GetNames(type).Length == 0);
+}

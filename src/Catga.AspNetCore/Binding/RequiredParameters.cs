@@ -1,0 +1,36 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Catga.AspNetCore.Binding;
+
+/// <summary>Keeps System.Text.Json from passing 0 or null for a constructor parameter that a client omits.</summary>
+internal static class RequiredParameters
+{
+    /// <summary>Whether the default of a member's type is the usual meaning of an omitted value.</summary>
+    /// <remarks>A new entity has no ID, and a struct such as <c>Optional&lt;T&gt;</c> records the omission.</remarks>
+    internal static bool CanOmit(string name, Type type) => name is "Id" or "id" or "ID"
+        || type == typeof(bool) || type == typeof(JsonElement) || type is { IsValueType: true, IsGenericType: true };
+
+    /// <summary>Requires the parameters of an object inside a request.</summary>
+    internal static void Require(JsonTypeInfo contract)
+    {
+        foreach (JsonPropertyInfo member in contract.Properties)
+        {
+            if (IsRequired(member) && !RequestMember.IsOfIdentity(contract.Type, member.AssociatedParameter!.Name))
+            {
+                // The serializer demands a setter for a required member, even if the constructor takes the value.
+                member.Set ??= static (_, _) => { };
+                member.IsRequired = true;
+            }
+        }
+    }
+
+    internal static bool IsRequired(JsonPropertyInfo member) =>
+        member is { AssociatedParameter: { HasDefaultValue: false, IsNullable: false, IsMemberInitializer: false } }
+        && !member.IsExtensionData
+        && !CanOmit(member.AssociatedParameter.Name, member.PropertyType)
+        && (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
+            is not (JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenReading);
+}
