@@ -6,31 +6,37 @@ namespace Catga.Service.Defaults;
 
 /// <summary>Runs the FluentValidation validators that the application registers, but does not run itself.</summary>
 /// <remarks>It uses reflection, so that a service does not depend on a version of FluentValidation.</remarks>
-internal static class RegisteredValidators
+internal sealed class RegisteredValidators(RouteCatalog catalog)
 {
     private const int MaxErrors = 100;
 
-    private static readonly Type? Validator = Type.GetType("FluentValidation.IValidator`1, FluentValidation");
+    private readonly Dictionary<Type, Type> _serviceByRequest =
+        ListValidators(catalog.Services).Distinct().ToDictionary(service => service.GenericTypeArguments[0]);
 
     internal static void AddTo(IServiceCollection services)
     {
         RouteCatalog catalog = RouteCatalog.Of(services);
-        foreach (Type behavior in Validator is null ? [] : (Type[])[typeof(Validate<,>), typeof(ValidateStream<,>)])
+        services.AddSingleton<RegisteredValidators>();
+        foreach (Type behavior in (Type[])[typeof(Validate<,>), typeof(ValidateStream<,>)])
         {
             catalog.Add(new OpenBehavior(behavior, ServiceLifetime.Scoped, BehaviorOrder.Validation)
             {
                 DependsOnChain = true,
-                Applies = route => Validator!.MakeGenericType(route.MessageType) is var validator
-                    && services.Any(service => service.ServiceType == validator)
+                Applies = route =>
+                    ListValidators(services).Any(service => service.GenericTypeArguments[0] == route.MessageType)
                     && new MissingValidationCheck(catalog).LacksValidators(route, declaredOnly: true),
             });
         }
     }
 
-    private static async ValueTask<CatgaError?> RunAsync<TRequest>(
+    private static IEnumerable<Type> ListValidators(IServiceCollection services) => services
+        .Select(service => service.ServiceType)
+        .Where(service => service.IsConstructedGenericType && MissingValidationCheck.IsValidator(service));
+
+    private async ValueTask<CatgaError?> RunAsync<TRequest>(
         IServiceProvider services, TRequest request, CancellationToken cancellationToken)
     {
-        Type service = Validator!.MakeGenericType(typeof(TRequest));
+        Type service = _serviceByRequest[typeof(TRequest)];
         List<object> failures = [];
         foreach (object? validator in services.GetServices(service))
         {
@@ -51,24 +57,24 @@ internal static class RegisteredValidators
 
     private static T Read<T>(object source, string name) => (T)source.GetType().GetProperty(name)!.GetValue(source)!;
 
-    private sealed class Validate<TRequest, TResponse>(IServiceProvider services)
+    private sealed class Validate<TRequest, TResponse>(RegisteredValidators validators, IServiceProvider services)
         : IPipelineBehavior<TRequest, TResponse>
     {
         public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
             TRequest request, TNext next, CancellationToken cancellationToken)
             where TNext : struct, INext<TRequest, TResponse> =>
-            await RunAsync(services, request, cancellationToken).ConfigureAwait(false)
+            await validators.RunAsync(services, request, cancellationToken).ConfigureAwait(false)
                 ?? await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    private sealed class ValidateStream<TRequest, TItem>(IServiceProvider services)
+    private sealed class ValidateStream<TRequest, TItem>(RegisteredValidators validators, IServiceProvider services)
         : IStreamPipelineBehavior<TRequest, TItem>
     {
         public async IAsyncEnumerable<TItem> HandleAsync<TNext>(
             TRequest request, TNext next, [EnumeratorCancellation] CancellationToken cancellationToken)
             where TNext : struct, IStreamNext<TRequest, TItem>
         {
-            if (await RunAsync(services, request, cancellationToken).ConfigureAwait(false) is { } error)
+            if (await validators.RunAsync(services, request, cancellationToken).ConfigureAwait(false) is { } error)
                 throw new CatgaException(error);
 
             await foreach (TItem item in next.Invoke(request, cancellationToken).ConfigureAwait(false))

@@ -46,7 +46,7 @@ internal sealed class MissingValidationCheck(RouteCatalog catalog)
             report.Add(code, $"No behavior {omission}: {StartupReport.List(names)}. {remedy}");
     }
 
-    private static bool IsValidator(Type type) => type is { Namespace: "FluentValidation", Name: "IValidator`1" };
+    internal static bool IsValidator(Type type) => type is { Namespace: "FluentValidation", Name: "IValidator`1" };
 
     // A part of the name is the only way to detect a custom behavior.
     private static bool MayValidate(ChainPart part) => part.Type.Name.Contains("Valid", StringComparison.Ordinal);
