@@ -30,6 +30,9 @@ internal sealed class ChangeTrackerRepair(ScopeContexts scope)
         context.ChangeTracker.StateChanged += Repair;
     }
 
+    /// <summary>Whether a rollback has removed an entry.</summary>
+    internal bool IsStale(EntityEntry entry) => _stale.TryGetValue(entry.AsUpdateEntry(), out _);
+
     private void TakeSnapshot(object? sender, EntityStateChangingEventArgs change)
     {
         if (!_stale.TryGetValue(change.Entry.AsUpdateEntry(), out DbContext? context))

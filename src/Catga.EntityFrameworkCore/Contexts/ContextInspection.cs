@@ -17,10 +17,12 @@ internal static class ContextInspection
     private static readonly FieldInfo? Services =
         typeof(DbContext).GetField("_contextServices", BindingFlags.Instance | BindingFlags.NonPublic);
 
-    /// <summary>Whether a context has changes that no task is saving. An unused context is not initialized.</summary>
-    internal static bool HasIdleChanges(DbContext context) =>
-        Services?.GetValue(context) is not null && ScopeContexts.IsAlive(context) && !MayBeBusy(context)
-        && HasChanges(context);
+    /// <summary>Whether a context has changes that no task is saving.</summary>
+    internal static bool HasIdleChanges(DbContext context) => IsIdle(context) && HasChanges(context);
+
+    /// <summary>Whether a context has been used, and no task uses it now. An unused one is not initialized.</summary>
+    internal static bool IsIdle(DbContext context) =>
+        Services?.GetValue(context) is not null && ScopeContexts.IsAlive(context) && !MayBeBusy(context);
 
     /// <summary>Whether the connection is open, so that a query may be running on another thread.</summary>
     internal static bool MayBeBusy(DbContext context) =>

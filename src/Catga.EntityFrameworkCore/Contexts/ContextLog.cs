@@ -23,8 +23,8 @@ internal static partial class ContextLog
     internal static partial void SavesOutside(ILogger logger, string request, string context);
 
     [LoggerMessage(EventId = 4806, Level = LogLevel.Warning,
-        Message = "The caller of {Request} tracks a {Entity} with a loaded collection, which cannot be reloaded, so "
-            + "the handler may miss newer items. Use AsNoTracking() in the caller")]
+        Message = "The caller of {Request} tracks a {Entity} with a loaded collection, which lacks newer items unless "
+            + "the handler loads it again. Use Include in the handler, or AsNoTracking() in the caller")]
     internal static partial void StaysStale(ILogger logger, string request, string entity);
 
     [LoggerMessage(EventId = 4808, Level = LogLevel.Warning,

@@ -8,10 +8,10 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>A query returns a tracked entity as it is, even if another transaction has changed its row.</remarks>
 internal static class EntityReloader
 {
-    /// <summary>Whether an entity has a loaded collection navigation, to which a reload adds no new rows.</summary>
-    /// <remarks>The original query may have had a filter, so it cannot be repeated.</remarks>
-    internal static bool HasLoadedCollection(EntityEntry entry) => TrackedEntries.WithoutDetection(
-        entry.Context, () => entry.Collections.Any(each => each.IsLoaded && !each.Metadata.TargetEntityType.IsOwned()));
+    /// <summary>Lists the loaded collection navigations, to which a reload of the entity adds no new rows.</summary>
+    internal static CollectionEntry[] FindLoadedCollections(EntityEntry entry) => TrackedEntries.WithoutDetection(
+        entry.Context,
+        () => entry.Collections.Where(each => each.IsLoaded && !each.Metadata.TargetEntityType.IsOwned()).ToArray());
 
     /// <summary>
     /// Reloads some entities. <paramref name="takesToken"/> decides whether an unchanged entity gets its row's

@@ -27,7 +27,6 @@ internal sealed class FollowUpChangeSaver(DbContext context, ScopeContexts scope
                     return changes;
 
                 knownEvents = _events.Count;
-                saves.ReportRewrites();
                 if (!await saves.SaveAsync(context, cancellationToken).ConfigureAwait(false)
                     || !ScopeContexts.HasChanges(context))
                 {

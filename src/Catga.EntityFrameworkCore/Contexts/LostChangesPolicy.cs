@@ -4,6 +4,7 @@ using System.Transactions;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -14,9 +15,11 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class LostChangesPolicy(
     IOptions<EntityFrameworkOptions> options,
     ILogger<LostChangesPolicy> logger,
+    HandlerDatabaseAccessInspector inspector,
     RuntimeWarnings? runtimeWarnings = null)
 {
     private readonly WarningDeduplicator _warnings = new();
+    private readonly ConcurrentDictionary<(Type Request, Type Entity), HashSet<string>> _keyCopies = [];
 
     /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
     internal LogOnceLogger Warnings { get; } = new(logger);
@@ -37,6 +40,10 @@ internal sealed class LostChangesPolicy(
         $"The handler of {request.Name} has cleared the change tracker, which contained a nested command's unsaved "
         + $"change to a {entity.Name}. Nothing was saved. Call SaveChangesAsync before ChangeTracker.Clear.");
 
+    internal static InvalidOperationException DescribeClearedByNested(Type nested, Type entity) => new(
+        $"The handler of {nested.Name} has cleared the change tracker, which contained its sender's unsaved change to "
+        + $"a {entity.Name}. Nothing was saved. Call SaveChangesAsync before you send {nested.Name}.");
+
     internal static InvalidOperationException DescribeChangeInGet(Type request) => new(WarningFilter.Format(
         WarningCode.TransactionalGet,
         $"The handler of {request.Name} has changed an entity during a GET request, so nothing was saved. If the "
@@ -48,6 +55,12 @@ internal sealed class LostChangesPolicy(
             $"The handler of {request.Name} has added a {entity.Name} whose key is generated on save, but {place} has "
             + "copied that key while it was empty. Call SaveChangesAsync before you read the key or add a domain "
             + "event, or assign the key yourself."));
+
+    internal static InvalidOperationException DescribeSchedulerNotEnlisted() => new(WarningFilter.Format(
+        WarningCode.SchedulerNotEnlisted,
+        "IJobScheduler is called in a TransactionScope, but the connection string turns off enlistment, so a rollback "
+        + "would not undo the call. Remove Enlist=false, begin the transaction on the context, or make the call in a "
+        + "scope with TransactionScopeOption.Suppress."));
 
     internal static InvalidOperationException DescribeKeptAttempt(Type request) => new(WarningFilter.Format(
         WarningCode.FailedAttemptCommitted,
@@ -62,6 +75,13 @@ internal sealed class LostChangesPolicy(
             + "handler, so the event would be half handled. Nothing was saved. Let the exception propagate, or catch "
             + "it in the event handler."),
         failure);
+
+    /// <summary>Lists the places to which the handler of a request copies the key of an entity.</summary>
+    internal HashSet<string> FindKeyCopies(Type request, IEntityType entity) => _keyCopies.GetOrAdd(
+        (request, entity.ClrType),
+        static (pair, state) => CalledMethodFinder.Try(() =>
+            new KeyCopyFinder(pair.Entity, state.Key).Find(pair.Request, state.Handlers)) ?? [],
+        (Key: entity.FindPrimaryKey()!.Properties[0], Handlers: inspector.HandlersOf(request)));
 
     internal void ReportChangesAfterLastSave(Type request, string changes) => runtimeWarnings?.Warn(
         WarningCode.ChangesAfterLastSave,

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.EntityFrameworkCore.Tables;
@@ -19,9 +20,11 @@ internal sealed class MessageEntities(ApplicationDatabase database, IOptions<Mes
     private const int MaxTypes = 1000;
 
     private readonly ConcurrentDictionary<Type, Type?> _entityTypes = new();
+    private readonly ConditionalWeakTable<IModel, MessageEntities> _ofModels = [];
 
     private IModel Model
     {
+        init;
         get
         {
             if (field is null)
@@ -32,6 +35,17 @@ internal sealed class MessageEntities(ApplicationDatabase database, IOptions<Mes
 
             return field;
         }
+    }
+
+    /// <summary>Returns the type of an entity in a message that a context tracks; null if there is none.</summary>
+    internal Type? FindTracked(object message, DbContext context)
+    {
+        object[] found =
+            _ofModels.GetValue(context.Model, model => new(database, options) { Model = model }).FindIn(message);
+        return found.Length == 0
+            ? null
+            : new TrackedEntries(context).Entities.Intersect(found, ReferenceEqualityComparer.Instance)
+                .FirstOrDefault()?.GetType();
     }
 
     /// <summary>Returns the first type of entity that a type of message can contain; null if there is none.</summary>

@@ -13,14 +13,14 @@ namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Detects that a handler copied the key of a new entity before the save generated it.</summary>
 /// <remarks>
-/// A value's origin cannot be traced. An empty ID that is named after the entity, such as <c>OrderId</c>, is refused.
-/// Any other empty ID next to a generated key only causes a warning.
+/// An empty ID is refused if the handler's code copies the key to it, or if it is named after the entity, such as
+/// <c>OrderId</c>. Any other empty ID next to a generated key only causes a warning.
 /// </remarks>
 internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
 {
     private readonly Dictionary<Type, Type> _entityByKey = [];
-    private readonly HashSet<Type> _savedEntities = [];
-    private readonly List<(Type Request, string Name, Type Key)> _empty = [];
+    private readonly HashSet<IEntityType> _savedEntities = [];
+    private readonly List<(Type Request, string Response, string Name, Type Key)> _empty = [];
 
     // The newest entity of each type that has had a temporary key.
     private readonly ConcurrentDictionary<Type, EntityEntry> _newestEntries = [];
@@ -42,7 +42,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
             && change.Entry.Metadata.FindPrimaryKey()?.Properties is [{ ValueGenerated: ValueGenerated.OnAdd } key])
         {
             _entityByKey.TryAdd(key.ClrType, change.Entry.Metadata.ClrType);
-            _savedEntities.Add(change.Entry.Metadata.ClrType);
+            _savedEntities.Add(change.Entry.Metadata);
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
 
     /// <summary>Checks whether a message has an empty ID while an entity still waits for its key.</summary>
     /// <param name="request">The request whose handler has created the message.</param>
-    /// <param name="place">Describes the message.</param>
+    /// <param name="place">Describes the message, and ends with its name.</param>
     /// <param name="message">The message, or its JSON as a string or as bytes.</param>
     internal void CheckMessage(Type request, string place, object message)
     {
@@ -74,7 +74,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
                 ReadOnlyMemory<byte> json => FindEmptyIds(Encoding.UTF8.GetString(json.Span)),
                 _ => [.. FindEmptyMembers(message).Where(id => id.Key == key).Select(id => id.Name)],
             };
-            if (Array.Exists(names, name => IsNamedAfter(entity, name)))
+            if (Array.Exists(names, name => IsCopy(request, entry.Metadata, place.Split(' ', '.', '+')[^1], name)))
                 throw LostChangesPolicy.DescribeEmptyKey(request, entity, place);
             if (names.Length > 0)
                 ContextLog.CopiesEmptyKey(policy.Warnings, request.Name, entity.Name, place);
@@ -87,15 +87,16 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
         object? value = response is not null && ResultType.For<TResponse>.Type is { } kind
             ? kind.FindError(response) ?? kind.ValueOf(response)
             : response;
-        _empty.AddRange(FindEmptyMembers(value).Select(id => (request, id.Name, id.Key)));
+        _empty.AddRange(FindEmptyMembers(value).Select(id => (request, value!.GetType().Name, id.Name, id.Key)));
     }
 
     internal void Check(Type request, OutboxRow[] messages)
     {
-        foreach ((Type answering, string name, Type key) in _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
+        foreach ((Type answering, string response, string name, Type key) in
+            _empty.Where(each => _entityByKey.ContainsKey(each.Key)))
         {
-            if (_savedEntities.FirstOrDefault(entity => IsNamedAfter(entity, name)) is { } named)
-                throw LostChangesPolicy.DescribeEmptyKey(answering, named, "its response");
+            if (_savedEntities.FirstOrDefault(entity => IsCopy(answering, entity, response, name)) is { } copied)
+                throw LostChangesPolicy.DescribeEmptyKey(answering, copied.ClrType, "its response");
             ContextLog.CopiesEmptyKey(policy.Warnings, answering.Name, _entityByKey[key].Name, "its response");
         }
 
@@ -109,9 +110,10 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
     private static string[] FindEmptyIds(string json) =>
         [.. EmptyId.Matches(json).Select(id => id.Groups["name"].Value)];
 
-    private static bool IsNamedAfter(Type entity, string member) =>
-        member.Replace("_", "", StringComparison.Ordinal)
-            .Equals($"{entity.Name}Id", StringComparison.OrdinalIgnoreCase);
+    private bool IsCopy(Type request, IEntityType entity, string message, string member) =>
+        member.Replace("_", "", StringComparison.Ordinal) is var name
+        && (name.Equals($"{entity.ClrType.Name}Id", StringComparison.OrdinalIgnoreCase)
+            || policy.FindKeyCopies(request, entity).Contains(KeyCopyFinder.PlaceOf(message, name)));
 
     private IEnumerable<(string Name, Type Key)> FindEmptyMembers(object? value) => value is null or Unit
         ? []

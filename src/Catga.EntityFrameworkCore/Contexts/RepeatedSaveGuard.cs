@@ -8,7 +8,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 {
     private readonly List<(DbContext, ChangeTracker)> _watchedContexts = [];
     private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _leftovers = [];
-    private readonly List<EntityEntry> _writtenEntries = [];
+    private readonly RewriteDetector _rewrites = new(policy, request);
     private int _runningCount;
 
     /// <summary>Whether a save is calling the application's interceptors or its SaveChanges override.</summary>
@@ -16,6 +16,9 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 
     /// <summary>How many entities were saved so far.</summary>
     internal int Count { get; private set; }
+
+    /// <summary>How many saves have failed so far.</summary>
+    internal int FailureCount { get; private set; }
 
     /// <summary>The keys that were generated only after code could have copied them.</summary>
     internal PrematureKeyCopyDetector Keys { get; } = new(policy);
@@ -27,6 +30,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     {
         _watchedContexts.Add((context, context.ChangeTracker));
         context.ChangeTracker.Tracked += Keys.RecordAdded;
+        context.ChangeTracker.StateChanged += RecordWritten;
         context.SavingChanges += OnSavingChanges;
         context.SavedChanges += RecordSuccess;
         context.SaveChangesFailed += RecordFailure;
@@ -42,27 +46,19 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     /// <summary>Called after a rollback to a savepoint, which may have undone a save.</summary>
     internal void Forget() => _leftovers.Clear();
 
+    /// <summary>Makes the commit repeat the failed saves, because they contain another handler's changes.</summary>
+    internal void ForgetFailures()
+    {
+        foreach (DbContext context in _leftovers.Where(each => each.Value.HasFailed).Select(each => each.Key).ToArray())
+            _leftovers.Remove(context);
+    }
+
     /// <summary>Whether the only pending changes are those of a failed save whose error the handler caught.</summary>
     internal bool IsGivenUp(DbContext context) =>
         !HasEvents && _leftovers.TryGetValue(context, out var left) && left.HasFailed
         && context.ChangeTracker.HasChanges()
         && new TrackedEntries(context) is var tracked && tracked.Unsaved.Count() == left.Entries.Length
         && left.Entries.All(entry => entry.IsSame(tracked));
-
-    /// <summary>Reports the entities that Catga's last save has written, and that are modified again.</summary>
-    internal void ReportRewrites()
-    {
-        string[] properties =
-        [
-            .. from entry in _writtenEntries
-               where entry.State == EntityState.Modified
-               from member in entry.Properties.Concat<MemberEntry>(entry.ComplexProperties)
-               where member.IsModified
-               select $"{entry.Metadata.ShortName()}.{member.Metadata.Name}",
-        ];
-        if (properties.Length > 0)
-            policy.ReportRewrite(request, properties);
-    }
 
     /// <summary>Saves a context. Returns false if the remaining changes are old and must not be saved twice.</summary>
     internal async Task<bool> SaveAsync(DbContext context, CancellationToken cancellationToken)
@@ -83,8 +79,8 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
                 ContextLog.SavesAgain(policy.Warnings, request.Name, repeated.Type.ClrType.Name);
         }
 
-        _writtenEntries.Clear();
-        int before = _runningCount++;
+        _rewrites.Check(context);
+        (int before, int written) = (_runningCount++, _rewrites.WrittenCount);
 
         // An interceptor can suppress the save, and an override can leave its changes unaccepted.
         bool isAccepted = !TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
@@ -92,13 +88,12 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         {
             Keys.RecordKey(sender, change);
             isAccepted |= change.NewState is EntityState.Unchanged or EntityState.Detached;
-            if (change.NewState == EntityState.Unchanged)
-                _writtenEntries.Add(change.Entry);
         };
         context.ChangeTracker.StateChanged += noteChange;
         try
         {
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            _rewrites.RecordEnd(written);
             return isAccepted;
         }
         finally
@@ -113,6 +108,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         foreach ((DbContext context, ChangeTracker tracker) in _watchedContexts)
         {
             tracker.Tracked -= Keys.RecordAdded;
+            tracker.StateChanged -= RecordWritten;
             context.SavingChanges -= OnSavingChanges;
             context.SavedChanges -= RecordSuccess;
             context.SaveChangesFailed -= RecordFailure;
@@ -121,11 +117,19 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 
     private void OnStateChanged(object? sender, EntityStateChangedEventArgs change) => Keys.RecordKey(sender, change);
 
+    private void RecordWritten(object? sender, EntityStateChangedEventArgs change)
+    {
+        if (IsRunning && change.NewState == EntityState.Unchanged)
+            _rewrites.RecordWritten(change.Entry);
+    }
+
     private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) => _runningCount++;
 
     private void RecordSuccess(object? sender, SavedChangesEventArgs saved)
     {
-        _runningCount--;
+        // Entity Framework raises this event after it has called the interceptors.
+        if (--_runningCount == 0)
+            _rewrites.RecordEnd(first: 0);
         Count += saved.EntitiesSavedCount;
         var context = (DbContext)sender!;
         context.ChangeTracker.StateChanged -= OnStateChanged;
@@ -138,7 +142,9 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     // Without a savepoint, a part of the failed save can still be in the transaction, and must not be committed.
     private void RecordFailure(object? sender, SaveChangesFailedEventArgs failed)
     {
-        _runningCount--;
+        FailureCount++;
+        if (--_runningCount == 0)
+            _rewrites.ForgetWritten();
         var context = (DbContext)sender!;
         context.ChangeTracker.StateChanged -= OnStateChanged;
         if (failed.Exception is DbUpdateException

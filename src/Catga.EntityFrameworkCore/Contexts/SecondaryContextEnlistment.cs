@@ -23,6 +23,7 @@ internal sealed class SecondaryContextEnlistment(
     private readonly List<BorrowedConnection> _inside = [];
     private readonly List<DbContext> _outside = [];
     private readonly List<DbContext> _used = [];
+    private readonly List<CollectionEntry> _unloadedCollections = [];
     private bool _hasBegun;
 
     /// <summary>Whether any context of the command has unsaved changes.</summary>
@@ -120,13 +121,11 @@ internal sealed class SecondaryContextEnlistment(
                     && !(keepsVersioned && each.Metadata.GetProperties().Any(column => column.IsConcurrencyToken))),
             ];
             foreach (IGrouping<IEntityType, EntityEntry> type in entries.GroupBy(entry => entry.Metadata))
-            {
-                if (type.Any(EntityReloader.HasLoadedCollection))
-                    ContextLog.StaysStale(policy.Warnings, request.Name, type.Key.ClrType.Name);
                 Array.ForEach(await StalePartDetector.FindAsync(type, cancellationToken).ConfigureAwait(false), Detach);
-            }
 
             await EntityReloader.ReloadAsync(entries, TakesToken, cancellationToken).ConfigureAwait(false);
+            foreach (EntityEntry entry in entries.Where(each => each.State != EntityState.Detached))
+                await ReloadCollectionsAsync(entry, cancellationToken).ConfigureAwait(false);
         }
 
         // The caller may have compared the token with the version that its user has edited.
@@ -141,9 +140,25 @@ internal sealed class SecondaryContextEnlistment(
     {
         (scope.OnContextCreated, scope.OnHandling) = (null, null);
         Saves.Dispose();
+        foreach (CollectionEntry items in _unloadedCollections)
+            items.IsLoaded = true;
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
         _inside.ForEach(other => other.Context.SavingChanges -= RefuseParallelSave);
         _inside.ForEach(other => other.Dispose());
+    }
+
+    // The caller's query may have had a filter, so a collection is loaded only if the model or the handler asks for it.
+    private async Task ReloadCollectionsAsync(EntityEntry entry, CancellationToken cancellationToken)
+    {
+        foreach (CollectionEntry items in EntityReloader.FindLoadedCollections(entry))
+        {
+            items.IsLoaded = false;
+            _unloadedCollections.Add(items);
+            if (items.Metadata.IsEagerLoaded)
+                await items.LoadAsync(cancellationToken).ConfigureAwait(false);
+            else
+                ContextLog.StaysStale(policy.Warnings, request.Name, entry.Metadata.ClrType.Name);
+        }
     }
 
     // The handler's query then loads the row again. A later change to the detached entity fails the next save.

@@ -16,8 +16,11 @@ internal sealed class AfterCommit(TransactionServices shared, IServiceProvider s
         if (shared.Current.Transaction is not { } transaction)
             return new(shared.Actions.RunOrPassOnAsync(shared.Callers.Find(scope), [action]));
 
+        // A rollback to a savepoint discards the action as it does a message.
+        var id = Guid.NewGuid();
+        transaction.Messages.RecordEnqueued(id);
         lock (transaction.Actions)
-            transaction.Actions.Add(action);
+            transaction.Actions.Add(() => transaction.Messages.IsDiscarded(id) ? Task.CompletedTask : action());
         return default;
     }
 }
@@ -25,7 +28,7 @@ internal sealed class AfterCommit(TransactionServices shared, IServiceProvider s
 /// <summary>Runs the actions of successful commands, after the caller's transaction, if any, has committed.</summary>
 internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandScope commands)
 {
-    private readonly ConditionalWeakTable<IDbContextTransaction, List<Func<Task>>> _waitingActions = [];
+    private readonly ConditionalWeakTable<IDbContextTransaction, WaitingActions> _waitingActions = [];
 
     internal Task RunOrPassOnAsync(DbContext? context, List<Func<Task>> actions)
     {
@@ -33,7 +36,7 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
             return Task.CompletedTask;
 
         if (context?.Database.CurrentTransaction is { } ofCaller)
-            _waitingActions.GetOrAdd(ofCaller, []).AddRange(actions);
+            _waitingActions.GetOrCreateValue(ofCaller).Actions.AddRange(actions);
         else if (Transaction.Current is { } ambient)
             ambient.TransactionCompleted += (_, ended) => RunIfCommitted(ended, context, actions);
         else
@@ -41,10 +44,16 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
         return Task.CompletedTask;
     }
 
+    /// <summary>Returns the actions that wait for the current transaction; null if there are none.</summary>
+    internal WaitingActions? FindWaiting(DbContext? context) =>
+        context?.Database.CurrentTransaction is { } ofCaller && _waitingActions.TryGetValue(ofCaller, out var waiting)
+            ? waiting
+            : null;
+
     /// <summary>Runs the actions that waited for the caller's commit.</summary>
     internal Task RunWaitingAsync(DbContext? context) =>
-        context?.Database.CurrentTransaction is { } ofCaller && _waitingActions.Remove(ofCaller, out var actions)
-            ? Task.Run(() => RunAsync(context, actions))
+        context?.Database.CurrentTransaction is { } ofCaller && _waitingActions.Remove(ofCaller, out var waiting)
+            ? Task.Run(() => RunAsync(context, waiting.Actions))
             : Task.CompletedTask;
 
     // A TransactionScope ends synchronously, and the actions must not see its ambient transaction.
@@ -76,5 +85,25 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
 
         if (!hadChanges && ContextInspection.HasChanges(context!))
             ContextLog.ActionLeftChanges(policy.Warnings, context!.GetType().Name);
+    }
+}
+
+/// <summary>The actions that wait for a transaction of the caller.</summary>
+/// <remarks>An interceptor is not told the name of a savepoint, so each rollback counts as one to the newest.</remarks>
+internal sealed class WaitingActions
+{
+    private readonly Stack<int> _countsAtSavepoints = [];
+
+    internal List<Func<Task>> Actions { get; } = [];
+
+    internal void CreateSavepoint() => _countsAtSavepoints.Push(Actions.Count);
+
+    internal void ReleaseSavepoint() => _countsAtSavepoints.TryPop(out _);
+
+    // A savepoint that is not recorded is older than all actions.
+    internal void RollBack()
+    {
+        int kept = _countsAtSavepoints.FirstOrDefault();
+        Actions.RemoveRange(kept, Actions.Count - kept);
     }
 }

@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Transactions;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
-using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -42,16 +41,9 @@ internal sealed class CallerTransactionTracker(CurrentTransaction current, Appli
             return await call().ConfigureAwait(false);
 
         TransactionServices shared = scope.GetRequiredService<TransactionServices>();
-        if (IsOutsideAmbientTransaction(context))
-        {
-            shared.RuntimeWarnings?.Warn(
-                WarningCode.SchedulerNotEnlisted,
-                "IJobScheduler is called in a TransactionScope, but the connection string turns off enlistment, so a "
-                + "rollback does not undo the call. Remove Enlist=false, or begin the transaction on the context.");
-        }
-
         UnitOfWork joined = new(new EnlistedBoundary(context, outer: null), shared, scope, context.GetType())
         {
+            IsOutsideAmbientTransaction = IsOutsideAmbientTransaction(context),
             UsesOtherDatabase =
                 await shared.Primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };

@@ -25,7 +25,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
         object[] entities = route.IsForOwner ? [] : routes.Entities.FindIn(request!);
-        Sender sender = Inspect(route, entities);
+        Sender sender = Inspect(route, request!);
         if (route.IsForOwner)
         {
             if (sender.HasTransaction)
@@ -59,13 +59,19 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
             .ConfigureAwait(false);
     }
 
-    private Sender Inspect(ForwardedRoute route, object[] entities)
+    private Sender Inspect(ForwardedRoute route, object request)
     {
         Sender sender = new(Transaction.Current is not null || shared.Current.Transaction?.Scope == contexts);
         try
         {
-            if (sender.HasTransaction || !contexts.All.Any(shared.Database.ContextType.IsInstanceOfType))
+            if (sender.HasTransaction)
                 return sender;
+
+            if (!contexts.All.Any(shared.Database.ContextType.IsInstanceOfType))
+            {
+                IEnumerable<DbContext> idle = contexts.All.Where(ContextInspection.IsIdle).Where(route.SharesContext);
+                return route.IsForOwner ? sender : sender with { TrackedEntity = FindTracked(idle) };
+            }
 
             scope.GetRequiredService<TransactionRunner>().Inspect(() =>
             {
@@ -77,8 +83,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
                 sender = new(
                     HasTransaction: false,
                     UnsavedChangesReporter.Find(used) is not null || used.Any(HasEvents),
-                    entities.Length == 0 ? null : used.SelectMany(context => new TrackedEntries(context).Entities)
-                        .Intersect(entities, ReferenceEqualityComparer.Instance).FirstOrDefault()?.GetType());
+                    FindTracked(used));
             });
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
@@ -87,6 +92,9 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         }
 
         return sender;
+
+        Type? FindTracked(IEnumerable<DbContext> used) =>
+            used.Select(context => routes.Entities.FindTracked(request, context)).OfType<Type>().FirstOrDefault();
     }
 
     private bool HasEvents(DbContext context) => shared.Options.DomainEvents.Exists(each => each.HasEvents(context));

@@ -14,6 +14,7 @@ namespace Catga.EntityFrameworkCore.Transactions;
 internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, TransactionServices shared)
 {
     private readonly List<EntityEntry> _leftovers = [];
+    private (Type Request, EntityEntry Entry)[] _clearedOfSenders = [];
     private DbUpdateException? _refusal;
     private Type? _clearedEntity;
     private bool _hasUsedSavepoint;
@@ -39,6 +40,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         Type request, TResponse response, EntryValueSnapshot[] before, bool savesNow,
         CancellationToken cancellationToken)
     {
+        _clearedOfSenders = [.. _clearedOfSenders, .. FindCleared(before).Select(entry => (request, entry))];
         EntityEntry[] changed = FindChangedSince(before);
         if (changed.Length == 0)
             return;
@@ -51,9 +53,17 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         transaction.Secondaries.Saves.Keys.RecordResponse(request, response);
     }
 
-    /// <summary>Refuses to commit the rest of a command whose deferred changes its sender has thrown away.</summary>
+    /// <summary>Refuses to commit if one handler has thrown away the unsaved changes of another.</summary>
     internal void RequireNoneCleared()
     {
+        // The sender may have attached its entity again.
+        Func<EntityEntry, EntityEntry?>? findNewest = null;
+        foreach ((Type nested, EntityEntry entry) in _clearedOfSenders)
+        {
+            if ((findNewest ??= CreateNewestFinder())(entry) is null)
+                throw LostChangesPolicy.DescribeClearedByNested(nested, entry.Metadata.ClrType);
+        }
+
         _ = AreLeft();
 
         // After a rollback to its own savepoint, the application is right to clear the context.
@@ -79,6 +89,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     {
         _ = AreLeft();
         (EntityEntry[] left, bool exist, Type? cleared) = ([.. _leftovers], HasChanges, _clearedEntity);
+        (Type, EntityEntry)[] clearedOfSenders = _clearedOfSenders;
         EntryValueSnapshot[][] contexts =
         [
             .. from each in before
@@ -90,6 +101,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         return () =>
         {
             (HasChanges, _clearedEntity) = (exist, cleared);
+            _clearedOfSenders = clearedOfSenders;
             _leftovers.Clear();
             _leftovers.AddRange(left.Select(CreateNewestFinder()).OfType<EntityEntry>());
             foreach (EntryValueSnapshot[] entries in contexts)
@@ -104,6 +116,13 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
 
     private IEnumerable<DbContext> FindChanged() =>
         transaction.Secondaries.Members.Where(UnsavedChangesReporter.HasChanges);
+
+    // An entry keeps its state when the tracker is cleared, which a rollback also does.
+    private IEnumerable<EntityEntry> FindCleared(EntryValueSnapshot[] before) =>
+        before.Length > 0 && CreateNewestFinder() is var findNewest
+            ? before.Select(each => each.Entry).Where(entry => TrackedEntries.IsUnsaved(entry)
+                && findNewest(entry) is null && transaction.Scope.TrackerRepair?.IsStale(entry) != true)
+            : [];
 
     private bool AreLeft()
     {

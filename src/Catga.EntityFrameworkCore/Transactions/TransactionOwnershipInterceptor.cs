@@ -72,6 +72,7 @@ internal sealed class TransactionOwnershipInterceptor(
         InterceptionResult result,
         CancellationToken cancellationToken = default)
     {
+        actions.FindWaiting(eventData.Context)?.CreateSavepoint();
         if (Find(eventData) is { } work)
         {
             await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
@@ -81,8 +82,11 @@ internal sealed class TransactionOwnershipInterceptor(
         return result;
     }
 
-    public override void ReleasedSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
+    public override void ReleasedSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        actions.FindWaiting(eventData.Context)?.ReleaseSavepoint();
         Find(eventData)?.Messages.Savepoints -= 1;
+    }
 
     public override Task ReleasedSavepointAsync(
         DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
@@ -93,6 +97,7 @@ internal sealed class TransactionOwnershipInterceptor(
 
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
+        actions.FindWaiting(eventData.Context)?.RollBack();
         Find(eventData)?.Secondaries.Saves.Forget();
         if (Find(eventData) is { Messages.MayLoseSome: true } work)
             work.Messages.RollBack();

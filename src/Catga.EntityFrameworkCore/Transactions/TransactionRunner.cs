@@ -203,6 +203,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             : null;
         _sender.Value!.UnsavedAtStart = before ?? [];
         (int replies, int conflicts) = (outer.Replies.Count, _contexts.ConflictCount);
+        int failures = outer.Secondaries.Saves.FailureCount;
         UnitOfWorkCheckpoint checkpoint =
             new(outer, requestType, attempt: null) { OnUndone = outer.NestedSaver.CreateSavepoint([]) };
         CatgaResult<TResponse> result = await checkpoint.RunAsync(
@@ -224,6 +225,9 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             return result;
         }
 
+        // The sender has not seen the error of such a save, so its changes do not count as abandoned.
+        if (before is { Length: > 0 } && outer.Secondaries.Saves.FailureCount > failures)
+            outer.Secondaries.Saves.ForgetFailures();
         if (!SavesNested)
             outer.Secondaries.Saves.Keys.RecordResponse(requestType, result.Value);
         if (before is not null)

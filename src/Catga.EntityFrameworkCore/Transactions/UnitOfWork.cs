@@ -47,6 +47,9 @@ internal sealed class UnitOfWork(
     /// <summary>Whether the context has other tables than those that the relay and the jobs read.</summary>
     internal bool UsesOtherDatabase { get; init; }
 
+    /// <summary>Whether the caller has a <c>TransactionScope</c> that the connection does not join.</summary>
+    internal bool IsOutsideAmbientTransaction { get; init; }
+
     /// <summary>Whether the application has begun the transaction, and so decides whether it is committed.</summary>
     internal bool IsEnlisted => boundary is EnlistedBoundary;
 
@@ -189,6 +192,9 @@ internal sealed class UnitOfWork(
     /// <summary>Writes rows of Catga while the handler runs.</summary>
     internal async Task<T> WriteAsync<T>(Func<DbContext, Task<T>> write, CancellationToken cancellationToken)
     {
+        if (IsOutsideAmbientTransaction)
+            throw LostChangesPolicy.DescribeSchedulerNotEnlisted();
+
         await RequireAsync(cancellationToken).ConfigureAwait(false);
         try
         {

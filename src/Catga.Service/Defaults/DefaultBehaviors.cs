@@ -5,7 +5,6 @@ using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Outbox;
 using Catga.Store;
-using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Service.Defaults;
 
@@ -42,9 +41,10 @@ internal static class DefaultBehaviors
                 && handler.Needs.Contains(typeof(IStoreReader))
                 && !Declares(route, typeof(LeaseReadBehavior<,>), typeof(LocalReadBehavior<,>))
                 && !Declares(route, typeof(TransactionalBehavior<,>)));
+        services.AddSingleton<HandlerContextFinder>();
         Add(services, typeof(UnsavedDbContextBehavior<,>), BehaviorOrder.Transaction + 1, ServiceLifetime.Scoped,
-            static (route, handler) => route.IsCommand && !Has<NotTransactionalAttribute>(handler)
-                && handler.Needs.Any(service => service.IsAssignableTo(typeof(DbContext))));
+            (route, handler) => route.IsCommand && !Has<NotTransactionalAttribute>(handler)
+                && HandlerContextFinder.Find(services, handler).Length > 0);
     }
 
     private static void Add(

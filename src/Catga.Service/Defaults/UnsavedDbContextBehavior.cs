@@ -8,7 +8,7 @@ namespace Catga.Service.Defaults;
 
 /// <summary>Fails a command that expects the replicated store to save its <see cref="DbContext"/>.</summary>
 internal sealed class UnsavedDbContextBehavior<TRequest, TResponse>(
-    IServiceProvider scope, RouteCatalog catalog, CommandScope commands) : IPipelineBehavior<TRequest, TResponse>
+    IServiceProvider scope, HandlerContextFinder finder, CommandScope commands) : IPipelineBehavior<TRequest, TResponse>
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
@@ -17,9 +17,8 @@ internal sealed class UnsavedDbContextBehavior<TRequest, TResponse>(
         // Changes that exist before the handler runs belong to its caller.
         DbContext[] contexts =
         [
-            .. catalog.HandlersOf((HandlerRoute)catalog.Find(typeof(TRequest))!).First().Needs
-                .Where(service => service.IsAssignableTo(typeof(DbContext)))
-                .Select(scope.GetService).OfType<DbContext>().Where(context => !HasChanges(context)),
+            .. finder.Of(typeof(TRequest)).Select(scope.GetService).OfType<DbContext>()
+                .Where(context => !HasChanges(context)),
         ];
         CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 

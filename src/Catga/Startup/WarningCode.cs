@@ -106,7 +106,7 @@ internal enum WarningCode
     [Error] PostponedWithOwnId = 7611,
     [LogOnly] DetachedTimerRuns = 7612,
     BulkStopWithoutHold = 7616,
-    SchedulerNotEnlisted = 7617,
+    [Error] SchedulerNotEnlisted = 7617,
 
     // The cluster and the replicated store
     [LogOnly] EvenMemberCount = 2012,

@@ -58,7 +58,7 @@ public sealed class EnqueueInApplicationTransactionTests(DatabaseServersFixture 
 
     [Fact]
     [Trait("Suite", "Full")]
-    public async Task A_transaction_scope_that_the_connection_does_not_join_is_reported()
+    public async Task A_transaction_scope_that_the_connection_does_not_join_is_refused()
     {
         string connection = $"{servers.Postgres};Database=d{Guid.NewGuid():N};Enlist=false;Pooling=false";
         await using TwoReplicaTestApplication site = await new TwoReplicaTestApplication(servers, StoreKind.Postgres) { Connection = connection }.StartAsync(replicas: 1);
@@ -66,11 +66,17 @@ public sealed class EnqueueInApplicationTransactionTests(DatabaseServersFixture 
         await using (AsyncServiceScope scope = site.Replicas[0].CreateAsyncScope())
         {
             using TransactionScope transaction = new(TransactionScopeAsyncFlowOption.Enabled);
+            IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
+            InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+                async () => await jobs.EnqueueAsync(new Book("refused"), Guid.NewGuid(), TestToken));
+            Assert.StartsWith("CATGA7617", refusal.Message, StringComparison.Ordinal);
+            Assert.True((await jobs.ReadQueuesAsync(TestToken)).IsSuccess);
+
+            using TransactionScope outside = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
             await WriteAsync(scope.ServiceProvider, "kept");
         }
 
         await CheckAsync(site);
-        Assert.Contains("CATGA7617", site.Log, StringComparison.Ordinal);
     }
 
     private static async Task WriteAsync(IServiceProvider scope, string text)

@@ -29,6 +29,32 @@ await CheckAsync("Nested commands", (request, write) => request.SendAsync(async 
     await request.SendAsync(() => write("refused"), refuses: true);
     await write("own");
 }), "kept", "own");
+await CheckAsync("Savepoints of the handler", (request, write) => request.SendAsync(async () =>
+{
+    IDbContextTransaction transaction = request.Ledger.Database.CurrentTransaction!;
+    await request.SendAsync(() => write("before"));
+    await transaction.CreateSavepointAsync("first");
+    await request.SendAsync(() => write("undone"));
+    await transaction.CreateSavepointAsync("second");
+    await request.SendAsync(() => write("also undone"));
+    await transaction.RollbackToSavepointAsync("first");
+    await write("after");
+}), "before", "after");
+await CheckAsync("A savepoint of the caller", (request, write) => request.Ledger.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+{
+    await using IDbContextTransaction own = await request.Ledger.Database.BeginTransactionAsync();
+    await request.SendAsync(() => write("before"));
+    request.Ledger.Add(new Account { Id = 1 });
+    await Assert.ThrowsAsync<DbUpdateException>(() => request.Ledger.SaveChangesAsync());
+    request.Ledger.ChangeTracker.Clear();
+    await own.CreateSavepointAsync("trial");
+    await request.SendAsync(() => write("undone"));
+    request.Write("undone");
+    await request.Ledger.SaveChangesAsync();
+    await own.RollbackToSavepointAsync("trial");
+    await request.SendAsync(() => write("after"));
+    await own.CommitAsync();
+}), "before", "after");
 int attempts = 0;
 await CheckAsync("A retry", (request, write) => request.SendAsync(async () =>
 {

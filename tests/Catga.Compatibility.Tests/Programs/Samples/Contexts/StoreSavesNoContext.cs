@@ -3,14 +3,17 @@
 using Catga.Store;
 
 WebApplicationBuilder builder = CreateNodeBuilder();
-builder.Services.AddDesk(NewSqlite()).AddCatga().WithReplicatedStore();
+builder.Services.AddScoped<INotes, Notes>().AddDesk(NewSqlite()).AddCatga().WithReplicatedStore();
 WebApplication app = await StartAsync<Desk>(builder.Build());
 
 Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(new Note("lost")));
+Exception indirect = await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(new Jot("lost")));
+await SendAsync(new Jot(null));
 await SendAsync(new Note(null));
 await SendAsync(new SaveNote("kept"));
 
 Assert.StartsWith("CATGA7921: The handler of Note has changed Desk", refusal.Message);
+Assert.StartsWith("CATGA7921: The handler of Jot has changed Desk", indirect.Message);
 Assert.Equal(["kept"], await app.RowsAsync());
 Assert.Equal(2, (await app.Services.GetRequiredService<IReplicatedStore>().ReadAsync()).Value.Get<int>("notes"));
 Assert.Equal(0, Logged("Warning", "CATGA7921"));
@@ -20,6 +23,28 @@ Task SendAsync(ICommand command) => InScopeAsync(app, (ISender sender) => sender
 record Note(string? Text) : ICommand;
 
 record SaveNote(string Text) : ICommand;
+
+record Jot(string? Text) : ICommand;
+
+interface INotes
+{
+    void Add(string text);
+}
+
+class Notes(Desk desk) : INotes
+{
+    public void Add(string text) => desk.Write(text);
+}
+
+class JotHandler(INotes notes) : IRequestHandler<Jot>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Jot jot, CancellationToken cancellationToken)
+    {
+        if (jot.Text is not null)
+            notes.Add(jot.Text);
+        return Unit.Value;
+    }
+}
 
 class NoteHandler(Desk desk, IStoreTransaction store) : IRequestHandler<Note>
 {
