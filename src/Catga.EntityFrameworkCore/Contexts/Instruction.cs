@@ -7,7 +7,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <param name="Offset">The position in the method.</param>
 /// <param name="Code">The operation.</param>
 /// <param name="Operand">A metadata token, the index of a variable, or the offset of a branch target.</param>
-internal readonly record struct Instruction(int Offset, OpCode Code, int Operand)
+internal sealed record Instruction(int Offset, OpCode Code, int Operand)
 {
     private const byte TwoBytePrefix = 0xFE;
 

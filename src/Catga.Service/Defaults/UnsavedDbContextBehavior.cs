@@ -1,5 +1,4 @@
 using Catga.Cluster;
-using Catga.Dispatch;
 using Catga.Execution;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
