@@ -66,6 +66,7 @@ public sealed class EnqueueInApplicationTransactionTests(DatabaseServersFixture 
         await using (AsyncServiceScope scope = site.Replicas[0].CreateAsyncScope())
         {
             using TransactionScope transaction = new(TransactionScopeAsyncFlowOption.Enabled);
+            await scope.ServiceProvider.GetRequiredService<WorkContext>().SaveChangesAsync(TestToken);
             IJobScheduler jobs = scope.ServiceProvider.GetRequiredService<IJobScheduler>();
             InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(
                 async () => await jobs.EnqueueAsync(new Book("refused"), Guid.NewGuid(), TestToken));
