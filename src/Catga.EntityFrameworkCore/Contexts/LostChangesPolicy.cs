@@ -4,7 +4,6 @@ using System.Transactions;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Startup;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -19,7 +18,6 @@ internal sealed class LostChangesPolicy(
     RuntimeWarnings? runtimeWarnings = null)
 {
     private readonly WarningDeduplicator _warnings = new();
-    private readonly ConcurrentDictionary<(Type Request, Type Entity), HashSet<string>> _keyCopies = [];
 
     /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
     internal LogOnceLogger Warnings { get; } = new(logger);
@@ -76,12 +74,7 @@ internal sealed class LostChangesPolicy(
             + "it in the event handler."),
         failure);
 
-    /// <summary>Lists the places to which the handler of a request copies the key of an entity.</summary>
-    internal HashSet<string> FindKeyCopies(Type request, IEntityType entity) => _keyCopies.GetOrAdd(
-        (request, entity.ClrType),
-        static (pair, state) => CalledMethodFinder.Try(() =>
-            new KeyCopyFinder(pair.Entity, state.Key).Find(pair.Request, state.Handlers)) ?? [],
-        (Key: entity.FindPrimaryKey()!.Properties[0], Handlers: inspector.HandlersOf(request)));
+    internal KeyCopies KeyCopies { get; } = new(inspector);
 
     internal void ReportChangesAfterLastSave(Type request, string changes) => runtimeWarnings?.Warn(
         WarningCode.ChangesAfterLastSave,

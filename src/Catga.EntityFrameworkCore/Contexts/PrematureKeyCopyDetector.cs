@@ -113,7 +113,7 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
     private bool IsCopy(Type request, IEntityType entity, string message, string member) =>
         member.Replace("_", "", StringComparison.Ordinal) is var name
         && (name.Equals($"{entity.ClrType.Name}Id", StringComparison.OrdinalIgnoreCase)
-            || policy.FindKeyCopies(request, entity).Contains(KeyCopyFinder.PlaceOf(message, name)));
+            || policy.KeyCopies.Contain(request, entity, message, name));
 
     private IEnumerable<(string Name, Type Key)> FindEmptyMembers(object? value) => value is null or Unit
         ? []

@@ -62,8 +62,6 @@ internal static class UnsavedChangesBehavior
     /// <summary>Adds the behavior to the requests that can have a context, and that may have no transaction.</summary>
     internal static void AddTo(IServiceCollection services)
     {
-        services.AddSingleton<Outbox.ISavingHandlerDetector>(
-            static provider => provider.GetRequiredService<HandlerDatabaseAccessInspector>());
         services.AddScoped<UnsavedChangesReporter>();
         services.AddScoped<IPublicationObserver, UnsavedChangesPublishMonitor>();
         services.AddScoped<Messaging.IUnsavedChanges>(
