@@ -29,7 +29,7 @@ internal sealed record ReplyKey(Guid Id, string MessageName, Guid MessageId, byt
         CreateId(kind, key.MessageName, key.MessageId, key.Caller),
         key.MessageName,
         key.MessageId,
-        key.Digest.IsEmpty ? null : key.Digest.ToArray())
+        key.Digest.IsEmpty ? null : ReplySuffix.Toggle(key.Digest.Span, key.Suffix))
     { Message = key };
 
     // The length before each text prevents two different keys from having the same bytes.

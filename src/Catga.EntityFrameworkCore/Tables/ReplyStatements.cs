@@ -131,7 +131,7 @@ internal sealed class ReplyStatements(
         DbContext context, ReplyKey key, CancellationToken cancellationToken) =>
         key.Message.Alternate is { } alternate
         && await FindAsync(context, ReplyKey.OfCommand(alternate), cancellationToken).ConfigureAwait(false) is { } row
-        && alternate.CheckDigest(row.Digest, _values) is null
+        && CheckDigest(alternate, row) is null
             ? row
             : null;
 
@@ -186,18 +186,25 @@ internal sealed class ReplyStatements(
 
     internal ReplyRow Write<TResponse>(ReplyKey key, CatgaResult<TResponse> reply) =>
         reply.TryGetValue(out TResponse? value, out CatgaError? error)
-            ? CreateRow(key, Encoding.UTF8.GetString(_values.WriteResponse(value, typeof(TResponse))))
-            : CreateRow(key, error: JsonSerializer.Serialize(error, TableJson.Default.CatgaError));
+            ? CreateRow(key, TextOf(_values.WriteResponse(value, typeof(TResponse)), key))
+            : CreateRow(
+                key, error: TextOf(JsonSerializer.SerializeToUtf8Bytes(error, TableJson.Default.CatgaError), key));
 
     /// <summary>Reads the reply for a duplicate. Returns an error if the duplicate's content differs.</summary>
     internal CatgaResult<TResponse> Read<TResponse>(ReplyRow row, ReplyKey key)
     {
-        if (key.Message.CheckDigest(row.Digest, _values) is { } reused)
+        if (CheckDigest(key.Message, row) is { } reused)
             return reused;
         return row.Response is not null
             ? _values.ReadReply<TResponse>(Encoding.UTF8.GetBytes(row.Response))
             : JsonSerializer.Deserialize(row.Error!, TableJson.Default.CatgaError)!;
     }
+
+    private static string TextOf(byte[] json, ReplyKey key) =>
+        Encoding.UTF8.GetString([.. json, .. key.Message.Suffix]);
+
+    private CatgaError? CheckDigest(InboxKey key, ReplyRow row) =>
+        key.CheckDigest(ReplySuffix.Toggle(row.Digest, Encoding.UTF8.GetBytes(row.Response ?? row.Error!)), _values);
 
     // An expired reply is ignored, as is the row of a handler that failed while the enclosing transaction committed.
     private bool IsReply(ReplyRow row) => row.ExpiresAt > Now && (row.Response ?? row.Error) is not null;

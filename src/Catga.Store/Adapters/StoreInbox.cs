@@ -64,7 +64,7 @@ internal sealed class StoreInbox(
     {
         if (Joined is null)
             _locks.Require(key);
-        byte[] bytes = ReplyFormat.Write(reply, serializer);
+        byte[] bytes = ReplyFormat.Write(key, reply, serializer);
         if (bytes.Length > options.Value.MaxReplyBytes)
         {
             throw new StoreException(StoreErrors.TooLarge(
@@ -72,7 +72,8 @@ internal sealed class StoreInbox(
                 nameof(StoreOptions.MaxReplyBytes)));
         }
 
-        RecordedReply recorded = capacity.CreateReply(ReplyFormat.KeyOf(key), key.Digest.ToArray(), bytes);
+        RecordedReply recorded =
+            capacity.CreateReply(ReplyFormat.KeyOf(key), ReplySuffix.Toggle(key.Digest.Span, bytes), bytes);
         if (current.Transaction is { } transaction)
         {
             transaction.Record(recorded);
@@ -110,7 +111,7 @@ internal sealed class StoreInbox(
     private static InboxTurn<TResponse> Repeat<TResponse>(
         InboxKey key, ReadOnlySpan<byte> digest, ReadOnlySpan<byte> reply, IStoreSerializer serializer) =>
         InboxTurn<TResponse>.Repeat(
-            ReplyFormat.CheckDigest(key, digest, serializer) ?? ReplyFormat.Read<TResponse>(reply, serializer));
+            ReplyFormat.CheckDigest(key, digest, reply, serializer) ?? ReplyFormat.Read<TResponse>(reply, serializer));
 }
 
 /// <summary>Adds the caller and a digest of the content to the key of a message.</summary>

@@ -173,7 +173,7 @@ internal sealed class TransactionalHandlerRunner(
     private StoredReply? FindAlternate(InboxKey key, StoreState state) =>
         key.Alternate is { } alternate
         && ReplyTable.Commands.Find(ReplyFormat.KeyOf(alternate), state, log.Time) is { } reply
-        && ReplyFormat.CheckDigest(alternate, reply.Digest.Span, serializer) is null
+        && ReplyFormat.CheckDigest(alternate, reply.Digest.Span, reply.Reply.Span, serializer) is null
             ? reply
             : null;
 
@@ -204,7 +204,7 @@ internal sealed class TransactionalHandlerRunner(
     private CatgaResult<TResponse> Read<TResponse>(
         RunningCommand command, DeduplicationContext deduplication, StoredReply reply)
     {
-        if (ReplyFormat.CheckDigest(deduplication.Key, reply.Digest.Span, serializer) is { } reused)
+        if (ReplyFormat.CheckDigest(deduplication.Key, reply.Digest.Span, reply.Reply.Span, serializer) is { } reused)
             return reused;
         return reply.Reply.IsEmpty
             ? ClusterErrors.OutcomeUnknown(
@@ -217,13 +217,14 @@ internal sealed class TransactionalHandlerRunner(
     private RecordedReply Write<TResponse>(
         DeduplicationContext deduplication, byte[] key, CatgaResult<TResponse> answer)
     {
-        byte[] reply = ReplyFormat.Write(answer, serializer);
+        byte[] reply = ReplyFormat.Write(deduplication.Key, answer, serializer);
+        reply = reply.Length <= options.Value.MaxReplyBytes ? reply : [];
         return new()
         {
             Kind = ReplyKind.Command,
             Key = key,
-            Digest = deduplication.Key.Digest.ToArray(),
-            Reply = reply.Length <= options.Value.MaxReplyBytes ? reply : ReadOnlyMemory<byte>.Empty,
+            Digest = ReplySuffix.Toggle(deduplication.Key.Digest.Span, reply),
+            Reply = reply,
             Window = options.Value.ReplyWindow,
             MaxBytes = options.Value.InternalReplyBytes,
         };

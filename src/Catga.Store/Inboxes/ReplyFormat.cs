@@ -21,11 +21,12 @@ internal static class ReplyFormat
         return writer.ToArray();
     }
 
-    internal static byte[] Write<TResponse>(CatgaResult<TResponse> reply, IStoreSerializer serializer) =>
-        reply.TryGetValue(out TResponse? value, out CatgaError? error)
-            ? [1, .. serializer is JsonStoreSerializer json ? json.Values.WriteResponse(value, typeof(TResponse))
-                : serializer.Serialize(value)]
-            : [0, .. JsonSerializer.SerializeToUtf8Bytes(error, ErrorJson.Default.CatgaError)];
+    internal static byte[] Write<TResponse>(InboxKey key, CatgaResult<TResponse> reply, IStoreSerializer serializer) =>
+        !reply.TryGetValue(out TResponse? value, out CatgaError? error)
+            ? [0, .. JsonSerializer.SerializeToUtf8Bytes(error, ErrorJson.Default.CatgaError), .. key.Suffix]
+        : serializer is JsonStoreSerializer json
+            ? [1, .. json.Values.WriteResponse(value, typeof(TResponse)), .. key.Suffix]
+        : [1, .. serializer.Serialize(value)];
 
     internal static CatgaResult<TResponse> Read<TResponse>(ReadOnlySpan<byte> reply, IStoreSerializer serializer) =>
         reply[0] != 1 ? JsonSerializer.Deserialize(reply[1..], ErrorJson.Default.CatgaError)!
@@ -33,8 +34,9 @@ internal static class ReplyFormat
         : CatgaResult<TResponse>.Success(serializer.Deserialize<TResponse>(reply[1..]));
 
     /// <summary>Returns an error unless a recorded digest belongs to a message.</summary>
-    internal static CatgaError? CheckDigest(InboxKey key, ReadOnlySpan<byte> digest, IStoreSerializer serializer) =>
-        key.CheckDigest(digest, (serializer as JsonStoreSerializer)?.Values);
+    internal static CatgaError? CheckDigest(
+        InboxKey key, ReadOnlySpan<byte> digest, ReadOnlySpan<byte> reply, IStoreSerializer serializer) =>
+        key.CheckDigest(ReplySuffix.Toggle(digest, reply), (serializer as JsonStoreSerializer)?.Values);
 }
 
 /// <summary>Errors as JSON. The serializer of the application may not know their type.</summary>

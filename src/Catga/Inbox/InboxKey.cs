@@ -36,6 +36,9 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     /// </summary>
     internal InboxKey? Alternate => AlternateId is { } id ? this with { MessageId = id, AlternateId = null } : null;
 
+    /// <summary>What a store appends to the JSON of the reply. See <see cref="ReplySuffix"/>.</summary>
+    internal byte[] Suffix => ReplySuffix.Of(Requester);
+
     private Guid? AlternateId { get; init; }
 
     private Requester Requester { get; init; }
