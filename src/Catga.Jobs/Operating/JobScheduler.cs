@@ -3,6 +3,7 @@ using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;
 using Catga.Jobs.Handlers;
 using Catga.Jobs.Planning;
+using Catga.Messaging.Values;
 using Catga.Tenancy;
 
 namespace Catga.Jobs.Operating;
@@ -194,7 +195,8 @@ internal sealed class JobScheduler(
             let content = TenantJobs.ReadContent(job.Content)
             where owner is null || content.Tenant?.Id == owner.Id
             let name = owner is null ? job.Name : TenantJobs.ChosenName(job.Name)
-            select job with { Name = name, Content = content.Command, Tenant = content.Tenant?.Id }).ToArray();
+            let command = ValueNotes.Remove(content.Command)
+            select job with { Name = name, Content = command, Tenant = content.Tenant?.Id }).ToArray();
     }
 
     public ValueTask<CatgaResult<IReadOnlyList<JobRun>>> ReadRunsAsync(

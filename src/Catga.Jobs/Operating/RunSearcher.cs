@@ -1,4 +1,5 @@
 using Catga.Cluster;
+using Catga.Messaging.Values;
 using Catga.Tenancy;
 
 namespace Catga.Jobs.Operating;
@@ -97,9 +98,10 @@ internal sealed class RunSearcher(
     {
         CatgaResult<IReadOnlyList<JobRun>> found =
             await sender.SendAsync(handler, request, cancellationToken).ConfigureAwait(false);
-        return found.IsSuccess && tenants is not null
-            ? found.Value.Select(run => run with { Tenant = tenants.Find(run.Headers)?.Id }).ToArray()
-            : found;
+        return !found.IsSuccess ? found : found.Value
+            .Select(run => run with { Content = ValueNotes.Remove(run.Content) })
+            .Select(run => run with { Tenant = tenants?.Find(run.Headers)?.Id })
+            .ToArray();
     }
 
     // An empty form field would otherwise change every run.

@@ -17,6 +17,13 @@ internal static class DefaultValuePreserver
         Lazy<object?> empty = new(() => CreateEmpty(contract));
         foreach (JsonPropertyInfo member in contract.Properties)
         {
+            // A property that the constructor sets only looks read-only.
+            if (contract.Options.IgnoreReadOnlyProperties
+                && member is { Get: not null, Set: null, AssociatedParameter: not null })
+            {
+                member.ShouldSerialize ??= static (_, _) => true;
+            }
+
             if (member.Get is not { } read || (member.Set is null && member.AssociatedParameter is null)
                 || !IsOmitted(member, out object? omitted))
             {

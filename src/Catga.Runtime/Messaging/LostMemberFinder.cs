@@ -12,8 +12,8 @@ namespace Catga.Messaging;
 
 /// <summary>Finds the settable members that have a value but are not in the JSON, at any depth of an object.</summary>
 /// <remarks>
-/// It reads only fields and in-memory collections, so it calls no getter of the application. It never throws, because a
-/// check that only warns must not fail a command.
+/// It reads only the fields and in-memory collections of a value, and calls getters only on a copy. It never throws,
+/// because a check that only warns must not fail a command.
 /// </remarks>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed member only gets no warning.")]
 [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "A default value needs no constructor.")]
@@ -62,21 +62,22 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
     internal bool CanLoseMembers(Type type, bool withIgnored) => _typesWithOmissions.GetOrAdd(
         (type, withIgnored), static (key, self) => Try(() => self.OmitsMembers(key.Root, key.WithIgnored, [])), this);
 
-    internal HashSet<OmittedMember> FindIn(object? value) => Try(() =>
+    internal HashSet<OmittedMember> FindIn(object? value, bool isCopy = false) => Try(() =>
     {
         HashSet<OmittedMember> found = [];
-        Visit(value, new(ReferenceEqualityComparer.Instance), found, depth: 0);
+        Visit(value, new(ReferenceEqualityComparer.Instance), found, depth: 0, isCopy);
         return found;
     }) ?? [];
 
     /// <summary>
-    /// Finds the omitted members that a copy has too, because a converter or a constructor fills them.
+    /// Finds the omitted members that a copy has too, because a converter, a constructor or a getter fills them.
     /// </summary>
     /// <returns>Null if the value cannot be copied. Sending it then fails.</returns>
     internal HashSet<OmittedMember>? FindInCopy(object value) => Try(() =>
     {
         JsonTypeInfo contract = json.GetTypeInfo(value.GetType());
-        return FindIn(JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, contract), contract));
+        byte[] text = JsonSerializer.SerializeToUtf8Bytes(value, contract);
+        return FindIn(JsonSerializer.Deserialize(text, contract), isCopy: true);
     });
 
     private static T? Try<T>(Func<T> read)
@@ -104,13 +105,11 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
     private static IEnumerable<OmittedMember> FindOmitted(JsonTypeInfo contract) => FindHidden(contract).Concat(
         from member in contract.Type.GetMembers(BindingFlags.Public | BindingFlags.Instance)
         where UnserializedMemberDetector.IsIgnoredInput(member)
-        where member is not PropertyInfo { GetMethod: { } getter } || !RuntimeFeature.IsDynamicCodeSupported
-            || getter.IsDefined(typeof(CompilerGeneratedAttribute)) // A handwritten getter can compute the value again.
         let storage = new BackingFieldAccessor(member).Field
         where storage is not null
         select new OmittedMember(member, storage, IsIgnored: true));
 
-    private void Visit(object? value, HashSet<object> visited, HashSet<OmittedMember> found, int depth)
+    private void Visit(object? value, HashSet<object> visited, HashSet<OmittedMember> found, int depth, bool isCopy)
     {
         if (value is null || depth > MaxDepth)
             return;
@@ -122,16 +121,19 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
         // A reference to a parent must be ignored, because JSON cannot have a cycle.
         foreach (OmittedMember member in shape.Omitted)
         {
-            if (member.Field.GetValue(value) is { } held && !IsEmpty(held, member.Field) && !visited.Contains(held))
+            object? held = isCopy && member.Member is PropertyInfo property
+                ? Try(() => property.GetValue(value)) ?? member.Field.GetValue(value)
+                : member.Field.GetValue(value);
+            if (held is not null && !IsEmpty(held, member.Field) && !visited.Contains(held))
                 found.Add(member);
         }
 
         foreach (FieldInfo field in shape.Nested)
-            Visit(field.GetValue(value), visited, found, depth + 1);
+            Visit(field.GetValue(value), visited, found, depth + 1, isCopy);
         if (shape.HasItems && value is IEnumerable items)
         {
             foreach (object? item in items is IDictionary dictionary ? dictionary.Values : items)
-                Visit(item, visited, found, depth + 1);
+                Visit(item, visited, found, depth + 1, isCopy);
         }
     }
 

@@ -75,6 +75,8 @@ public abstract class MessageChangeContractTests(DatabaseServersFixture servers,
         await site.AdvanceUntilAsync("both runs", () => Task.FromResult(_recording.Received.Count >= 2), only: 1);
 
         Assert.Equal([Second.Level.FinalNotice, Second.Level.Collections], _recording.Received.Cast<Second.Remind>().Select(each => each.Level).Order());
+        Assert.Equal("""{"level":3}""", Assert.Single((await site.Jobs.ReadJobsAsync(cancellationToken: TestToken)).GetValueOrThrow()).Content);
+        Assert.Equal("""{"level":3}""", (await site.Jobs.ReadRunsAsync("dunning", cancellationToken: TestToken)).GetValueOrThrow()[^1].Content);
     }
 
     [Fact]

@@ -139,6 +139,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         {
             Nested linked = command with { Scope = new("east") };
             linked.Scope.Parent = linked;
+            Assert.Equal("tsae", linked.Scope.Reversed);
             return linked;
         });
         app.MapBackground<Attached>("/attached", static (command, _) => command with
@@ -221,6 +222,9 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
 
         [JsonIgnore]
         public Guid Instance { get; set; } = Guid.NewGuid();
+
+        [JsonIgnore]
+        public string Reversed { get => field ??= string.Concat(Region.Reverse()); set; }
 
         [JsonIgnore]
         public Nested? Parent { get; set; }

@@ -26,6 +26,9 @@ public sealed partial class WholeValueTests
     [Flags]
     private enum MoreRights { None = 0, List = 1, Read = 2, Write = 4 }
 
+    [Flags]
+    private enum Many { None = 0, List = 1, Read = 2, Write = 4, Delete = 8, Share = 16, Print = 32, Copy = 64, Move = 128, Sign = 256, Audit = 512 }
+
     [Fact]
     public void A_renamed_member_is_refused_with_both_names_and_the_remedy()
     {
@@ -75,13 +78,21 @@ public sealed partial class WholeValueTests
     }
 
     [Fact]
-    public void Every_enum_value_of_a_long_list_has_its_name_or_the_message_is_refused()
+    public void A_long_list_of_numbers_without_names_is_sent_and_the_other_values_keep_their_names()
     {
-        OldLevel[] levels = [.. Enumerable.Range(100, 500).Select(number => (OldLevel)number), OldLevel.FinalNotice];
+        OldLevel[] levels = [.. Enumerable.Range(100, 5_000).Select(number => (OldLevel)number), OldLevel.FinalNotice];
 
-        Assert.Equal(NewLevel.FinalNotice, Send<Box<NewLevel[]>>(new Box<OldLevel[]>(levels)).Value[^1]);
-        Assert.Throws<InvalidOperationException>(
-            () => Send<Box<NewLevel[]>>(new Box<OldLevel[]>([.. Enumerable.Range(0, 5_000).Select(number => (OldLevel)number)])));
+        Assert.Equal(
+            [.. Enumerable.Range(100, 5_000).Select(number => (NewLevel)number), NewLevel.FinalNotice],
+            Send<Box<NewLevel[]>>(new Box<OldLevel[]>(levels)).Value);
+    }
+
+    [Fact]
+    public void A_message_whose_enum_names_do_not_fit_into_a_header_is_refused()
+    {
+        Many[] combinations = [.. Enumerable.Range(0, 1_024).Select(number => (Many)number)];
+
+        Assert.Contains("32 KB", Assert.Throws<InvalidOperationException>(() => Send<Box<Many[]>>(new Box<Many[]>(combinations))).Message);
     }
 
     [Fact]
@@ -103,10 +114,64 @@ public sealed partial class WholeValueTests
     }
 
     [Fact]
-    public void A_number_without_notes_is_read_if_it_is_defined()
+    public void A_number_without_notes_is_read_even_if_it_has_no_name()
     {
         Assert.Equal(NewLevel.Collections, Read<Box<NewLevel>>("""{"value":2}""").Value);
-        Assert.Throws<UnreadableValueException>(() => Read<Box<NewLevel>>("""{"value":3}"""));
+        Assert.Equal((NewLevel)429, Read<Box<NewLevel>>("""{"value":429}""").Value);
+        Assert.Equal(~Rights.Write, Read<Box<Rights>>("""{"value":-3,"removed":null}""").Value);
+        Assert.Equal(~Rights.Write, _options.Values.ReadReply<Box<Rights>>("""{"value":-3}"""u8).Value.Value);
+    }
+
+    [Theory]
+    [InlineData(JsonIgnoreCondition.WhenWritingNull, false)]
+    [InlineData(JsonIgnoreCondition.WhenWritingNull, true)]
+    [InlineData(JsonIgnoreCondition.WhenWritingDefault, false)]
+    [InlineData(JsonIgnoreCondition.WhenWritingDefault, true)]
+    public void A_value_that_the_options_omit_is_read_as_it_was_written(JsonIgnoreCondition condition, bool isGenerated)
+    {
+        _options = Configure(services => services.Configure<MessageSerializerOptions>(options =>
+        {
+            options.Json.DefaultIgnoreCondition = condition;
+            options.Json.TypeInfoResolver = isGenerated ? GeneratedJson.Default : options.Json.TypeInfoResolver;
+        }));
+
+        AssertArrives(new Address(null!, 0) { Zone = null!, Floor = 0 });
+        AssertArrives(new WithOptions(0, Mails: false, Currency: null!) { Region = null! });
+    }
+
+    [Fact]
+    public void A_value_that_its_member_omits_is_read_as_it_was_written() => AssertArrives(new Sparse(null!, 0) { Zone = null! });
+
+    [Fact]
+    public void A_new_number_is_still_missing_if_the_options_omit_only_nulls()
+    {
+        _options = Configure(services => services.Configure<MessageSerializerOptions>(options => options.Json.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull));
+
+        Assert.Contains("'vatRate'", Refusal<WithRate>(new Totaled(70)));
+    }
+
+    [Fact]
+    public void A_property_that_the_constructor_sets_arrives_although_read_only_ones_are_ignored()
+    {
+        _options = Configure(services => services.Configure<MessageSerializerOptions>(options => options.Json.IgnoreReadOnlyProperties = true));
+
+        AssertArrives(new Fixed(7));
+    }
+
+    [Fact]
+    public void A_stored_reply_has_the_digest_of_its_content_alone_and_still_knows_its_requester()
+    {
+        InboxKey content = new InboxKey("pay", Guid.Empty).WithContent(typeof(Totaled), """{"total":70}"""u8.ToArray());
+        Requester ann = new(Requester.Hash("north"), Requester.Hash("ann"));
+        byte[] reply = [.. _options.Values.WriteResponse(new Box<OldLevel>(OldLevel.FinalNotice), typeof(Box<OldLevel>)), .. content.From(ann).Suffix];
+
+        byte[] stored = ReplySuffix.Toggle(content.From(ann).Digest.Span, reply);
+
+        Assert.Equal(SHA256.HashData("""{"total":70}"""u8), stored);
+        Assert.Equal(new(OldLevel.FinalNotice), JsonSerializer.Deserialize<Box<OldLevel>>(reply, JsonSerializerOptions.Web));
+        Assert.Equal(new(NewLevel.FinalNotice), _options.Values.ReadReply<Box<NewLevel>>(reply).Value);
+        Assert.Null(content.From(ann).CheckDigest(ReplySuffix.Toggle(stored, reply)));
+        Assert.NotNull(content.From(ann with { User = Requester.Hash("bob") }).CheckDigest(ReplySuffix.Toggle(stored, reply)));
     }
 
     [Fact]
@@ -169,12 +234,13 @@ public sealed partial class WholeValueTests
     }
 
     [Fact]
-    public void A_local_time_of_another_zone_is_refused()
+    public void A_local_date_of_another_zone_is_refused_but_any_other_time_keeps_its_instant()
     {
         DateTime day = new(2027, 2, 1, 0, 0, 0, DateTimeKind.Unspecified);
         DateTimeOffset elsewhere = new(day, TimeZoneInfo.Local.GetUtcOffset(day) - TimeSpan.FromMinutes(30));
 
         Assert.Contains("another time zone", Refusal<Box<DateTime>>(new Box<DateTimeOffset>(elsewhere)));
+        Assert.Equal(elsewhere.AddHours(9).LocalDateTime, Send<Box<DateTime>>(new Box<DateTimeOffset>(elsewhere.AddHours(9))).Value);
         Assert.All(Enum.GetValues<DateTimeKind>(), kind => Assert.Equal(day, Send<Box<DateTime>>(new Box<DateTime>(DateTime.SpecifyKind(day, kind))).Value));
     }
 
@@ -232,6 +298,9 @@ public sealed partial class WholeValueTests
         return Read<T>(Encoding.UTF8.GetString(json), serializer.Annotate(json, message.GetType()));
     }
 
+    private void AssertArrives<T>(T value)
+        where T : notnull => Assert.Equal((value, value), (Send<T>(value), Reply<T>(value).GetValueOrThrow()));
+
     private string Refusal<T>(object message) => Assert.Throws<UnreadableValueException>(() => Send<T>(message)).ToString().Split('\n')[0];
 
     private CatgaResult<T> Reply<T>(object response) => _options.Values.ReadReply<T>(_options.Values.WriteResponse(response, response.GetType()));
@@ -239,6 +308,26 @@ public sealed partial class WholeValueTests
     private sealed record Box<T>(T Value);
 
     private sealed record Totaled(decimal Total);
+
+    private sealed record Address(string Street, int Number)
+    {
+        public required string Zone { get; init; }
+
+        public required int Floor { get; init; }
+    }
+
+    private sealed record Sparse(
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string Street,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Number)
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public required string Zone { get; init; }
+    }
+
+    private sealed record Fixed(int Number)
+    {
+        public int Number { get; } = Number;
+    }
 
     private sealed record Mailing(bool Mails = true);
 
@@ -272,6 +361,7 @@ public sealed partial class WholeValueTests
 
     private sealed record Letter<T>(T Level) : NewPost;
 
+    [JsonSerializable(typeof(Address))]
     [JsonSerializable(typeof(WithOptions))]
     private sealed partial class GeneratedJson : JsonSerializerContext;
 }

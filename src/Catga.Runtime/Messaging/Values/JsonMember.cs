@@ -14,6 +14,7 @@ internal sealed class JsonMember
 
     private readonly Lazy<JsonShape?> _content;
     private readonly Lazy<byte[]?> _default;
+    private readonly Lazy<byte[]?> _substitute;
 
     internal JsonMember(JsonPropertyInfo member, JsonShape owner)
     {
@@ -22,14 +23,19 @@ internal sealed class JsonMember
         IsComputed = member.Get is not null && !isCarried;
         IsAlwaysWritten = isCarried && member.ShouldSerialize is null
             && member.Options.DefaultIgnoreCondition == JsonIgnoreCondition.Never;
-        IsInitializer = member.AssociatedParameter is { IsMemberInitializer: true };
 
-        // The JSON lacks a zero if the application has chosen to omit those.
+        // The JSON lacks a null or a zero if the application has chosen to omit those.
         JsonIgnoreCondition omits = (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
             ?.Condition ?? member.Options.DefaultIgnoreCondition;
-        bool mayBeOmitted = member.ShouldSerialize is not null && omits != JsonIgnoreCondition.WhenWritingNull;
-        IsMandatory = member.IsRequired || (isCarried && !mayBeOmitted
-            && member.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false, IsNullable: false });
+        bool omitsZero = member.ShouldSerialize is not null
+            && omits is JsonIgnoreCondition.WhenWritingNull or JsonIgnoreCondition.WhenWritingDefault;
+        IsMandatory = member.IsRequired ? !omitsZero : isCarried && member.ShouldSerialize is null
+            && member.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false, IsNullable: false };
+
+        // Generated JSON code sets an init member even if it is absent, which overwrites its initial value with zero.
+        _substitute = new(() => omitsZero
+            ? member.IsRequired ? Serialize(value: null, member) : null
+            : member.AssociatedParameter is { IsMemberInitializer: true } ? Default : null);
         _content = new(() => member is { CustomConverter: null } && (isCarried || member.Set is not null)
             ? owner.Find(member.PropertyType)
             : null);
@@ -52,8 +58,8 @@ internal sealed class JsonMember
     /// <summary>Whether the member has no default value that a reader could use.</summary>
     internal bool IsMandatory { get; }
 
-    /// <summary>Whether generated JSON code sets the member, which overwrites its initial value with zero.</summary>
-    internal bool IsInitializer { get; }
+    /// <summary>The JSON that the serializer needs in place of the absent member; null if it needs none.</summary>
+    internal byte[]? Substitute => _substitute.Value;
 
     internal JsonShape? Content => _content.Value;
 
@@ -67,6 +73,10 @@ internal sealed class JsonMember
     internal static bool IsZero(ReadOnlySpan<byte> json) =>
         json is [(byte)'n' or (byte)'f', ..] || !json.ContainsAnyExcept("0."u8);
 
+    private static byte[] Serialize(object? value, JsonPropertyInfo member) => JsonSerializer.SerializeToUtf8Bytes(
+        value ?? ResultTypeJsonContracts.DefaultOf(member.PropertyType),
+        member.Options.GetTypeInfo(member.PropertyType));
+
     private static byte[]? FindDefault(JsonPropertyInfo member, JsonShape owner)
     {
         try
@@ -77,9 +87,7 @@ internal sealed class JsonMember
                 : owner.Sample is { } sample ? member.Get!(sample) : null;
             if (value is not null && (underlying ?? member.PropertyType) is { IsEnum: true } numbered)
                 value = Enum.ToObject(numbered, value);
-            byte[] json = JsonSerializer.SerializeToUtf8Bytes(
-                value ?? ResultTypeJsonContracts.DefaultOf(member.PropertyType),
-                member.Options.GetTypeInfo(member.PropertyType));
+            byte[] json = Serialize(value, member);
             return json.Length <= MaxDefaultBytes && (underlying is not null || !IsZero(json)) ? json : null;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)

@@ -46,20 +46,16 @@ internal ref struct JsonScan
 
     internal bool HasUnknownMember { get; private set; }
 
-    /// <summary>Whether an enum has a number, other than zero, that has no name in this release.</summary>
-    internal bool HasUnnamedNumber { get; private set; }
-
-    /// <summary>Whether a needed member is missing, or reading would change a number or a local time.</summary>
+    /// <summary>Whether a needed member is missing, or reading would change a number or a local date.</summary>
     internal bool HasOtherDifference { get; private set; }
 
     /// <summary>Receives each member that has its default value, with its text and the comma before it.</summary>
     private List<(JsonMember, Range)>? MembersAtDefault { get; }
 
-    /// <summary>
-    /// Whether reading a <see cref="DateTime"/> would move its date or time into the local time zone.
-    /// </summary>
+    /// <summary>Whether reading would move a local date, such as <see cref="DateTime.Today"/>, from midnight.</summary>
+    /// <remarks>Any other local time is an instant, which stays the same in the reader's time zone.</remarks>
     internal static bool IsOfOtherZone(DateTime read, DateTimeOffset written) =>
-        read.Kind == DateTimeKind.Local && read != written.DateTime
+        read.Kind == DateTimeKind.Local && written.TimeOfDay == TimeSpan.Zero && read != written.DateTime
         && written.Offset != TimeZoneInfo.Local.GetUtcOffset(written.DateTime);
 
     // The reader starts on the first token of a value, and ends on its last one. The path is null if nothing is noted.
@@ -138,7 +134,7 @@ internal ref struct JsonScan
         if (--_objectDepth == 0 && FirstObjectEnd == 0 && seen.Contains(true))
             FirstObjectEnd = (int)_reader.TokenStartIndex;
         for (index = 0; index < members.Length; index++)
-            HasOtherDifference |= !seen[index] && (members[index].IsMandatory || members[index].IsInitializer);
+            HasOtherDifference |= !seen[index] && members[index] is { IsMandatory: true } or { Substitute: not null };
     }
 
     private void VisitMember(JsonMember member, string? path, int start)
@@ -167,9 +163,9 @@ internal ref struct JsonScan
         if (!_reader.TryGetInt64(out long number) || !IsNew(path, number))
             return;
 
-        string name = Enum.ToObject(type, number).ToString()!;
-        HasUnnamedNumber |= number != 0 && !ValueFitter.IsName(name);
-        (_notes ??= new()).Append(ValueNotes.OfEnum(path, number, name));
+        // A number without a name, such as an ID, means the same in every release.
+        if (Enum.ToObject(type, number).ToString() is { } name && ValueFitter.IsName(name))
+            (_notes ??= new()).Append(ValueNotes.OfEnum(path, number, name));
     }
 
     private bool IsNew(string path, long? number) => (_notedValues ??= []).Add((path, number));

@@ -159,8 +159,8 @@ internal sealed class ValueFitter(
             throw new UnreadableValueException(shape.Contract.Type, Describe(lost, showsNames, missing));
         }
 
-        foreach (JsonMember member in absent.Where(member => member is { IsInitializer: true, Default: not null }))
-            fitted[member.Name] = JsonNode.Parse(member.Default);
+        foreach (JsonMember member in absent.Where(member => member.Substitute is not null))
+            fitted[member.Name] = JsonNode.Parse(member.Substitute);
         return fitted;
     }
 
@@ -201,14 +201,11 @@ internal sealed class ValueFitter(
         string text = written.ToString();
         if (place.Owner is null)
             return written.DeepClone();
-
-        // A number that the writer has noted is text by now, even if it has no name.
-        bool isBareNumber = written.GetValueKind() == JsonValueKind.Number && text != "0" && notes is null;
-        if (Enum.TryParse(type, text, out object? value) && (!isBareNumber || IsName(value.ToString()!)))
+        if (Enum.TryParse(type, text, out object? value))
             return JsonNode.Parse(Enum.Format(type, value, "D"))!;
 
         // If the member was a string before, its text is content.
-        string shown = isBareNumber || _notes.ContainsValue(text) ? $" {text}" : "";
+        string shown = _notes.ContainsValue(text) ? $" {text}" : "";
         throw new UnreadableValueException(
             place.Owner, $"'{place.Member}' has a value{shown} that {TypeNames.Of(type)} does not define.");
     }
@@ -225,7 +222,7 @@ internal sealed class ValueFitter(
         && written.TryGetValue(out DateTimeOffset time) && JsonScan.IsOfOtherZone(read, time)
             ? throw new UnreadableValueException(place.Owner, string.Create(
                 CultureInfo.InvariantCulture,
-                $"'{place.Member}' is a local DateTime of another time zone ({time:zzz}), so its date or time would "
+                $"'{place.Member}' is a local date of another time zone ({time:zzz}), so its date or time would "
                 + $"change. Use DateOnly, DateTimeOffset or UTC, or the same time zone on all replicas."))
             : written.DeepClone();
 

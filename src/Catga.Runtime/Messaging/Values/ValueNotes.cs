@@ -74,6 +74,16 @@ internal static class ValueNotes
         return entries;
     }
 
+    /// <summary>Returns JSON as the application has serialized it.</summary>
+    internal static string Remove(string json)
+    {
+        if (!json.Contains("\"catga:", StringComparison.Ordinal))
+            return json;
+
+        ReadOnlySpan<byte> plain = Encoding.UTF8.GetBytes(json);
+        return Extract(ref plain) is null ? json : Encoding.UTF8.GetString(plain);
+    }
+
     private static string DigestOf(ReadOnlySpan<byte> json) =>
         Convert.ToHexStringLower(SHA256.HashData(json), 0, DigestLength / 2);
 }

@@ -60,7 +60,8 @@ internal sealed class ValueSerializer(MessageSerializerOptions options) : Inbox.
     {
         try
         {
-            return CatgaResult<TResponse>.Success((TResponse)ReadResponse(json, typeof(TResponse))!);
+            return CatgaResult<TResponse>.Success(
+                (TResponse)ReadResponse(json.TrimEnd(Inbox.ReplySuffix.Digits), typeof(TResponse))!);
         }
         catch (UnreadableValueException failure)
         {
@@ -161,7 +162,7 @@ internal sealed class ValueSerializer(MessageSerializerOptions options) : Inbox.
 
     private static bool IsUnchanged(ReadOnlySpan<byte> json, string? entries, JsonShape shape, ValueRole role) =>
         new JsonScan(json, shape, role) is { HasUnknownMember: false, HasOtherDifference: false } scan
-        && (entries is null ? !scan.HasUnnamedNumber : entries == scan.Notes);
+        && (entries is null || entries == scan.Notes);
 
     private JsonNode? Fit(
         ReadOnlySpan<byte> json, string? entries, JsonShape shape, ValueRole role, bool keepsUnknown = false) =>
