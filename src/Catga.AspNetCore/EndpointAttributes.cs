@@ -1,19 +1,23 @@
 using System.Reflection;
 using Catga.Dispatch;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.AspNetCore;
 
 /// <summary>Finds the attributes of a request and of its handler, such as <c>[Authorize]</c>.</summary>
 internal static class EndpointAttributes
 {
-    internal static object[] Of(HandlerRoute route, RouteCatalog catalog)
+    internal static object[] Of(HandlerRoute route, RouteCatalog catalog) => Of(route, catalog, catalog.Services);
+
+    /// <summary>Looks for the handler's registration only among some services, which saves a search of all.</summary>
+    internal static object[] Of(HandlerRoute route, RouteCatalog catalog, IEnumerable<ServiceDescriptor> services)
     {
         // A handler that replaces another one does not unprotect its endpoint: the attributes of both apply.
         Type?[] handlers =
         [
             route.Handler.Type,
             catalog.HandlerByHand(route.MessageType)?.Type,
-            catalog.Services.LastOrDefault(each => each.ServiceType == route.HandlerService && !each.IsKeyedService)
+            services.LastOrDefault(each => each.ServiceType == route.HandlerService && !each.IsKeyedService)
                 is { } registered
                 ? registered.ImplementationType ?? registered.ImplementationInstance?.GetType()
                 : null,

@@ -48,8 +48,12 @@ internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope com
         }
     }
 
-    internal static IEnumerable<HandlerRoute> FindProtected(RouteCatalog catalog) =>
-        catalog.Routes.OfType<HandlerRoute>().Where(route => !route.IsInternal && IsProtected(route, catalog));
+    internal static IEnumerable<HandlerRoute> FindProtected(RouteCatalog catalog)
+    {
+        ILookup<Type, ServiceDescriptor> services = catalog.Services.ToLookup(each => each.ServiceType);
+        return catalog.Routes.OfType<HandlerRoute>()
+            .Where(route => !route.IsInternal && IsProtected(route, catalog, services[route.HandlerService]));
+    }
 
     /// <summary>The middleware, which makes the HTTP request known to the sends in it.</summary>
     internal async Task InvokeAsync(HttpContext context, RequestDelegate next)
@@ -70,11 +74,11 @@ internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope com
         }
     }
 
-    private static bool IsProtected(HandlerRoute route, RouteCatalog catalog)
+    private static bool IsProtected(HandlerRoute route, RouteCatalog catalog, IEnumerable<ServiceDescriptor> services)
     {
         try
         {
-            return EndpointAttributes.Of(route, catalog) is var attributes
+            return EndpointAttributes.Of(route, catalog, services) is var attributes
                 && Array.Exists(attributes, each => each is IAuthorizeData or IAuthorizationRequirementData)
                 && !attributes.OfType<IAllowAnonymous>().Any();
         }

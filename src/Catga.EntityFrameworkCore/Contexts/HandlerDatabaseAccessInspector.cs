@@ -14,6 +14,7 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
 {
     private readonly ConcurrentDictionary<Type, bool> _usesContext = new();
     private readonly ConcurrentDictionary<Type, Type[]?> _injected = new();
+    private readonly ConcurrentDictionary<(Type Message, Type Context), bool> _getsEntity = new();
 
     /// <summary>The outbox and typed HTTP clients have factories, but take no context.</summary>
     internal ServiceGraph Graph => field ??= new(catalog.Services, TakesNoContext);
@@ -49,6 +50,13 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
     internal bool MayInject(Type message, DbContext context) =>
         _injected.GetOrAdd(message, static (key, self) => self.FindInjected(key), this) is not { } injected
         || Array.Exists(injected, service => service.IsInstanceOfType(context));
+
+    /// <summary>Whether a message, or a scoped service of its handlers, can contain an entity of a context.</summary>
+    internal bool MayGetEntity(Type message, DbContext context) => _getsEntity.GetOrAdd(
+        (message, context.GetType()),
+        static (key, state) => ContainedTypes.Of(state.Self.ScopedServicesOf(key.Message).Append(key.Message))
+            .Overlaps(state.Model.GetEntityTypes().Select(entity => entity.ClrType)),
+        (Self: this, context.Model));
 
     /// <summary>Lists the scoped services that the handler of a message or its inner behaviors inject.</summary>
     internal Type[] ScopedServicesOf(Type message) =>

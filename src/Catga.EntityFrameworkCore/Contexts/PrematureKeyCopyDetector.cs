@@ -112,8 +112,12 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
 
     private bool IsCopy(Type request, IEntityType entity, string message, string member) =>
         member.Replace("_", "", StringComparison.Ordinal) is var name
-        && (name.Equals($"{entity.ClrType.Name}Id", StringComparison.OrdinalIgnoreCase)
+        && ((name.Equals($"{entity.ClrType.Name}Id", StringComparison.OrdinalIgnoreCase) && !HasMember(request, name))
             || policy.KeyCopies.Contain(request, entity, message, name));
+
+    // A form for new and existing rows has an empty ID, which the handler can pass on.
+    private static bool HasMember(Type request, string name) => ContainedTypes.Of([request])
+        .SelectMany(type => type.GetProperties()).Any(each => each.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private IEnumerable<(string Name, Type Key)> FindEmptyMembers(object? value) => value is null or Unit
         ? []

@@ -1,7 +1,9 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.EntityFrameworkCore.Update;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
@@ -24,6 +26,7 @@ internal sealed class SecondaryContextEnlistment(
     private readonly List<DbContext> _outside = [];
     private readonly List<DbContext> _used = [];
     private readonly List<CollectionEntry> _unloadedCollections = [];
+    private readonly List<EntityEntry[]> _detached = [];
     private bool _hasBegun;
 
     /// <summary>Whether any context of the command has unsaved changes.</summary>
@@ -54,7 +57,13 @@ internal sealed class SecondaryContextEnlistment(
         void UseInjected(Type message)
         {
             foreach (DbContext context in scope.All)
-                Use(!ReferenceEquals(context, own) && inspector.MayInject(message, context) ? context : null);
+            {
+                if (!ReferenceEquals(context, own) && (inspector.MayInject(message, context)
+                    || (ContextInspection.IsIdle(context) && inspector.MayGetEntity(message, context))))
+                {
+                    Use(context);
+                }
+            }
         }
     }
 
@@ -142,6 +151,7 @@ internal sealed class SecondaryContextEnlistment(
         Saves.Dispose();
         foreach (CollectionEntry items in _unloadedCollections)
             items.IsLoaded = true;
+        _detached.ForEach(AttachAgain);
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
         _inside.ForEach(other => other.Context.SavingChanges -= RefuseParallelSave);
         _inside.ForEach(other => other.Dispose());
@@ -170,11 +180,24 @@ internal sealed class SecondaryContextEnlistment(
         if (Array.Exists(entries, entry => entry.State != EntityState.Unchanged) || HasRemovedPart(stale))
             return;
 
+        _detached.Add(entries);
         Array.ForEach(entries, entry => entry.State = EntityState.Detached);
         Array.ForEach(entries, entry => (scope.DetachedEntities ??= new()).Watch(entry, request, EntryOrigin.Query));
 
         static bool HasRemovedPart(EntityEntry owner) => owner.Context.ChangeTracker.Entries()
             .Any(each => each.State == EntityState.Deleted && each.Metadata.IsMappedToJson());
+    }
+
+    // Unless the handler has loaded the row again, the caller goes on with its entity.
+    private static void AttachAgain(EntityEntry[] entries)
+    {
+        EntityEntry owner = entries[0];
+        IKey key = owner.Metadata.FindPrimaryKey()!;
+        if (ScopeContexts.IsAlive(owner.Context) && owner.Context.GetService<IUpdateAdapterFactory>().Create()
+            .TryGetEntry(key, [.. key.Properties.Select(part => owner.CurrentValues[part])]) is null)
+        {
+            Array.ForEach(entries, entry => entry.State = EntityState.Unchanged);
+        }
     }
 
     // Its rows would be rolled back with the command, although the save has succeeded.

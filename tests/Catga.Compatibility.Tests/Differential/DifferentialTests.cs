@@ -26,6 +26,8 @@ public sealed class DifferentialTests(SharedServersFixture servers) : IClassFixt
         Outcome actual = await today.RunAsync(scenario, placement);
         if (actual.Warnings.Contains("CATGA7910", StringComparer.Ordinal))
             return new("A forwarded command with a tracked entity is refused");
+        if (actual.Warnings.Contains("ClearedByNested", StringComparer.Ordinal))
+            return new("A nested command that clears its sender's changes is refused");
 
         Outcome predicted = await release.RunAsync(scenario with { EmulatesChanges = true }, placement);
         if (predicted.Matches(actual))

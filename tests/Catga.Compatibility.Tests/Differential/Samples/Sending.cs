@@ -21,6 +21,8 @@ static class Sending
                     journal.Observe($"{step.Number}", Results.Describe(failure));
                     if (WarningLog.FindCode(failure.Message) is { } refusal)
                         journal.Warnings.Enqueue(refusal);
+                    if (failure.Message.Contains("contained its sender's unsaved change", StringComparison.Ordinal))
+                        journal.Warnings.Enqueue("ClearedByNested");
                     if (!continues)
                         throw;
                 }

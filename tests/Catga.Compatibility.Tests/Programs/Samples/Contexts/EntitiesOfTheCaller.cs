@@ -1,0 +1,113 @@
+// A handler changes entities of a context that it does not inject, passes on an empty ID, and leaves a stale row alone.
+// Uses: Ledger
+string database = NewSqlite();
+WebApplication app = await Ledger.StartAsync(
+    database, services => services.AddScoped<Session>().AddDbContext<Customers>(options => Ledger.Connect(options, database)));
+await using Request other = new(app);
+
+await using (Request request = new(app))
+{
+    request.Get<Session>().Account = await request.Get<Customers>().Accounts.FindAsync(1);
+    Assert.True(await request.SendAsync(new ChargeUser()));
+    Assert.True(await request.SendAsync(new Charge((await request.Get<Customers>().Accounts.FindAsync(2))!)));
+    Assert.Equal([1, 1], await other.Ledger.Accounts.OrderBy(account => account.Id).Take(2).Select(account => account.Total).ToArrayAsync());
+}
+
+await using (Request request = new(app))
+{
+    Assert.True(await request.SendAsync(new Submit(new(NoteId: 0, "tea"))));
+    Assert.Equal(["tea"], await request.ReadNotesAsync());
+}
+
+await using (Request request = new(app))
+{
+    Profile stored = other.Ledger.Add(new Profile()).Entity;
+    await other.Ledger.SaveChangesAsync();
+    Profile mine = await request.Ledger.Set<Profile>().SingleAsync();
+    stored.Theme.Color = "red";
+    await other.Ledger.SaveChangesAsync();
+
+    Assert.True(await request.SendAsync(new Tidy(1)));
+    mine.Name = "Ann";
+    await request.Ledger.SaveChangesAsync();
+
+    Assert.Equal("Ann red", await other.Ledger.Set<Profile>().Select(profile => profile.Name + " " + profile.Theme.Color).SingleAsync());
+}
+
+class Customers(DbContextOptions<Customers> options) : DbContext(options)
+{
+    public DbSet<Account> Accounts => Set<Account>();
+}
+
+class Session
+{
+    public Account? Account { get; set; }
+}
+
+class Profile
+{
+    public int Id { get; set; }
+
+    public string Name { get; set; } = "";
+
+    public Theme Theme { get; set; } = new();
+}
+
+class Theme
+{
+    public string Color { get; set; } = "";
+}
+
+partial class Ledger
+{
+    partial void AddEntities(ModelBuilder model) => model.Entity<Profile>().OwnsOne(profile => profile.Theme).ToJson();
+}
+
+record ChargeUser : ICommand;
+
+record Charge(Account Account) : ICommand;
+
+record Form(int NoteId, string Text);
+
+record Submit(Form Form) : ICommand;
+
+record Submitted(Form Form) : INotification;
+
+record Tidy(int Id) : ICommand;
+
+class UserHandler(Session session) : IRequestHandler<ChargeUser>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(ChargeUser command, CancellationToken cancellationToken)
+    {
+        session.Account!.Total++;
+        return new(Unit.Value);
+    }
+}
+
+class Handlers(Ledger ledger, IOutbox outbox) : IRequestHandler<Charge>, IRequestHandler<Submit>, INotificationHandler<Submitted>
+{
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Charge command, CancellationToken cancellationToken)
+    {
+        command.Account.Total++;
+        return new(Unit.Value);
+    }
+
+    public ValueTask<CatgaResult<Unit>> HandleAsync(Submit command, CancellationToken cancellationToken)
+    {
+        ledger.Add(new Note { Text = command.Form.Text });
+        outbox.Enqueue(new Submitted(command.Form));
+        return new(Unit.Value);
+    }
+
+    public ValueTask HandleAsync(Submitted submitted, CancellationToken cancellationToken) => default;
+}
+
+[OneAtATime(nameof(Tidy.Id))]
+class TidyHandler(Ledger ledger) : IRequestHandler<Tidy>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Tidy command, CancellationToken cancellationToken)
+    {
+        await ledger.Notes.ExecuteDeleteAsync(cancellationToken);
+        return Unit.Value;
+    }
+}
