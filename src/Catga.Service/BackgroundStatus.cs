@@ -4,7 +4,9 @@ using Catga.Jobs;
 namespace Catga.Service;
 
 /// <summary>The response body of a status endpoint from <c>MapBackground</c>.</summary>
-/// <typeparam name="TResponse">The nullable type of the body that <c>MapPost</c> would return.</typeparam>
+/// <typeparam name="TResponse">
+/// The response type. For a result type, it is the nullable type of the body that <c>MapPost</c> would return.
+/// </typeparam>
 /// <param name="State">
 /// <c>waiting</c>, <c>running</c>, <c>succeeded</c>, <c>failed</c> or <c>canceled</c>. The last three are final.
 /// </param>

@@ -116,7 +116,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         if (run.EndedAt is null)
         {
             context.Response.Headers.RetryAfter = "1";
-            return RunStatusFormatter<TResponse>.WithoutResult(
+            return format.WithoutResult(
                 status with { LastError = await FindLastErrorAsync(run, context).ConfigureAwait(false) });
         }
 
@@ -128,7 +128,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
         // For a successful run, any other error means that the read failed.
         return run.State == JobRunState.Succeeded && result.Error.Code != RunErrorCodes.ResultNotKept
             ? result.Error.ToHttpResult()
-            : RunStatusFormatter<TResponse>.WithoutResult(status with { Error = Show(result.Error, context) });
+            : format.WithoutResult(status with { Error = Show(result.Error, context) });
     }
 
     // The text in JobRun.Error is for operators. If the stored error cannot be read, the state is returned alone.

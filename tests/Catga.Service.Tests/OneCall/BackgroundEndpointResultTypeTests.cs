@@ -42,16 +42,16 @@ public sealed class BackgroundEndpointResultTypeTests(TestDatabaseFixture databa
         CSharpFunctionalExtensions.Result.Success(Tea), CSharpFunctionalExtensions.Result.Failure<Price>("There is no tea."));
 
     [Fact]
-    public async Task A_missing_number_is_null()
-    {
-        await using TestService web = await Create(3, 0, "Catga:Jobs:QueueLimits:default=0").StartAsync();
+    public Task A_client_reads_a_missing_number_as_zero() => AssertWaitingAsync<int, int>("0");
 
-        JsonElement status = await web.ReadStatusAsync(await web.PostAsync("/later", Succeeds));
+    [Fact]
+    public Task A_client_reads_the_status_of_a_command_without_a_response() => AssertWaitingAsync<Unit, Unit>("{}");
 
-        Assert.Equal("""{"state":"waiting","progress":null,"result":null,"error":null}""", status.GetRawText());
-        Assert.Contains(typeof(BackgroundStatus<int?>), web.Services.Get<EndpointDataSource>().Endpoints
-            .SelectMany(endpoint => endpoint.Metadata.OfType<IProducesResponseTypeMetadata>()).Select(response => response.Type));
-    }
+    [Fact]
+    public Task A_missing_number_of_a_result_type_is_null() => AssertWaitingAsync<ErrorOr<int>, int?>("null");
+
+    [Fact]
+    public Task A_missing_value_whose_default_has_no_JSON_is_null() => AssertWaitingAsync<JsonElement, JsonElement?>("null");
 
     [Fact]
     public async Task A_custom_endpoint_returns_a_status_for_each_reason_why_a_run_has_no_result()
@@ -88,6 +88,18 @@ public sealed class BackgroundEndpointResultTypeTests(TestDatabaseFixture databa
             static app => app.MapBackground<Ask<int>>("/later")).StartAsync();
 
         Assert.Contains("CATGA7610: BackgroundEndpointResultTypeTests.SkippingHandler has both", web.Warnings, StringComparison.Ordinal);
+    }
+
+    private async Task AssertWaitingAsync<TResponse, TBody>(string result)
+    {
+        await using TestService web = await Create<TResponse>(default!, default!, "Catga:Jobs:QueueLimits:default=0").StartAsync();
+
+        JsonElement status = await web.ReadStatusAsync(await web.PostAsync("/later", Succeeds));
+
+        Assert.Equal($$"""{"state":"waiting","progress":null,"result":{{result}},"error":null}""", status.GetRawText());
+        Assert.Equal("waiting", status.Deserialize<BackgroundStatus<TBody>>(JsonSerializerOptions.Web)!.State);
+        Assert.Contains(typeof(TBody) == typeof(Unit) ? typeof(BackgroundStatus<object>) : typeof(BackgroundStatus<TBody>), web.Services.Get<EndpointDataSource>().Endpoints
+            .SelectMany(endpoint => endpoint.Metadata.OfType<IProducesResponseTypeMetadata>()).Select(response => response.Type));
     }
 
     private async Task CompareAsync<TResponse>(TResponse success, TResponse failure)

@@ -69,10 +69,6 @@ internal sealed record RecordedHttpExchange(
         JsonNode exchange = JsonNode.Parse(line)!;
         if (exchange["answer"] is JsonArray items)
             MoveIntoQueues(items);
-
-        // A status showed an empty object as the result of a command without a response.
-        if (exchange["answer"] is JsonObject status && status.ContainsKey("state") && status["result"] is JsonObject { Count: 0 })
-            status["result"] = null;
         return exchange.Deserialize<RecordedHttpExchange>(JsonSerializerOptions.Web)!;
     }
 
