@@ -173,11 +173,10 @@ public static class ClusterRegistrationExtensions
         // The host creates the task before any startup check, and the container's error would mention only the service.
         services.TryAddSingleton<IClusterCoordinator>(MissingCluster);
         RelayRegistration.Of(services).HasLeaderTask = true;
-        return OutboxTaskRegistration.TryAdd<TTask>(services)
-            ? services
-            : services.AddHostedService<TTask>()
-                .AddSingleton<IStartupCheck>(
-                    new InjectableLeaderServiceCheck(typeof(TTask), nameof(AddSingletonTask), services));
+        if (!OutboxTaskRegistration.TryAdd<TTask>(services))
+            services.AddHostedService<TTask>();
+        return services.AddSingleton<IStartupCheck>(
+            new InjectableLeaderServiceCheck(typeof(TTask), nameof(AddSingletonTask), services));
     }
 
     /// <summary>

@@ -109,11 +109,13 @@ internal sealed class DatabaseOutbox(
         IReadOnlyList<OutboxRow> rows = await database.RunInTransactionAsync(
             (context, token) => DueMessageQueries.FindAsync(context, Now, max, token), cancellationToken)
             .ConfigureAwait(false);
-        return [.. rows.Select(row => row.ToMessage())];
+        return customRelay.Track([.. rows.Select(row => row.ToMessage())]);
     }
 
     public async ValueTask MarkProcessedAsync(Guid messageId, CancellationToken cancellationToken = default)
     {
+        if (customRelay.SkipsMarking(messageId))
+            return;
         await RemoveAsync(messageId, cancellationToken).ConfigureAwait(false);
         customRelay.RecordProcessed();
     }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Catga.Cluster;
 
 /// <summary>Application code that runs because this node leads: a task, a delegate or a handler.</summary>
@@ -19,8 +21,11 @@ internal sealed class LeaderWork(LeadershipTerm term, string name)
     /// </summary>
     public bool HasEnded => _hasEnded;
 
-    /// <summary>Whether the code is a task that can publish messages. One that only monitors them has no bus.</summary>
-    public bool InjectsBus { get; set; }
+    /// <summary>The names of the pending outbox messages that the code has last fetched, by their IDs.</summary>
+    public ConcurrentDictionary<Guid, string>? Fetched { get; set; }
+
+    /// <summary>Whether the code has tried to publish one of them. Code that only monitors them never does.</summary>
+    public bool IsRelay { get; set; }
 
     /// <summary>Recognizes the error of <see cref="Refuse"/>.</summary>
     public static bool IsRefusal(CatgaError error) => error.Details?.ContainsKey(FormerLeader) == true;

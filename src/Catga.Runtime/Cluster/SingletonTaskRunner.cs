@@ -140,7 +140,6 @@ public abstract class SingletonTaskRunner : BackgroundService
     private async Task RunAndWatchAsync(LeadershipTerm term, CancellationToken cancellationToken)
     {
         LeaderWork? work = IsBuiltIn ? null : term.Scope?.BeginWork(term, $"the task {TaskName}");
-        work?.InjectsBus = InjectsBus();
 
         // On another thread, because the task may do a lot of work before its first await.
         Task running = Task.Run(() => ExecuteLeaderTaskAsync(cancellationToken), CancellationToken.None);
@@ -156,10 +155,6 @@ public abstract class SingletonTaskRunner : BackgroundService
         work?.End();
         await running.ConfigureAwait(false);
     }
-
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The container has called the constructor.")]
-    private bool InjectsBus() => GetType().GetConstructors().SelectMany(each => each.GetParameters())
-        .Any(need => need.ParameterType == typeof(Messaging.IMessageBus));
 
     /// <summary>A leadership term as the task's permit. A hand-over waits until the permit is released.</summary>
     private sealed class Permit(LeadershipTerm term) : IExclusiveWorkPermit

@@ -1,23 +1,30 @@
 using Catga.Cluster;
+using Catga.Messaging;
 using Catga.Startup;
 using Catga.Telemetry;
 
 namespace Catga.Outbox;
 
-/// <summary>Counts the messages of a custom relay, or warns if a built-in relay competes with it.</summary>
+/// <summary>Counts the messages of a custom relay, and keeps it from competing with a built-in relay.</summary>
+/// <remarks>
+/// Any code can read pending messages. A singleton task that then publishes one to its <see cref="TaskMessageBus"/> is
+/// a second relay: the messages that it has fetched are left to the built-in one, and it gets no others.
+/// </remarks>
 internal sealed class CustomRelayMonitor(
     RelayRegistration relays, RuntimeWarnings? warnings = null, CommandScope? commands = null)
 {
-    private readonly bool _hasBuiltIn = relays.BuiltInCount > 0;
     private readonly AsyncLocal<bool> _isInspecting = new();
     private volatile bool _hasFetched;
+
+    internal bool HasBuiltIn { get; } = relays.BuiltInCount > 0;
 
     /// <summary>Whether the application has fetched pending messages in this process.</summary>
     internal bool HasFetched => _hasFetched;
 
-    /// <summary>Whether the caller would publish to the bus of the built-in relay, and so must get nothing.</summary>
-    internal bool LeavesAllToBuiltIn =>
-        _hasBuiltIn && !_isInspecting.Value && commands?.Context.LeaderWork is { InjectsBus: true };
+    /// <summary>Whether the caller is a second relay, and so must get nothing.</summary>
+    internal bool LeavesAllToBuiltIn => Work is { IsRelay: true };
+
+    private LeaderWork? Work => HasBuiltIn && !_isInspecting.Value ? commands?.Context.LeaderWork : null;
 
     /// <summary>Reads pending messages for Catga itself, which does not count as a fetch by the application.</summary>
     internal static async ValueTask<IReadOnlyList<OutboxMessage>> InspectAsync(
@@ -34,6 +41,36 @@ internal sealed class CustomRelayMonitor(
             _hasFetched = true;
     }
 
+    /// <summary>Remembers the pending messages that the caller gets, and returns them.</summary>
+    internal OutboxMessage[] Track(OutboxMessage[] messages)
+    {
+        if (Work is { IsRelay: false } work)
+            work.Fetched = new(messages.Select(message => KeyValuePair.Create(message.Id, message.Name)));
+        return messages;
+    }
+
+    /// <summary>Whether the caller publishes a message that it has fetched, which makes it a second relay.</summary>
+    internal bool SkipsPublishing(MessageEnvelope envelope)
+    {
+        if (Work is not { Fetched: { } fetched } work || fetched.GetValueOrDefault(envelope.Id) != envelope.Name)
+            return false;
+
+        work.IsRelay = true;
+        return true;
+    }
+
+    /// <summary>Whether a message must stay in the outbox although the caller marks it as processed.</summary>
+    internal bool SkipsMarking(Guid messageId)
+    {
+        if (Work is not { Fetched: { } fetched } work)
+            return false;
+
+        // A message that is withdrawn before it is published belongs to the caller.
+        if (!work.IsRelay)
+            fetched.TryRemove(messageId, out _);
+        return fetched.ContainsKey(messageId);
+    }
+
     /// <summary>Records a call of <see cref="IOutboxStore.MarkProcessedAsync"/>, which Catga never makes.</summary>
     internal void RecordProcessed()
     {
@@ -41,7 +78,7 @@ internal sealed class CustomRelayMonitor(
         {
             CatgaInstruments.OutboxPublished.Add(1);
         }
-        else if (_hasBuiltIn && _hasFetched)
+        else if (HasBuiltIn && _hasFetched)
         {
             warnings?.Warn(
                 WarningCode.CustomRelayBesideBuiltIn,

@@ -148,11 +148,16 @@ internal sealed class InMemoryOutboxStore(
         customRelay?.RecordFetch();
         cancellationToken.ThrowIfCancellationRequested();
         lock (_lock)
-            return ValueTask.FromResult<IReadOnlyList<OutboxMessage>>([.. _pending.DueAt(clock.GetUtcNow()).Take(max)]);
+        {
+            OutboxMessage[] due = [.. _pending.DueAt(clock.GetUtcNow()).Take(max)];
+            return new(customRelay?.Track(due) ?? due);
+        }
     }
 
     public ValueTask MarkProcessedAsync(Guid messageId, CancellationToken cancellationToken = default)
     {
+        if (customRelay?.SkipsMarking(messageId) == true)
+            return ValueTask.CompletedTask;
         lock (_lock)
         {
             Remove(messageId);

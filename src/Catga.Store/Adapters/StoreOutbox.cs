@@ -150,11 +150,13 @@ internal sealed class StoreOutbox(
 
         // This does the same as a claim, but the changed state is discarded.
         StoreStateBuilder update = new(state, state.Counters with { Time = log.Time });
-        return [.. OutboxQueue.Take(update, max).Select(taken => taken.Message)];
+        return customRelay.Track([.. OutboxQueue.Take(update, max).Select(taken => taken.Message)]);
     }
 
     public async ValueTask MarkProcessedAsync(Guid messageId, CancellationToken cancellationToken = default)
     {
+        if (customRelay.SkipsMarking(messageId))
+            return;
         OutboxComplete command = new(Token: long.MaxValue, [messageId]);
         CatgaResult<Unit> result = await log.ProposeAsync<Unit>(command, cancellationToken).ConfigureAwait(false);
         if (!result.IsSuccess)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
@@ -57,6 +58,46 @@ public sealed class CustomOutboxProcessorTests(TestDatabaseFixture databases)
 
         Assert.Equal(expected.Order(StringComparer.Ordinal), service.CallLog.Order(StringComparer.Ordinal), StringComparer.Ordinal);
         Assert.DoesNotContain("CATGA7211", service.Log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("database", false)]
+    [InlineData("database", true)]
+    [InlineData("store", false)]
+    [InlineData("store", true)]
+    [InlineData("memory", false)]
+    [InlineData("memory", true)]
+    public async Task A_task_beside_the_built_in_relay_sees_pending_messages_but_cannot_publish_them(string store, bool publishes)
+    {
+        HeldBus bus = new();
+        await using TestService service = await StartAsync(services =>
+            AddStore(services, store).AddSingleton<IMessageBus>(bus).AddSingletonTask<ScriptedTask>());
+        IOutboxStore outbox = service.Services.Get<IOutboxStore>();
+
+        // The relay is busy with the first message, so the second one stays pending.
+        await outbox.AppendAsync([Held("first")], TestToken);
+        await Poll.UntilAsync(() => bus.Published.Contains("first"));
+        await outbox.AppendAsync([Held("second")], TestToken);
+        TaskCompletionSource<int> secondFetch = new();
+        service.Services.GetServices<IHostedService>().OfType<ScriptedTask>().Single().Script.SetResult(async own =>
+        {
+            IReadOnlyList<OutboxMessage> pending = await outbox.GetPendingAsync(max: 10, TestToken);
+            await own.PublishAsync(new() { Id = Guid.NewGuid(), Name = pending.Count > 0 ? "alert" : "nothing", Payload = "{}"u8.ToArray() }, TestToken);
+            foreach (OutboxMessage message in pending.Where(_ => publishes))
+            {
+                await own.PublishAsync(message, TestToken);
+                await outbox.MarkProcessedAsync(message.Id, TestToken);
+            }
+
+            secondFetch.SetResult((await outbox.GetPendingAsync(max: 10, TestToken)).Count);
+        });
+
+        Assert.Equal(publishes, await secondFetch.Task.WaitAsync(Deadline.Token) == 0);
+        bus.Release.SetResult();
+        await Poll.UntilAsync(() => bus.Published.Contains("second"));
+        Assert.Equal(["first", "alert", "second"], bus.Published);
+
+        static EnqueuedMessage Held(string name) => new(new() { Id = Guid.NewGuid(), Name = name, Payload = "{}"u8.ToArray(), Key = "k" }, TimeSpan.Zero);
     }
 
     [Theory]
@@ -218,6 +259,30 @@ public sealed class CustomOutboxProcessorTests(TestDatabaseFixture databases)
             outbox.Enqueue(notification);
             return default;
         }
+    }
+
+    private sealed class HeldBus : IMessageBus
+    {
+        internal ConcurrentQueue<string> Published { get; } = new();
+
+        internal TaskCompletionSource Release { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public async ValueTask PublishAsync(MessageEnvelope envelope, CancellationToken cancellationToken = default)
+        {
+            Published.Enqueue(envelope.Name);
+            if (envelope.Key is not null)
+                await Release.Task.WaitAsync(cancellationToken);
+        }
+    }
+
+    private sealed class ScriptedTask(IClusterCoordinator cluster, IMessageBus bus) : SingletonTaskRunner(cluster, NullLogger.Instance)
+    {
+        internal TaskCompletionSource<Func<IMessageBus, Task>> Script { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        protected override string TaskName => nameof(ScriptedTask);
+
+        protected override async Task ExecuteLeaderTaskAsync(CancellationToken cancellationToken) =>
+            await (await Script.Task.WaitAsync(cancellationToken))(bus);
     }
 
     /// <summary>Leaves the messages to the test.</summary>
