@@ -247,7 +247,12 @@ public static class ClusterRegistrationExtensions
 
     private static void AddLocks(this IServiceCollection services)
     {
-        services.TryAddSingleton<IClusterLocks, LockClient>();
+        services.TryAddSingleton<IClusterLocks>(static provider =>
+        {
+            // The renewer works by itself once it exists.
+            _ = provider.GetRequiredService<FallbackLockRenewer>();
+            return ActivatorUtilities.CreateInstance<ClusterLocks>(provider);
+        });
         services.TryAddSingleton<FallbackLockRenewer>();
         services.TryAddSingleton<BlockingSender>();
         services.TryAddSingleton<EarlyClusterStarter>();

@@ -71,6 +71,7 @@ public static class KeyedTaskRegistrationExtensions
     /// <summary>Registers the key services that every node needs, because any dashboard can show keys.</summary>
     internal static void AddKeyLocks(this IServiceCollection services)
     {
+        services.TryAddSingleton<Locks.LockClient>();
         services.AddRequestHandler<KeysReleased, Unit, BatchedLockClient>();
         services.TryAddSingleton<IBatchedLockClient>(
             static provider => provider.GetRequiredService<BatchedLockClient>());

@@ -18,6 +18,7 @@ internal sealed class FenceWriter
     private const int BatchAttempts = 2;
 
     private readonly IKeyFences _store;
+    private readonly SemaphoreSlim _slots;
     private readonly TimeSpan _removalTimeout;
     private readonly TimeProvider _clock;
     private readonly CallBatcher<KeyFence, Raised> _raises;
@@ -32,7 +33,7 @@ internal sealed class FenceWriter
     /// <param name="clock">The clock of this node.</param>
     public FenceWriter(IKeyFences store, SemaphoreSlim slots, TimeSpan removalTimeout, TimeProvider clock)
     {
-        (_store, _removalTimeout, _clock) = (store, removalTimeout, clock);
+        (_store, _slots, _removalTimeout, _clock) = (store, slots, removalTimeout, clock);
         (_raises, _singleRaises) = (new(MaxPerBatch, slots, RaiseAllAsync), new(1, slots, RaiseAllAsync));
         (_removals, _singleRemovals) = (new(MaxPerBatch, slots, RemoveAllAsync), new(1, slots, RemoveAllAsync));
     }
@@ -59,6 +60,21 @@ internal sealed class FenceWriter
             // The batch continues for its other fences, and stores this one too.
             _ = RemoveAfterAsync(raising, fence);
             throw;
+        }
+    }
+
+    /// <summary>Stores the token of a keyed task. Its fence outlives the holder, even after a cancellation.</summary>
+    /// <returns>Null when the token is stored; otherwise the reason.</returns>
+    public async Task<CatgaError?> RaiseAloneAsync(KeyFence fence, CancellationToken cancellationToken)
+    {
+        await _slots.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await _store.RaiseAsync(fence, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _slots.Release();
         }
     }
 

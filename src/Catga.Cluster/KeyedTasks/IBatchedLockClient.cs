@@ -25,9 +25,6 @@ internal interface IBatchedLockClient
     /// <returns>The lock for each name, in the same order; null where it was not granted.</returns>
     Task<DistributedLock?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken);
 
-    /// <summary>Renews the locks of this node whose names have a prefix.</summary>
-    Task RenewAsync(string prefix, CancellationToken cancellationToken);
-
     /// <summary>Releases locks, and tells the other nodes. If that fails, their time to live ends them.</summary>
     Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken);
 

@@ -76,13 +76,7 @@ internal sealed class KeyedTaskHost(
             new(shared.Round, (failure, _) => KeyedTaskLog.RoundFailed(shared.Logger, failure), shared.Clock);
         CancellationToken stopped = _stopped.Token;
         using (ExecutionContext.SuppressFlow())
-        {
-            // Renewals have their own loop, so that a slow key source cannot make a lock expire.
-            _ = Task.Run(
-                () => runner.RunAsync(token => shared.RenewAsync(HolderList.Prefix, token), stopped),
-                CancellationToken.None);
             _rounds = Task.Run(() => runner.RunAsync(RunAsync, stopped), CancellationToken.None);
-        }
 
         return Task.CompletedTask;
     }

@@ -150,10 +150,9 @@ internal sealed class KeyedTaskRunner : IDisposable
     {
         if (_needsNewToken && HeldLock.IsValid)
             await TakeNewTokenAsync(cancellationToken).ConfigureAwait(false);
-        if (HeldLock.IsValid && _services.Fences is { } fences)
+        if (HeldLock.IsValid && _services.FenceWriter is { } fences)
         {
-            await _services.ChangeFenceAsync(() => RaiseAsync(fences, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+            await RaiseAsync(fences, cancellationToken).ConfigureAwait(false);
             _services.Commands.Context = _services.Commands.Context with { Fence = _fence };
             _isFenced = true;
         }
@@ -267,12 +266,12 @@ internal sealed class KeyedTaskRunner : IDisposable
         }
     }
 
-    private async Task RaiseAsync(IKeyFences fences, CancellationToken cancellationToken)
+    private async Task RaiseAsync(FenceWriter fences, CancellationToken cancellationToken)
     {
         CatgaError? refusal;
         try
         {
-            refusal = await fences.RaiseAsync(_fence, cancellationToken).ConfigureAwait(false);
+            refusal = await fences.RaiseAloneAsync(_fence, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

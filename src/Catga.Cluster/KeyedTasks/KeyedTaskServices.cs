@@ -44,7 +44,7 @@ internal sealed class KeyedTaskServices(
     /// <summary>The fences; null if the application has no store.</summary>
     public IKeyFences? Fences => fences;
 
-    /// <summary>Changes fences in batches; null if the application has no store.</summary>
+    /// <summary>Stores and removes fences; null if the application has no store.</summary>
     public FenceWriter? FenceWriter => fences is null
         ? null
         : field ?? LazyInitializer.EnsureInitialized(ref field, () => new(fences, FenceChanges, TimeToLive, clock));
@@ -55,39 +55,17 @@ internal sealed class KeyedTaskServices(
     /// <summary>How long the running commands of a key can continue when it is handed over.</summary>
     public TimeSpan TimeToFinish => cluster.Value.HandOverTimeout;
 
-    private SemaphoreSlim FenceChanges { get; } = new(MaxConcurrentFenceChanges);
+    public SemaphoreSlim FenceChanges { get; } = new(MaxConcurrentFenceChanges);
 
     public LogThrottle LogThrottle { get; } = new(clock);
 
     public TimeSpan TimeToLive => lockOptions.Value.TimeToLive;
 
-    /// <summary>How often a node renews its locks, and reads those of the others.</summary>
-    public TimeSpan Round => lockOptions.Value.TimeToRely / 6;
+    /// <summary>How often a node reads the locks of the others.</summary>
+    public TimeSpan Round => lockOptions.Value.RenewalInterval;
 
     /// <summary>How long a key can go without running before that is a problem. A failover takes less.</summary>
     public TimeSpan DowntimeThreshold => TimeToLive * 3;
-
-    /// <summary>Renews the locks whose names have a prefix, once in each round, until it is canceled.</summary>
-    public async Task RenewAsync(string prefix, CancellationToken cancellationToken)
-    {
-        using PeriodicTimer rounds = new(Round, clock);
-        while (await rounds.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
-            await locks.RenewAsync(prefix, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Changes a fence, within the concurrency limit for fence writes.</summary>
-    public async Task ChangeFenceAsync(Func<Task> change, CancellationToken cancellationToken)
-    {
-        await FenceChanges.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await change().ConfigureAwait(false);
-        }
-        finally
-        {
-            FenceChanges.Release();
-        }
-    }
 
     /// <summary>Removes the fence of a key that has no next owner. A leftover fence only wastes storage.</summary>
     public Task RemoveFenceAsync(KeyFence fence) => FenceWriter?.RemoveAsync(fence) ?? Task.CompletedTask;

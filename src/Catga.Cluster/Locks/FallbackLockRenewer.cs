@@ -16,6 +16,7 @@ internal sealed class FallbackLockRenewer
 {
     private readonly IClusterEngine _engine;
     private readonly LockService _service;
+    private readonly NodeLocks _locks;
     private readonly ThreadPoolStarvationMonitor _pool;
     private readonly BlockingSender _sender;
     private readonly TimeProvider _clock;
@@ -33,24 +34,21 @@ internal sealed class FallbackLockRenewer
         TimeProvider clock,
         ILogger<FallbackLockRenewer> logger)
     {
-        (_engine, _service, Locks, _pool, _sender, _logger) = (engine, service, locks, pool, sender, logger);
+        (_engine, _service, _locks, _pool, _sender, _logger) = (engine, service, locks, pool, sender, logger);
         _clock = clock;
         pool.Ticked += OnTick;
     }
 
-    /// <summary>The locks that this node holds.</summary>
-    public NodeLocks Locks { get; }
-
     private void OnTick()
     {
-        bool hasOverdue = Locks.HasOverdue;
+        bool hasOverdue = _locks.HasOverdue;
         if (_pool.IsStuck || (!hasOverdue && !_pool.IsBusy))
             return;
 
         EngineStatus status = _engine.Status;
         if (_engine.Leadership is not null)
         {
-            Locks.RenewOverdue(_service.Renew);
+            _locks.RenewOverdue(_service.Renew);
             foreach (ClusterMember member in status.Members)
             {
                 bool hasServer = member.Endpoint != RaftClusterConfiguration.NoEndpoint;
@@ -72,7 +70,7 @@ internal sealed class FallbackLockRenewer
         try
         {
             if (await watcher.ConfirmSilenceAsync().ConfigureAwait(false) is { } renewedWithin)
-                Locks.ExtendDuringSilence(askedAt, renewedWithin);
+                _locks.ExtendDuringSilence(askedAt, renewedWithin);
         }
         catch (Exception failure)
         {
@@ -80,7 +78,7 @@ internal sealed class FallbackLockRenewer
         }
     }
 
-    private void Renew(string leader) => Locks.RenewOverdue(overdue => _sender.Send(leader, overdue));
+    private void Renew(string leader) => _locks.RenewOverdue(overdue => _sender.Send(leader, overdue));
 
     private void Collect(string node)
     {

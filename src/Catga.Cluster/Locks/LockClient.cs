@@ -1,234 +1,231 @@
 using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
-using Catga.Raft.Hosting.Transport;
 
 namespace Catga.Cluster.Locks;
 
-/// <summary>Gets locks for callers on this node. Its requests go to the leader like other commands.</summary>
+/// <summary>Sends this node's lock requests to the leader, and renews all granted locks together.</summary>
+/// <remarks>If these renewals are late, <see cref="FallbackLockRenewer"/> takes over.</remarks>
 internal sealed class LockClient(
     IMediator mediator,
     IClusterEngine engine,
-    OwnLeadershipTracker tracker,
-    FallbackLockRenewer renewer,
-    EarlyClusterStarter earlyStart,
+    NodeLocks locks,
     ThreadPoolStarvationMonitor pool,
     IOptions<LockOptions> options,
     TimeProvider clock,
     ILogger<LockClient> logger)
-    : IClusterLocks, IReportsLeaderLocks
+    : IDisposable
 {
-    // During startup, a caller waits for the grace periods of at most this many leaders.
-    private const int MaxGracePeriods = 3;
+    // A batch with these limits still fits into a request between nodes. A longer name gets its own request.
+    private const int MaxPerBatch = 2_000;
+    private const int MaxBatchedNameLength = 400;
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+    private readonly Lock _lock = new();
+    private bool _isRenewing;
+    private bool _isDisposed;
 
-    // The sum of these two is well below the timeout of a forwarded command.
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan MaxNetworkDelay = TimeSpan.FromSeconds(2);
+    /// <summary>How long a request waits for a response that the leader can give at once.</summary>
+    public static TimeSpan RequestTimeout { get; } = TimeSpan.FromSeconds(2);
 
-    private readonly KeyedAsyncLock<string> _localQueue = new();
-    private readonly LogThrottle _logThrottle = new(clock);
-    private bool _hasReportedFollower;
+    /// <summary>Sends a request for one lock, which can wait in the leader's queue.</summary>
+    public Task<CatgaResult<LockReply>> SendAsync(LockRequest request, CancellationToken cancellationToken) => AskAsync(
+        token => mediator.SendAsync<LockRequest, LockReply>(request, token), TimeoutOf(request.Wait),
+        cancellationToken);
 
-    public void ReportCallOnFollower(string resource)
+    /// <summary>Begins to hold a lock that the leader has granted to the application.</summary>
+    /// <param name="granted">The request for the lock.</param>
+    /// <param name="token">The fencing token.</param>
+    /// <param name="askedAt">The clock's timestamp before the leader was asked.</param>
+    /// <param name="canReclaim">Whether the lock survives a leader change.</param>
+    public DistributedLock Hold(LockRequest granted, long token, long askedAt, bool canReclaim)
     {
-        if (!Interlocked.Exchange(ref _hasReportedFollower, value: true))
-            LockLog.OnlyForLeader(logger, resource);
-    }
+        BatchedLock renewal = new(granted.Resource, granted.Holder, canReclaim ? token : 0);
+        DistributedLock held = Hold(new Grant(this, renewal, IsBatched: false), token, askedAt);
 
-    public async ValueTask<DistributedLock?> TryAcquireAsync(
-        string resource, TimeSpan timeout, CancellationToken cancellationToken = default)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(resource);
-        if (timeout == Timeout.InfiniteTimeSpan)
-            timeout = TimeSpan.MaxValue;
-        ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (engine.FencingRefusal is { } reason)
-            throw new InvalidOperationException($"This cluster cannot grant locks. {reason}");
-
-        earlyStart.Begin();
-        long start = clock.GetTimestamp();
-
-        // The callers on this node ask one at a time, so the leader has one request for a lock from each node.
-        using KeyedAsyncLock<string>.Ticket ticket = _localQueue.Enqueue(resource);
-        if (!ticket.Acquired.IsCompleted)
-        {
-            using TimeLimit limit = new(timeout, clock, cancellationToken);
-            await ticket.Acquired.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cancellationToken.ThrowIfCancellationRequested();
-        }
-
-        return ticket.Acquired.IsCompleted
-            ? await RequestLockAsync(resource, timeout, start, ticket, cancellationToken).ConfigureAwait(false)
-            : null;
-    }
-
-    private async ValueTask<DistributedLock?> RequestLockAsync(
-        string resource, TimeSpan timeout, long start, KeyedAsyncLock<string>.Ticket ticket,
-        CancellationToken cancellationToken)
-    {
-        Guid holder = Guid.NewGuid();
-        DistributedLock? held = null;
-        (long countedFrom, bool wasLate) = (start, false);
-        try
-        {
-            while (true)
-            {
-                // The leader keeps a caller queued for one time to live. Asking again after half of it keeps the
-                // position, and leaves the holder enough time to renew a lock that it gets at the end of the wait.
-                TimeSpan left = timeout - clock.GetElapsedTime(countedFrom);
-                TimeSpan wait = Shortest(
-                    left > TimeSpan.Zero ? left : TimeSpan.Zero, MaxWait, options.Value.TimeToLive / 2);
-                long askedAt = clock.GetTimestamp();
-                LockRequest request =
-                    new(LockAction.Acquire, resource, holder, wait, engine.Status.NodeId, ticket.WaitingCount);
-                CatgaResult<LockReply> answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-                if (answer is { IsSuccess: true, Value: { IsHeld: true, Token: var token } })
-                {
-                    // A late grant could expire before its first renewal. Asking again returns a fresh one.
-                    TimeSpan validFor = options.Value.TimeToRely - clock.GetElapsedTime(askedAt);
-                    wasLate = !wasLate && validFor < options.Value.TimeToRely / 6
-                        && clock.GetElapsedTime(countedFrom) < timeout;
-                    if (wasLate)
-                        continue;
-                    if (validFor > TimeSpan.Zero)
-                        return held = HoldLock(request, token, askedAt);
-                    answer = CatgaError.Unavailable("The lock expired before the response arrived.");
-                }
-
-                bool waitsForGrace = WaitsForGrace(answer, clock.GetElapsedTime(start), timeout);
-                if (waitsForGrace)
-                    countedFrom = clock.GetTimestamp();
-                left = waitsForGrace ? RetryDelay : timeout - clock.GetElapsedTime(countedFrom);
-                if (left <= TimeSpan.Zero)
-                {
-                    LogRefusal(resource, timeout, answer);
-                    return null;
-                }
-
-                if (!answer.IsSuccess || waitsForGrace)
-                {
-                    await Task.Delay(Shortest(left, RetryDelay), clock, cancellationToken).ConfigureAwait(false);
-                }
-            }
-        }
-        finally
-        {
-            if (held is null)
-                await ReleaseAsync(resource, holder).ConfigureAwait(false);
-        }
-    }
-
-    // Every new cluster begins with a grace period, so at startup a short timeout would never get a lock.
-    private bool WaitsForGrace(CatgaResult<LockReply> answer, TimeSpan waited, TimeSpan timeout) =>
-        answer is { IsSuccess: true, Value.IsInGracePeriod: true }
-        && earlyStart.IsStarting && waited - (options.Value.TimeToLive * MaxGracePeriods) < timeout;
-
-    private DistributedLock HoldLock(LockRequest granted, long token, long askedAt)
-    {
-        // A lock of the leader's own node ends with that leadership, so its holder never reclaims it.
-        LockRequest renewal = new(
-            LockAction.Renew, granted.Resource, granted.Holder, Node: granted.Node,
-            Token: tracker.HeldTerm is null ? token : 0);
-        DistributedLock held = new(
-            granted.Resource, new FencingToken(token), options.Value.TimeToRely, askedAt, new Grant(this, renewal),
-            clock, pool.Timers);
-        renewer.Locks.Add(held, renewal);
-        if (!held.IsValid)
-            renewer.Locks.Remove(granted.Holder);
+        // After a wait, the lock could expire before the next round.
+        if (clock.GetElapsedTime(askedAt) > options.Value.RenewalInterval / 2)
+            _ = RenewAsync([held]);
         return held;
     }
 
-    /// <summary>Logs why a lock was not granted, unless another caller holds it.</summary>
-    private void LogRefusal(string resource, TimeSpan timeout, CatgaResult<LockReply> answer)
+    /// <summary>Takes the locks that are free, without waiting for the others.</summary>
+    /// <remarks>These locks survive a leader change even if the leader's own node holds them.</remarks>
+    /// <returns>The lock for each name, in the same order; null where it was not granted.</returns>
+    public async Task<DistributedLock?[]> TryTakeAsync(
+        IReadOnlyList<string> resources, CancellationToken cancellationToken)
     {
-        if (answer is { IsSuccess: true, Value.IsInGracePeriod: false })
+        BatchedLock[] asked = [.. resources.Select(resource => new BatchedLock(resource, Guid.NewGuid()))];
+        long askedAt = clock.GetTimestamp();
+        if (await SendAsync(LockAction.Acquire, asked, cancellationToken).ConfigureAwait(false) is not { } reply)
+        {
+            // The leader may have granted locks that nobody uses.
+            await SendAsync(LockAction.Release, asked, cancellationToken).ConfigureAwait(false);
+            return new DistributedLock?[asked.Length];
+        }
+
+        HashSet<int> refused = [.. reply.Refused];
+        return
+        [
+            .. asked.Select((one, index) => refused.Contains(index)
+                ? null
+                : Hold(new Grant(this, one with { Token = reply.Token }, IsBatched: true), reply.Token, askedAt)),
+        ];
+    }
+
+    /// <summary>Releases a lock, or leaves its queue. If that fails, the entry expires on the leader.</summary>
+    public Task ReleaseAsync(string resource, Guid holder) =>
+        SendAsync(new LockRequest(LockAction.Release, resource, holder), CancellationToken.None);
+
+    /// <summary>Releases locks from <see cref="TryTakeAsync"/>. If that fails, they expire on the leader.</summary>
+    /// <returns>The locks that the leader was asked to release.</returns>
+    public async Task<BatchedLock[]> ReleaseAsync(
+        IReadOnlyList<DistributedLock> held, CancellationToken cancellationToken)
+    {
+        BatchedLock[] released = [.. held.Select(RenewalOf).Where(each => locks.Contains(each.Holder))];
+        foreach (DistributedLock each in held)
+            await each.DisposeAsync().ConfigureAwait(false);
+
+        // Without a leader, no release is needed, because the next leader will not know the locks.
+        if (engine.Status.LeaderNodeId is null)
+            return [];
+
+        foreach (BatchedLock[] part in released.Chunk(MaxPerBatch))
+            await SendAsync(LockAction.Release, part, cancellationToken).ConfigureAwait(false);
+        return released;
+    }
+
+    /// <summary>Sends a request with a timeout. Every failure, even a cancellation, is returned as an error.</summary>
+    public async Task<CatgaResult<T>> AskAsync<T>(
+        Func<CancellationToken, ValueTask<CatgaResult<T>>> ask, TimeSpan within, CancellationToken cancellationToken)
+    {
+        using TimeLimit limit = new(within, clock, cancellationToken);
+        try
+        {
+            return await ask(limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            return CatgaError.Unavailable(limit.HasPassed ? "The leader did not respond in time." : failure.Message);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+            _isDisposed = true;
+    }
+
+    private static BatchedLock RenewalOf(DistributedLock held) => ((Grant)held.Grant).Renewal;
+
+    private DistributedLock Hold(Grant grant, long token, long askedAt)
+    {
+        (string resource, Guid holder, long reclaimedWith) = grant.Renewal;
+        DistributedLock held = new(resource, new(token), options.Value.TimeToRely, askedAt, grant, clock, pool.Timers);
+        locks.Add(held, new(LockAction.Renew, resource, holder, Node: engine.Status.NodeId, Token: reclaimedWith));
+        if (!held.IsValid)
+            locks.Remove(holder);
+
+        bool wasRenewing;
+        lock (_lock)
+            (wasRenewing, _isRenewing) = (_isRenewing, true);
+        if (!wasRenewing)
+        {
+            // The caller must not pass on its context, such as its transaction or its user.
+            using (ExecutionContext.SuppressFlow())
+                _ = RenewWhileHeldAsync();
+        }
+
+        return held;
+    }
+
+    private async Task RenewWhileHeldAsync()
+    {
+        long startedAt = clock.GetTimestamp();
+        while (true)
+        {
+            TimeSpan delay = options.Value.RenewalInterval - clock.GetElapsedTime(startedAt);
+            if (delay > TimeSpan.Zero)
+                await Task.Delay(delay, clock, CancellationToken.None).ConfigureAwait(false);
+            startedAt = clock.GetTimestamp();
+            lock (_lock)
+            {
+                _isRenewing = !_isDisposed && !locks.IsEmpty;
+                if (!_isRenewing)
+                    return;
+            }
+
+            await Task.WhenAll(locks.ValidLocks
+                    .GroupBy(held => held.Resource.Length > MaxBatchedNameLength ? held : null)
+                    .SelectMany(group => group.Chunk(MaxPerBatch))
+                    .Select(RenewAsync))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task RenewAsync(DistributedLock[] held)
+    {
+        long askedAt = clock.GetTimestamp();
+        if (await SendAsync(LockAction.Renew, Array.ConvertAll(held, RenewalOf), CancellationToken.None)
+            .ConfigureAwait(false) is not { } reply)
+        {
             return;
+        }
 
-        string reason = answer.Error is not { } error
-            ? $"A new leader grants no locks for {options.Value.TimeToLive} (Cluster:Locks:TimeToLive)."
-            : engine.Status is { LeaderNodeId: null } status ? DescribeMissingLeader(status)
-            : $"The request to the leader failed: {error.Message}";
-        if (!_logThrottle.ShouldLog(resource, reason))
-            return;
-        resource = LogSafeText.Escape(resource);
-        if (earlyStart.IsStarting)
-            LockLog.NotGrantedAtStart(logger, resource, timeout, $"{reason} {earlyStart.Obstacle}".TrimEnd());
-        else
-            LockLog.NotGranted(logger, resource, timeout, reason);
+        HashSet<int> refused = [.. reply.Refused];
+        foreach ((int index, DistributedLock each) in held.Index())
+        {
+            if (refused.Contains(index))
+                each.Lose();
+            else
+                each.Extend(askedAt);
+        }
     }
 
-    private static string DescribeMissingLeader(EngineStatus status)
+    /// <summary>Returns the leader's response; null if there is none.</summary>
+    private async Task<LockBatchReply?> SendAsync(
+        LockAction action, BatchedLock[] batch, CancellationToken cancellationToken)
     {
-        string missing = string.Join(
-            ", ", status.Members.Where(member => !member.IsHealthy).Select(member => member.Endpoint));
-        return $"This node has no known leader. {status.Problem}".TrimEnd()
-            + (missing.Length > 0 ? $" These members are not responding: {missing}." : "");
+        if (batch.Length == 0)
+            return null;
+
+        CatgaResult<LockBatchReply> answer = await AskAsync(
+            token => mediator.SendAsync(new LockBatch(action, engine.Status.NodeId, batch), token),
+            TimeoutOf(wait: TimeSpan.Zero),
+            cancellationToken).ConfigureAwait(false);
+        return answer.IsSuccess ? answer.Value : null;
     }
 
-    private async ValueTask<CatgaResult<bool>> RenewAsync(LockRequest renewal, CancellationToken cancellationToken)
+    // A response is useless if it takes longer than a holder may rely on its lock.
+    private TimeSpan TimeoutOf(TimeSpan wait) =>
+        TimeSpan.FromTicks(long.Min(options.Value.TimeToRely.Ticks, (wait + RequestTimeout).Ticks));
+
+    // The holder of a batched lock releases it together with others.
+    private ValueTask EndAsync(Grant grant)
     {
-        CatgaResult<LockReply> answer = await SendAsync(renewal, cancellationToken).ConfigureAwait(false);
-        return answer.TryGetValue(out LockReply? reply, out CatgaError? error) ? reply.IsHeld : error;
+        locks.Remove(grant.Renewal.Holder);
+        return grant.IsBatched ? default : new(ReleaseAsync(grant.Renewal.Resource, grant.Renewal.Holder));
     }
 
-    private void Lose(LockRequest renewal, CancellationTokenSource lost)
+    private void Lose(Grant grant, CancellationTokenSource lost)
     {
-        renewer.Locks.Remove(renewal.Holder);
+        locks.Remove(grant.Renewal.Holder);
         try
         {
             lost.Cancel();
         }
         catch (AggregateException failure)
         {
-            LockLog.CallbackFailed(logger, failure, LogSafeText.Escape(renewal.Resource));
+            LockLog.CallbackFailed(logger, failure, LogSafeText.Escape(grant.Renewal.Resource));
         }
 
-        pool.Explain($"the lock {LogSafeText.Escape(renewal.Resource)}");
+        if (!grant.IsBatched)
+            pool.Explain($"the lock {LogSafeText.Escape(grant.Renewal.Resource)}");
     }
 
-    /// <summary>Releases a lock, or leaves its queue. If that fails, the entry expires on the leader.</summary>
-    private async ValueTask ReleaseAsync(string resource, Guid holder)
+    private sealed record Grant(LockClient Client, BatchedLock Renewal, bool IsBatched) : ILockGrant
     {
-        renewer.Locks.Remove(holder);
-        _ = await SendAsync(new LockRequest(LockAction.Release, resource, holder), CancellationToken.None)
-            .ConfigureAwait(false);
-    }
+        public ValueTask ReleaseAsync() => Client.EndAsync(this);
 
-    private static TimeSpan Shortest(params ReadOnlySpan<TimeSpan> times)
-    {
-        TimeSpan shortest = times[0];
-        foreach (TimeSpan time in times)
-            shortest = time < shortest ? time : shortest;
-        return shortest;
-    }
-
-    // A response is useless if it takes longer than a holder may rely on its lock.
-    private async ValueTask<CatgaResult<LockReply>> SendAsync(LockRequest request, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource limit =
-            new(Shortest(options.Value.TimeToRely, request.Wait + MaxNetworkDelay), clock);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
-        try
-        {
-            return await mediator.SendAsync<LockRequest, LockReply>(request, either.Token).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            return CatgaError.Unavailable(limit.IsCancellationRequested ? "The request timed out." : failure.Message);
-        }
-    }
-
-    private sealed class Grant(LockClient client, LockRequest renewal) : ILockGrant
-    {
-        public ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken) =>
-            client.RenewAsync(renewal, cancellationToken);
-
-        public ValueTask ReleaseAsync() => client.ReleaseAsync(renewal.Resource, renewal.Holder);
-
-        public void Lose(CancellationTokenSource lost) => client.Lose(renewal, lost);
+        public void Lose(CancellationTokenSource lost) => Client.Lose(this, lost);
     }
 }

@@ -15,4 +15,7 @@ public sealed class LockOptions
     /// clock of the leader may run up to a tenth faster than the holder's.
     /// </summary>
     internal TimeSpan TimeToRely => TimeToLive / 1.1;
+
+    /// <summary>How often a node renews its locks. The rest of their time allows for an election.</summary>
+    internal TimeSpan RenewalInterval => TimeToRely / 6;
 }

@@ -15,6 +15,14 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
 
     public bool HasOverdue => _heldLocks.Any(static each => each.Value.Lock.IsOverdue);
 
+    public bool IsEmpty => _heldLocks.IsEmpty;
+
+    // The holders are random, so only a sorted list lets a simulation repeat its history.
+    public IEnumerable<DistributedLock> ValidLocks => _heldLocks.Values.Select(static each => each.Lock)
+        .Where(static held => held.IsValid).OrderBy(static held => held.Resource, StringComparer.Ordinal);
+
+    public bool Contains(Guid holder) => _heldLocks.ContainsKey(holder);
+
     public void Add(DistributedLock held, LockRequest renewal) => _heldLocks[renewal.Holder] = (held, renewal);
 
     public void Remove(Guid holder) => _heldLocks.TryRemove(holder, out _);

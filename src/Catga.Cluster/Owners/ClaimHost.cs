@@ -28,8 +28,6 @@ internal sealed class ClaimHost(
     private readonly Dictionary<string, List<KeyClaimRunner>> _runs = new(StringComparer.Ordinal);
     private readonly ClaimLockBatcher _locks = new(shared.Locks, shared.TimeToLive, shared.Clock);
     private readonly ClaimYieldBatcher _yields = new(messenger);
-    private readonly CancellationTokenSource _disposed = new();
-    private bool _isRenewing;
     private bool _isStopping;
 
     /// <summary>Whether this node refuses new claims and ends its existing ones, because it is drained.</summary>
@@ -91,12 +89,7 @@ internal sealed class ClaimHost(
         await EndAllAsync(shared.TimeToFinish).WaitAsync(shared.TimeToFinish, shared.Clock, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    // The token source needs no disposal, because it has no timer.
-    public void Dispose()
-    {
-        _ = EndAllAsync(TimeSpan.Zero);
-        _ = _disposed.CancelAsync();
-    }
+    public void Dispose() => _ = EndAllAsync(TimeSpan.Zero);
 
     private async Task<bool> YieldAsync(YieldKey request)
     {
@@ -125,7 +118,6 @@ internal sealed class ClaimHost(
 
     private bool TryStart(KeyClaimRunner runner)
     {
-        bool startsRenewing;
         lock (_lock)
         {
             if (!_runs.TryGetValue(runner.Resource, out List<KeyClaimRunner>? runs))
@@ -138,18 +130,13 @@ internal sealed class ClaimHost(
             runs.Add(runner);
             if (_isStopping || IsDraining)
                 _ = runner.EndAsync(_isStopping ? KeyClaimEndReason.NodeStopping : KeyClaimEndReason.NodeDrained);
-            (startsRenewing, _isRenewing) = (!_isRenewing, true);
         }
 
         shared.Fences?.ObserveRefusals(OnRefused);
 
         // The caller must not pass on its context, such as its transaction or its user.
         using (ExecutionContext.SuppressFlow())
-        {
             _ = Task.Run(() => runner.RunAsync(Remove), CancellationToken.None);
-            if (startsRenewing)
-                _ = Task.Run(RenewAsync, CancellationToken.None);
-        }
 
         return true;
     }
@@ -179,10 +166,6 @@ internal sealed class ClaimHost(
         if (runner is { Claim.IsCompletedSuccessfully: true, EndReason: { } reason })
             monitor.RecordEnd(runner.Name, runner.Key, reason);
     }
-
-    private Task RenewAsync() =>
-        new RestartingTaskRunner(shared.Round, (failure, _) => ClaimLog.RenewalFailed(logger, failure), shared.Clock)
-            .RunAsync(token => shared.RenewAsync(ClaimsOfNode.Prefix, token), _disposed.Token);
 }
 
 /// <summary>The claims of one type.</summary>

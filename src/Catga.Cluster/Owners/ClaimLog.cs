@@ -12,7 +12,4 @@ internal static partial class ClaimLog
     [LoggerMessage(EventId = 5801, Level = LogLevel.Error,
         Message = "A cancellation callback failed when the claim on the key {Key} of {Name} ended")]
     internal static partial void CallbackFailed(ILogger logger, Exception exception, string name, string key);
-
-    [LoggerMessage(EventId = 5802, Level = LogLevel.Error, Message = "The claims of this node could not be renewed")]
-    internal static partial void RenewalFailed(ILogger logger, Exception exception);
 }

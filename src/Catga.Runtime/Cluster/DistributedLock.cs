@@ -12,17 +12,15 @@ namespace Catga.Cluster;
 /// </remarks>
 public sealed class DistributedLock : IAsyncDisposable
 {
-    private readonly ILockGrant _grant;
     private readonly TimeSpan _validity;
     private readonly TimeProvider _clock;
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _lostSource = new();
-    private readonly CancellationTokenSource _releasedSource = new();
     private readonly ITimer _expiry;
-    private readonly Task _renewalTask;
     private long _renewedAt;
     private long _confirmedAt;
     private bool _isOver;
+    private bool _isDisposed;
     private CancellationTokenRegistration _leadership;
 
     /// <summary>Begins to hold a lock that the leader has granted.</summary>
@@ -30,7 +28,7 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <param name="fencingToken">The token that the leader gave.</param>
     /// <param name="validity">How long the lock is held after each successful request.</param>
     /// <param name="askedAt">The clock's timestamp before the leader was asked.</param>
-    /// <param name="grant">Renews and releases this lock on the leader.</param>
+    /// <param name="grant">Releases this lock on the leader.</param>
     /// <param name="clock">The clock of this node.</param>
     /// <param name="timers">The same clock, with timers that end the lock in time.</param>
     internal DistributedLock(
@@ -42,14 +40,13 @@ public sealed class DistributedLock : IAsyncDisposable
         TimeProvider clock,
         TimeProvider timers)
     {
-        (_grant, _validity, _clock, _renewedAt, _confirmedAt) = (grant, validity, clock, askedAt, askedAt);
+        (Grant, _validity, _clock, _renewedAt, _confirmedAt) = (grant, validity, clock, askedAt, askedAt);
         Resource = resource;
         FencingToken = fencingToken;
         Lost = _lostSource.Token;
         _expiry = timers.CreateTimer(
             _ => Expire(timers is DedicatedTimers), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _expiry.Change(TimeLeft, Timeout.InfiniteTimeSpan);
-        _renewalTask = grant.IsBatched ? Task.CompletedTask : RenewAsync(_releasedSource.Token);
     }
 
     /// <summary>The name of the lock.</summary>
@@ -65,6 +62,8 @@ public sealed class DistributedLock : IAsyncDisposable
 
     /// <summary>Whether the lock is currently held. Each read checks the clock instead of relying on a timer.</summary>
     public bool IsValid => TimeLeft > TimeSpan.Zero;
+
+    internal ILockGrant Grant { get; }
 
     /// <summary>Whether the lock is held, and its renewal response is overdue.</summary>
     internal bool IsOverdue => TimeLeft is var left && left > TimeSpan.Zero && left < _validity * 0.7;
@@ -142,7 +141,7 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <returns>A task that completes when the next caller can acquire the lock.</returns>
     public async ValueTask DisposeAsync()
     {
-        if (_releasedSource.IsCancellationRequested)
+        if (Interlocked.Exchange(ref _isDisposed, value: true))
             return;
 
         _leadership.Unregister();
@@ -151,12 +150,9 @@ public sealed class DistributedLock : IAsyncDisposable
             (wasValid, _isOver) = (IsValid, _isOver || IsValid);
         if (!wasValid)
             Lose(onOwnThread: true);
-        await _releasedSource.CancelAsync().ConfigureAwait(false);
-        await _renewalTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _expiry.DisposeAsync().ConfigureAwait(false);
         if (wasValid)
-            await _grant.ReleaseAsync().ConfigureAwait(false);
-        _releasedSource.Dispose();
+            await Grant.ReleaseAsync().ConfigureAwait(false);
     }
 
     /// <summary>Records a renewal. An expired lock stays lost, even if a late response confirms it.</summary>
@@ -185,25 +181,6 @@ public sealed class DistributedLock : IAsyncDisposable
     /// <summary>Marks the lock as lost, because the leader has rejected a renewal.</summary>
     internal void Lose() => Lose(onOwnThread: true);
 
-    private async Task RenewAsync(CancellationToken cancellationToken)
-    {
-        while (IsValid)
-        {
-            // Renew early, so that there is time for an election. A lock granted after a wait is renewed immediately.
-            TimeSpan delay = TimeLeft - (_validity * 5 / 6);
-            if (delay > TimeSpan.Zero)
-                await Task.Delay(delay, _clock, cancellationToken).ConfigureAwait(false);
-            long askedAt = _clock.GetTimestamp();
-            CatgaResult<bool> renewed = await _grant.RenewAsync(cancellationToken).ConfigureAwait(false);
-            if (!renewed.TryGetValue(out bool isHeld, out _))
-                await Task.Delay(_validity / 10, _clock, cancellationToken).ConfigureAwait(false);
-            else if (isHeld)
-                Extend(askedAt);
-            else
-                Lose();
-        }
-    }
-
     private void Expire(bool onOwnThread)
     {
         if (TimeLeft is { Ticks: > 0 } left)
@@ -222,10 +199,10 @@ public sealed class DistributedLock : IAsyncDisposable
             _isOver = true;
         }
 
-        if (onOwnThread && !_grant.IsBatched)
-            _ = DedicatedThread.RunAsync("catga lost lock", () => _grant.Lose(_lostSource));
+        if (onOwnThread && !Grant.IsBatched)
+            _ = DedicatedThread.RunAsync("catga lost lock", () => Grant.Lose(_lostSource));
         else
-            _grant.Lose(_lostSource);
+            Grant.Lose(_lostSource);
     }
 }
 
@@ -238,12 +215,8 @@ internal interface IReportsLeaderLocks
 /// <summary>Connects a <see cref="DistributedLock"/> to the cluster that has granted it.</summary>
 internal interface ILockGrant
 {
-    /// <summary>Whether its owner renews the lock with many others, and registers only short callbacks.</summary>
+    /// <summary>Whether its owner releases the lock with many others, and registers only short callbacks.</summary>
     bool IsBatched => false;
-
-    /// <summary>Asks the leader to renew the lock.</summary>
-    /// <returns>Whether the lock is still held; or an error when no leader responded.</returns>
-    ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken);
 
     /// <summary>Tells the leader that the lock is free.</summary>
     ValueTask ReleaseAsync();

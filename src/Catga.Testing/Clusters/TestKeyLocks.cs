@@ -96,8 +96,6 @@ internal sealed class TestKeyLocks
                 return Task.FromResult<DistributedLock?[]>([.. resources.Select(TryTake)]);
         }
 
-        public Task RenewAsync(string prefix, CancellationToken cancellationToken) => Task.CompletedTask;
-
         public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
         {
             HashSet<DistributedLock> released = [.. locks];
@@ -110,8 +108,6 @@ internal sealed class TestKeyLocks
             all._lockReleased.Fire();
             return Task.CompletedTask;
         }
-
-        ValueTask<CatgaResult<bool>> ILockGrant.RenewAsync(CancellationToken cancellationToken) => new(true);
 
         ValueTask ILockGrant.ReleaseAsync() => default;
 

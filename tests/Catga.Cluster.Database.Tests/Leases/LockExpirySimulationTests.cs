@@ -137,8 +137,6 @@ public sealed class LockExpirySimulationTests
             }
         }
 
-        public ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
         public ValueTask ReleaseAsync() => default;
 
         public void Lose(CancellationTokenSource lost) => lost.Cancel();

@@ -16,6 +16,7 @@ public sealed class DistributedLockTests : IAsyncDisposable
     private readonly NodeWithFakeRaft _node = new(services => services
         .AddSingleton<Requests>()
         .AddPipelineBehavior<LockRequest, LockReply, RequestCounter>()
+        .AddPipelineBehavior<LockBatch, LockBatchReply, BatchRecorder>()
         .PostConfigure<RaftClusterConfiguration>(cluster => cluster.Forwarding.MaxConcurrentRequests = 2));
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
@@ -102,11 +103,55 @@ public sealed class DistributedLockTests : IAsyncDisposable
         await using DistributedLock? held = await TryAcquire("door", TimeSpan.Zero);
         Requests requests = _node.Services.GetRequiredService<Requests>();
 
-        await PassUntilAsync(() => requests.Count(LockAction.Renew) >= 10);
+        await PassUntilAsync(() => requests.Batches.Count >= 10);
 
         Assert.True(held!.IsValid);
         Assert.False(held.Lost.IsCancellationRequested);
         Assert.Null(await TryAcquire("door", TimeSpan.Zero));
+    }
+
+    [Fact]
+    public async Task Locks_and_keys_share_a_renewal_unless_a_name_is_long()
+    {
+        LeadForLong(term: 3);
+        await using DistributedLock? door = await TryAcquire("door", TimeSpan.Zero);
+        await using DistributedLock? wall = await TryAcquire(new string('w', 1_000), TimeSpan.Zero);
+        await using DistributedLock? key =
+            (await _node.Services.GetRequiredService<LockClient>().TryTakeAsync(["key"], CancellationToken.None))[0];
+        Requests requests = _node.Services.GetRequiredService<Requests>();
+        requests.Batches.Clear();
+
+        await PassUntilAsync(() => requests.Batches.Count >= 20);
+
+        Assert.Equal([1, 2], requests.Batches.Select(batch => batch.Locks.Length).Distinct().Order());
+        Assert.True(door!.IsValid && wall!.IsValid && key!.IsValid);
+    }
+
+    [Fact]
+    public async Task Renewals_resume_after_a_time_without_locks()
+    {
+        LeadForLong(term: 3);
+        await (await TryAcquire("door", TimeSpan.Zero))!.DisposeAsync();
+        _node.Clock.Advance(Minute);
+        Requests requests = _node.Services.GetRequiredService<Requests>();
+
+        await using DistributedLock? held = await TryAcquire("door", TimeSpan.Zero);
+        await PassUntilAsync(() => requests.Batches.Count >= 10);
+
+        Assert.True(held!.IsValid);
+    }
+
+    [Fact]
+    public async Task A_lock_that_is_granted_after_a_wait_is_renewed_at_once()
+    {
+        LeadForLong(term: 3);
+        Requests requests = _node.Services.GetRequiredService<Requests>();
+        requests.DelayNextReply = () => _node.Clock.Advance(TimeToLive / 2);
+
+        await using DistributedLock? held = await TryAcquire("door", Minute);
+
+        await Poll.UntilAsync("the lock is renewed", () => !held!.IsOverdue);
+        Assert.True(held!.IsValid);
     }
 
     [Fact]
@@ -221,11 +266,24 @@ public sealed class DistributedLockTests : IAsyncDisposable
     {
         private readonly ConcurrentBag<LockAction> _actions = [];
 
+        public ConcurrentQueue<LockBatch> Batches { get; } = [];
+
         public Action? DelayNextReply { get; set; }
 
         public int Count(LockAction action) => _actions.Count(each => each == action);
 
         public void Add(LockAction action) => _actions.Add(action);
+    }
+
+    private sealed class BatchRecorder(Requests requests) : IPipelineBehavior<LockBatch, LockBatchReply>
+    {
+        public ValueTask<CatgaResult<LockBatchReply>> HandleAsync<TNext>(
+            LockBatch request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<LockBatch, LockBatchReply>
+        {
+            requests.Batches.Enqueue(request);
+            return next.InvokeAsync(request, cancellationToken);
+        }
     }
 
     private sealed class RequestCounter(Requests requests) : IPipelineBehavior<LockRequest, LockReply>

@@ -188,9 +188,6 @@ public sealed class LockSimulationTests
 
         public bool HasLeft { get; set; }
 
-        public ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken) =>
-            new(new TaskCompletionSource<CatgaResult<bool>>().Task);
-
         public ValueTask ReleaseAsync() => default;
 
         public void Lose(CancellationTokenSource lost) => lost.Cancel();

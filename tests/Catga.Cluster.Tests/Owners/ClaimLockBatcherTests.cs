@@ -87,8 +87,6 @@ public sealed class ClaimLockBatcherTests
 
         public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-        public Task RenewAsync(string prefix, CancellationToken cancellationToken) => throw new NotSupportedException();
-
         public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
         {
             Releases.Add(locks.Count);

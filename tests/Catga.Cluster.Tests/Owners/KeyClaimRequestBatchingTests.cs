@@ -32,10 +32,8 @@ public sealed class KeyClaimRequestBatchingTests
         await Poll.UntilAsync("the first lookup has arrived", () => _requests.Count<FindHolders>() > 0);
 
         node.Clock.Advance(TimeToLive * 0.3);
-        Assert.True(held.IsOverdue);
-        await locks.RenewAsync(prefix: "", TestToken).InTimeAsync();
 
-        Assert.False(held.IsOverdue);
+        await Poll.UntilAsync("the lock is renewed", () => held is { IsValid: true, IsOverdue: false });
         Assert.Equal(1, _requests.Count<FindHolders>());
         _requests.Gate.SetResult();
         KeyHolder[] found = [.. (await Task.WhenAll(lookups).InTimeAsync()).Select(each => each.GetValueOrThrow())];
@@ -49,6 +47,7 @@ public sealed class KeyClaimRequestBatchingTests
         await using NodeWithFakeRaft node = StartLeader();
         DistributedLock?[] held = await node.Services.GetRequiredService<IBatchedLockClient>()
             .TryTakeAsync([.. Enumerable.Range(0, 2_500).Select(index => $"{index}")], TestToken);
+        node.Services.GetRequiredService<LockClient>().Dispose(); // Stops the usual renewals.
         node.Clock.Advance(TimeToLive / 2);
         List<int> sizes = [];
 
@@ -142,7 +141,14 @@ public sealed class KeyClaimRequestBatchingTests
     private static void OccupySlots(KeyedTaskServices parts, Task until)
     {
         for (int slot = 0; slot < KeyedTaskServices.MaxConcurrentFenceChanges; slot++)
-            _ = parts.ChangeFenceAsync(() => until, CancellationToken.None);
+            _ = OccupyAsync();
+
+        async Task OccupyAsync()
+        {
+            await parts.FenceChanges.WaitAsync(CancellationToken.None);
+            await until;
+            parts.FenceChanges.Release();
+        }
     }
 
     private IServiceCollection Watch<TRequest, TResponse>(IServiceCollection services)

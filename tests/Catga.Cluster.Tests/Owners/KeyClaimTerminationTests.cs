@@ -243,8 +243,6 @@ public sealed class KeyClaimTerminationTests : IDisposable
                     resource, new(1), TimeSpan.FromSeconds(5), Clock.GetTimestamp(), this, Clock, new FakeTimeProvider())),
             ]);
 
-        public Task RenewAsync(string prefix, CancellationToken cancellationToken) => Task.CompletedTask;
-
         public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task<CatgaResult<KeyHoldersSnapshot>> ReadAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
@@ -255,8 +253,6 @@ public sealed class KeyClaimTerminationTests : IDisposable
         public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
         public Task NotifyAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public ValueTask<CatgaResult<bool>> RenewAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
         public ValueTask ReleaseAsync() => default;
 
