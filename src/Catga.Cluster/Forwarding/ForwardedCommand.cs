@@ -13,11 +13,6 @@ namespace Catga.Cluster.Forwarding;
 /// </remarks>
 internal sealed record ForwardedCommand
 {
-    // A follower of Preview 9 asks with this prefix for what is now the rule.
-    private const string WholePrefix = "whole:";
-    private const string FencedPrefix = "fenced:";
-    private const string OwnerPrefix = "owner:";
-
     /// <summary>The command's id, the same on every attempt.</summary>
     [JsonRequired]
     public Guid CommandId { get; set; }
@@ -121,24 +116,11 @@ internal sealed record ForwardedCommand
     [JsonIgnore]
     public string Receiver => Owner is null ? "leader" : "owner";
 
-    /// <summary>Whether a node that ignores <see cref="Fence"/> must not run the command.</summary>
-    [JsonIgnore]
-    public bool NeedsFence => Fence is not null && !Message.StartsWith("catga.", StringComparison.Ordinal);
-
-    /// <summary>
-    /// Encodes <see cref="Owner"/> and <see cref="NeedsFence"/> as prefixes of the message name. A node that does not
-    /// support one of them rejects the name, but would ignore a property.
-    /// </summary>
-    public ForwardedCommand AsSent() => Owner is null && !NeedsFence ? this : this with
-    {
-        Message = (Owner is null ? "" : OwnerPrefix) + (NeedsFence ? FencedPrefix : "") + Message,
-    };
-
-    /// <summary>Reverses <see cref="AsSent"/>.</summary>
+    /// <summary>Removes the prefixes that a node of Preview 9 adds to the message name.</summary>
     public ForwardedCommand AsReceived()
     {
-        string name = Owner is null ? Message : Without(OwnerPrefix, Message);
-        name = Without(WholePrefix, Fence is null ? name : Without(FencedPrefix, name));
+        string name = Owner is null ? Message : Without("owner:", Message);
+        name = Without("whole:", Fence is null ? name : Without("fenced:", name));
         return name.Length == Message.Length ? this : this with { Message = name };
 
         static string Without(string prefix, string name) =>

@@ -27,7 +27,7 @@ internal sealed class ForwardedExceptionSerializer(
     public Exception? Read(string name, ReadOnlyMemory<byte> data)
     {
         Exception? exception = Array.Find(_types, each => each.Name == name)?.Read(data, _json);
-        exception?.Data[ClusterGate.ThrownByHandler] = true;
+        ThrownByHandler.Mark(exception);
         return exception;
     }
 }

@@ -99,7 +99,7 @@ public sealed class CommandDeduplicationCacheTests
         Assert.True(TryBegin(answers, command, out CachedResponse? refused));
         Assert.False(TryBegin(answers, command, out CachedResponse? joined));
 
-        answers.Withdraw(refused!, ForwardedCommandResponse.NotExecuted(ClusterErrors.NotLeader(null)));
+        answers.Complete(refused!, ForwardedCommandResponse.NotExecuted(ClusterErrors.NotLeader(null)), ReplyRetention.None);
 
         Assert.Equal(ForwardedOutcome.NotExecuted, (await joined!.Answer).Outcome);
         Assert.True(TryBegin(answers, command, out _));
@@ -115,10 +115,10 @@ public sealed class CommandDeduplicationCacheTests
         Assert.True(TryBegin(answers, first, out CachedResponse? running));
         Assert.False(TryBegin(answers, joined, out _));
 
-        answers.CompleteSends(running!, failure);
+        answers.Complete(running!, failure, ReplyRetention.ForSends);
 
         Assert.True(TryBegin(answers, first with { SendId = Guid.NewGuid() }, out CachedResponse? later));
-        answers.Complete(later!, new() { Outcome = ForwardedOutcome.Succeeded });
+        answers.Complete(later!, new() { Outcome = ForwardedOutcome.Succeeded }, ReplyRetention.ForCommand);
         foreach (ForwardedCommand lateAttempt in (ForwardedCommand[])[first, first with { BegunTerm = Term }, joined])
         {
             Assert.False(TryBegin(answers, lateAttempt, out CachedResponse? record));
@@ -150,7 +150,7 @@ public sealed class CommandDeduplicationCacheTests
     private static void Run(ResponseCache answers, ForwardedCommand command, byte[]? value = null)
     {
         Assert.True(TryBegin(answers, command, out CachedResponse? begun));
-        answers.Complete(begun!, new ForwardedCommandResponse { Outcome = ForwardedOutcome.Succeeded, Value = value ?? [] });
+        answers.Complete(begun!, new() { Outcome = ForwardedOutcome.Succeeded, Value = value ?? [] }, ReplyRetention.ForCommand);
     }
 
     private static bool TryBegin(ResponseCache answers, ForwardedCommand command, out CachedResponse? record) =>

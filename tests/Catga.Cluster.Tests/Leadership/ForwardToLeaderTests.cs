@@ -171,7 +171,7 @@ public sealed class ForwardToLeaderTests
         node.Forwarder.Answering = _ =>
         {
             node.Host.Leads(term: 4);
-            return ClusterGate.LeaderIsHere(node.Forwarder.Carried[0].Context.CommandId) with { Message = "A copy." };
+            return new LeaderIsHere(node.Forwarder.Carried[0].Context.CommandId).ToError() with { Message = "A copy." };
         };
 
         CatgaResult<string> result = await node.Mediator.SendAsync(new PlaceOrder("tea"));

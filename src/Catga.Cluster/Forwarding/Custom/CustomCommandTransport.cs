@@ -18,7 +18,7 @@ internal sealed class CustomCommandTransport(
     public async Task<ForwardedCommandResponse> SendAsync(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(command.AsSent(), ForwardingJson.Default.ForwardedCommand);
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(command, ForwardingJson.Default.ForwardedCommand);
         using TimeLimit timeout = new(limit, clock, cancellationToken);
         string? number = numbers.GetValueOrDefault(endpoint);
         try

@@ -11,18 +11,17 @@ internal readonly struct EndedCommand
     private readonly ReadOnlyMemory<byte> _value;
     private readonly string? _node;
     private readonly ForwardedCommandResponse? _failure;
-    private readonly bool _isFinal;
 
     public EndedCommand(CachedResponse cached, ForwardedCommandResponse answer)
     {
         cached.Key.Digest.Span.CopyTo(_digest);
-        (_value, _node, _isFinal) = (answer.Value.GetValueOrDefault(), answer.Node, cached.IsFinal);
+        (_value, _node) = (answer.Value.GetValueOrDefault(), answer.Node);
         _failure = answer.Outcome == ForwardedOutcome.Succeeded ? null : answer;
     }
 
     public CachedResponse ToRecord(InboxKey key)
     {
-        CachedResponse cached = new(key with { Digest = _digest[..].ToArray() }, begunAt: 0) { IsFinal = _isFinal };
+        CachedResponse cached = new(key with { Digest = _digest[..].ToArray() }, begunAt: 0);
         cached.Complete(_failure ?? new() { Outcome = ForwardedOutcome.Succeeded, Value = _value, Node = _node });
         return cached;
     }

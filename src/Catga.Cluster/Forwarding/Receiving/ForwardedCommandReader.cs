@@ -22,7 +22,13 @@ internal sealed class ForwardedCommandReader(
     {
         CommandTarget? target = Unwrap(ref command);
         if (command.Owner is not null && target?.NeedsOwner != true)
-            return ClusterErrors.UnknownMessage(command.AsSent().Message);
+        {
+            return new CatgaError(
+                ClusterErrorCodes.UnknownMessage,
+                $"{command.Message} has [ForwardToOwner], but the owner runs a version of the application without it. "
+                + "Nothing was done; retry after that node is updated.");
+        }
+
         if (target is null)
             return ClusterErrors.UnknownMessage(command.Message);
         return command.Body.Length <= _options.MaxRequestBytes

@@ -144,24 +144,22 @@ internal sealed class ForwardedCommandRunner(
                 CancellationToken.None).ConfigureAwait(false);
         if (outcome.End == CommandOutcomeKind.NothingDone)
         {
-            cache.Withdraw(cached, ForwardedResponseFactory.Redirect(command, coordinator.Status));
+            cache.Complete(cached, ForwardedResponseFactory.Redirect(command, coordinator.Status), ReplyRetention.None);
             return;
         }
 
-        // 10. Respond to the waiting attempts. The Complete methods cache the response, and Withdraw does not.
+        // 10. Respond to the waiting attempts, and cache the response for later ones.
         ForwardedCommandResponse response =
             responses.Describe(command, outcome, received.Owner) with { Node = coordinator.NodeId };
-        if (message is IIdempotentRequest || (kind.RetriesFailure && response.Outcome == ForwardedOutcome.Failed))
-            cache.Withdraw(cached, response); // A duplicate may run the handler again.
-        else if (kind.Reply == ReplyStorage.CachePerSend && !cached.IsFinal && !StaysUnknown(command, response))
-            cache.CompleteSends(cached, response);
-        else if (kind.Reply != ReplyStorage.Transaction)
-            cache.Complete(cached, response);
-        else if (!kind.MayHaveRun || outcome.IsCertain)
-            cache.Withdraw(cached, response); // If the command has changed anything, its transaction has the reply.
-        else
-            cache.Withdraw(cached, ForwardedCommandResponse.Unknown(
-                command, "An earlier attempt may have run, and this attempt's response could not be recorded."));
+        ReplyRetention retention =
+            message is IIdempotentRequest ? ReplyRetention.None : kind.RetentionOf(response.Outcome, cached.IsFinal);
+        if (retention == ReplyRetention.InTransaction && kind.MayHaveRun && !outcome.IsCertain)
+        {
+            response = ForwardedCommandResponse.Unknown(
+                command, "An earlier attempt may have run, and this attempt's response could not be recorded.");
+        }
+
+        cache.Complete(cached, response, retention);
     }
 
     /// <summary>Sends the message through the mediator, with an HTTP context that has the sender's user.</summary>
@@ -188,10 +186,6 @@ internal sealed class ForwardedCommandRunner(
         }
     }
 
-    // A client resends after an unknown outcome, and relies on its command running only once.
-    private static bool StaysUnknown(ForwardedCommand command, ForwardedCommandResponse response) =>
-        response.Outcome == ForwardedOutcome.Unknown && command.IsClientCommandForLeader;
-
     // Each term of a leader starts with an empty cache.
     public ResponseCache GetCache(ReceiverRole role, long term)
     {
@@ -200,44 +194,4 @@ internal sealed class ForwardedCommandRunner(
         lock (_lock)
             return _leaderCache is { } cache && cache.Term >= term ? cache : _leaderCache = new(term, _options, clock);
     }
-}
-
-/// <summary>What the sender's envelope says about where a command runs, and how its duplicates are handled.</summary>
-/// <param name="Role">The role that this node must have.</param>
-/// <param name="Reply">Where a duplicate finds the reply.</param>
-/// <param name="MayHaveRun">An earlier attempt of the sender may have started, here or on another node.</param>
-/// <param name="RetriesFailure">
-/// The origin resends a failed command with the same ID, so that it runs again. A queue always does that, and a bus
-/// does if the handler has a transaction.
-/// </param>
-internal readonly record struct ForwardedCommandKind(
-    ReceiverRole Role, ReplyStorage Reply, bool MayHaveRun, bool RetriesFailure)
-{
-    public static ForwardedCommandKind Of(ForwardedCommand command) => new(
-        Role: command.Owner is not null ? ReceiverRole.Owner
-            : command.IsForThisNode ? ReceiverRole.Node : ReceiverRole.Leader,
-        Reply: command.RecordedSince is not null ? ReplyStorage.Transaction
-            : command.SendId is not null ? ReplyStorage.CachePerSend : ReplyStorage.Cache,
-        MayHaveRun: command.BegunTerm is not null,
-        RetriesFailure: command.IsDelivery || command is { Delivery: not null, RecordedSince: not null });
-}
-
-/// <summary>A command is for the leader, for the owner of its key, or for whichever node receives it.</summary>
-internal enum ReceiverRole
-{
-    Leader,
-    Owner,
-    Node,
-}
-
-internal enum ReplyStorage
-{
-    /// <summary>This node's memory has the response, even if it is a failure.</summary>
-    Cache,
-
-    /// <summary>The cache has the response, but a transient failure applies only to the attempts of one call.</summary>
-    CachePerSend,
-
-    /// <summary>The handler's transaction records the reply with its changes, so any node can find it.</summary>
-    Transaction,
 }

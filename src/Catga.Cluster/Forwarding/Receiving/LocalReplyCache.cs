@@ -91,7 +91,8 @@ internal sealed class LocalReplyCache(
         catch (Exception failure)
         {
             CatgaError error = new(CatgaErrorCodes.HandlerFailed, $"The handler threw {failure.GetType().Name}.");
-            cache.CompleteSends(cached!, new() { Outcome = ForwardedOutcome.Failed, Error = error });
+            cache.Complete(
+                cached!, new() { Outcome = ForwardedOutcome.Failed, Error = error }, ReplyRetention.ForSends);
             throw;
         }
     }
@@ -106,17 +107,15 @@ internal sealed class LocalReplyCache(
     {
         if (end == CommandOutcomeKind.NothingDone)
         {
-            cache.Withdraw(cached, ForwardedCommandResponse.NotExecuted(RunningCommand.LeaderChanged, mayRetry: true));
+            var refusal = ForwardedCommandResponse.NotExecuted(RunningCommand.LeaderChanged, mayRetry: true);
+            cache.Complete(cached, refusal, ReplyRetention.None);
             return;
         }
 
-        cached.IsFinal = RedeliveryPolicy.IsReusable(target.FindError(result));
+        bool isKept = RedeliveryPolicy.IsReusable(target.FindError(result)) || end == CommandOutcomeKind.Unknown;
         CatgaResult<byte[]> value =
             result.IsSuccess ? responses.Serialize(command, target, result.Value) : result.Error;
         ForwardedCommandResponse response = responses.Describe(command, new(end, value), owner: null);
-        if (cached.IsFinal || end == CommandOutcomeKind.Unknown)
-            cache.Complete(cached, response);
-        else
-            cache.CompleteSends(cached, response);
+        cache.Complete(cached, response, isKept ? ReplyRetention.ForCommand : ReplyRetention.ForSends);
     }
 }

@@ -72,35 +72,19 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
         }
     }
 
-    public void Complete(CachedResponse cached, ForwardedCommandResponse answer)
+    /// <summary>Gives the response to the waiting attempts, and caches it for later duplicates.</summary>
+    public void Complete(CachedResponse cached, ForwardedCommandResponse answer, ReplyRetention retention)
     {
         lock (_lock)
         {
             _runningCommands.Remove(cached.Key);
-            AddEnded(cached.Key, cached, answer);
+            if (retention == ReplyRetention.ForCommand)
+                AddEnded(cached.Key, cached, answer);
+            foreach (Guid send in retention == ReplyRetention.ForSends ? cached.Sends : [])
+                AddEnded(cached.Key with { MessageId = send }, cached, answer);
         }
 
         cached.Complete(answer);
-    }
-
-    /// <summary>Caches a response only for the sends that waited for it. A later send runs the command.</summary>
-    public void CompleteSends(CachedResponse cached, ForwardedCommandResponse answer)
-    {
-        lock (_lock)
-        {
-            Withdraw(cached, answer);
-            foreach (Guid send in cached.Sends)
-                AddEnded(cached.Key with { MessageId = send }, cached, answer);
-        }
-    }
-
-    /// <summary>Completes and removes a command's record, so that another attempt can run the command.</summary>
-    public void Withdraw(CachedResponse cached, ForwardedCommandResponse refusal)
-    {
-        lock (_lock)
-            _runningCommands.Remove(cached.Key);
-
-        cached.Complete(refusal);
     }
 
     private CachedResponse? Join(ForwardedCommand command, InboxKey key)

@@ -195,7 +195,7 @@ internal sealed class CommandSender(
         else
         {
             // This node leads now, and the behavior that forwarded the command runs it.
-            return ForwardedCommandResponse.NotExecuted(ClusterGate.LeaderIsHere(command.CommandId));
+            return ForwardedCommandResponse.NotExecuted(new LeaderIsHere(command.CommandId).ToError());
         }
 
         return RecordAttempt(attempts, response);
@@ -238,7 +238,7 @@ internal sealed class CommandSender(
 /// <summary>Where a command goes.</summary>
 /// <param name="Leader">
 /// The address of another node that leads. If this node leads when the command is sent, the result is
-/// <see cref="ClusterGate.LeaderIsHere"/>. Null for a command that can also run here.
+/// <see cref="LeaderIsHere"/>. Null for a command that can also run here.
 /// </param>
 /// <param name="Transport">A custom transport; null for HTTP.</param>
 /// <param name="Owner">Finds the owner of the command's key; null if the command is for the leader.</param>

@@ -103,17 +103,6 @@ internal sealed class CommandSerializer(
         string message = wrapped?.Name ?? command.Message;
         if (answer is { Exception: { } name, Value: { } data } && exceptions.Read(name, data) is { } thrown)
             throw thrown;
-        if (answer is { Outcome: ForwardedOutcome.NotExecuted, Error: { } refusal }
-            && command.Owner is not null
-            && refusal == ClusterErrors.UnknownMessage(command.AsSent().Message))
-        {
-            return refusal with
-            {
-                Message = $"{command.Message} has [ForwardToOwner], but the owner runs a version of the application "
-                    + "without it. Nothing was done; retry after that node is updated.",
-            };
-        }
-
         if (answer.Outcome != ForwardedOutcome.Succeeded)
             return answer.Error!;
         try
@@ -162,7 +151,7 @@ internal sealed class CommandSerializer(
         catch (Exception rejection)
         {
             // Nothing was sent, so the caller must not get an unknown outcome.
-            rejection.Data[ClusterGate.ThrownByHandler] = true;
+            ThrownByHandler.Mark(rejection);
             throw;
         }
     }

@@ -78,7 +78,7 @@ internal sealed class HttpClusterForwarder(
 
             // A command that this node runs itself was not forwarded.
             if (ClusterInstruments.ForwardDuration.Enabled
-                && !ClusterGate.IsReturned(response?.Error, command.CommandId)
+                && !new LeaderIsHere(command.CommandId).IsIn(response?.Error)
                 && (command.Owner is null || response?.Node != coordinator.NodeId))
             {
                 ClusterInstruments.ForwardDuration.Record(

@@ -124,7 +124,7 @@ internal sealed class RequestBatcher(
             Task<NodeFailure?> reading;
             try
             {
-                ForwardedCommand[] commands = Array.ConvertAll(batch, each => each.Command.AsSent());
+                ForwardedCommand[] commands = Array.ConvertAll(batch, each => each.Command);
                 (HttpResponseMessage response, string requestProof) =
                     await connection.SendAsync(commands, peer, cancellationToken).ConfigureAwait(false);
 

@@ -7,14 +7,6 @@ namespace Catga.Cluster.Leadership;
 /// <summary>Decides whether a request runs on this node or on the leader, and runs it.</summary>
 internal sealed class ClusterGate : IClusterGate
 {
-    /// <summary>
-    /// The forwarder adds this key to the <see cref="Exception.Data"/> of what a handler on another node has thrown,
-    /// and of a rejection before the command is sent. Such an exception reaches the caller as in one process.
-    /// </summary>
-    internal const string ThrownByHandler = "Catga.Cluster.ThrownByHandler";
-
-    private const string ReturnedCommand = "returnedCommand";
-
     // The store can detect a leader change before the rest of this node does.
     private static readonly TimeSpan DelayAfterLeaderChange = TimeSpan.FromMilliseconds(5);
 
@@ -57,20 +49,6 @@ internal sealed class ClusterGate : IClusterGate
     internal IForwardabilityValidator? Check { get; }
 
     internal IWrappedTargets? WrappedTargets { get; init; }
-
-    /// <summary>The forwarder returns this error when this node has become the leader in the meantime.</summary>
-    /// <remarks>It contains the command ID, because a handler may return an error with the same code.</remarks>
-    internal static CatgaError LeaderIsHere(Guid commandId) => ClusterErrors.NotLeader(null) with
-    {
-        Details = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
-        {
-            [ReturnedCommand] = [commandId.ToString()],
-        },
-    };
-
-    /// <summary>Recognizes <see cref="LeaderIsHere"/>, also if a decorator of the forwarder has copied it.</summary>
-    internal static bool IsReturned(CatgaError? error, Guid commandId) =>
-        error?.Details?.GetValueOrDefault(ReturnedCommand) is [var id] && id == commandId.ToString();
 
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TRequest, TResponse, TNext>(
         TRequest request, TNext next, bool canForward, CancellationToken cancellationToken)
@@ -193,7 +171,7 @@ internal sealed class ClusterGate : IClusterGate
             {
                 CatgaResult<TResponse> result = await SendAsync<TRequest, TResponse>(
                     request, leader, context with { Timeout = left }, cancellationToken).ConfigureAwait(false);
-                if (!IsReturned(result.Error, context.CommandId))
+                if (!new LeaderIsHere(context.CommandId).IsIn(result.Error))
                     return result;
             }
         }
@@ -255,7 +233,7 @@ internal sealed class ClusterGate : IClusterGate
                 .ConfigureAwait(false);
         }
         catch (Exception failure)
-            when (!failure.Data.Contains(ThrownByHandler)
+            when (!ThrownByHandler.IsMarked(failure)
                 && (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested))
         {
             Type type = WrappedMessage.In(request)?.MessageType ?? typeof(TRequest);

@@ -37,7 +37,7 @@ internal sealed class KeyOwnerSimulatedNetwork(KeyOwnerScenario scenario, KeyOwn
 
     private static Task<ForwardedCommandResponse> RunAsync(KeyOwnerSimulatedNode receiver, ForwardedCommand command)
     {
-        ForwardedCommand received = Copy(command.AsSent(), ForwardingJson.Default.ForwardedCommand);
+        ForwardedCommand received = Copy(command, ForwardingJson.Default.ForwardedCommand);
         using (ExecutionContext.SuppressFlow())
             return Task.Run(() => receiver.Services.GetRequiredService<IncomingCommandDispatcher>().RunAsync(received, CancellationToken.None));
     }
