@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Leadership;
-using Catga.Cluster.Locks;
 using Catga.Cluster.Operations;
 using Catga.Cluster.Telemetry;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Catga.Background;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Forwarding;
 using Catga.Cluster.KeyedTasks;
