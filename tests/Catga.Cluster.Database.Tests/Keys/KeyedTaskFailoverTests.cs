@@ -3,7 +3,6 @@ using System.Globalization;
 using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.Cluster.Database.Tests.Locking;
 using Catga.TestKit.Databases;
-using Catga.TestKit.Versions;
 using Catga.TestKit.Waiting;
 using static Catga.Cluster.Database.Tests.Keys.KeyedTaskRecordReader;
 
@@ -107,9 +106,9 @@ public sealed class KeyedTaskFailoverTests(DatabaseServersFixture servers)
     [InlineData(Engine.PostgreSql)]
     public async Task A_leader_of_the_previous_release_shares_the_keys_with_current_nodes(Engine engine)
     {
-        string clone = Path.GetFullPath("../../../..", await Release.Previous.BuildAsync());
+        string program = await ReleasedLedgerNode.BuildAsync();
         await using LockTestProcessCluster cluster =
-            await LockTestProcessCluster.CreateAsync(engine, servers, [.. LockTestProcessCluster.ShortTimes, "Keys=300"], clone);
+            await LockTestProcessCluster.CreateAsync(engine, servers, [.. LockTestProcessCluster.ShortTimes, "Keys=300"], program);
         LedgerNodeProcess released = cluster.Nodes[0];
         for (LedgerNodeProcess leader = await cluster.StartAsync(); leader != released; leader = await cluster.LeaderAsync())
         {

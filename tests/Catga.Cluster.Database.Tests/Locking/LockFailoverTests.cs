@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.TestKit.Databases;
-using Catga.TestKit.Versions;
 using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Database.Tests.Locking;
@@ -62,9 +61,9 @@ public sealed class LockFailoverTests(DatabaseServersFixture servers)
     [InlineData(Engine.PostgreSql, 2)]
     public async Task Nodes_of_the_previous_release_and_current_nodes_never_hold_a_lock_together(Engine engine, int released)
     {
-        string clone = Path.GetFullPath("../../../..", await Release.Previous.BuildAsync());
+        string program = await ReleasedLedgerNode.BuildAsync();
         await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(
-            engine, servers, LockTestProcessCluster.ShortTimes, [.. Enumerable.Repeat(clone, released)]);
+            engine, servers, LockTestProcessCluster.ShortTimes, [.. Enumerable.Repeat(program, released)]);
         await cluster.StartAsync();
         foreach (LedgerNodeProcess node in cluster.Nodes)
             Assert.True(await node.PostAsync("/contend"));

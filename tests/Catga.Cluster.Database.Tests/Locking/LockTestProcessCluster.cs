@@ -27,7 +27,7 @@ internal sealed class LockTestProcessCluster : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("catga-locking-").FullName;
     private readonly Dictionary<string, string> _settings;
 
-    private LockTestProcessCluster(string? database, string[] more, string?[] clones, string[]? wrapper = null)
+    private LockTestProcessCluster(string? database, string[] more, string[] programs, string[]? wrapper = null)
     {
         string[] endpoints = [.. FreePorts.Choose(3).Select(port => $"http://127.0.0.1:{port}")];
         Dictionary<string, string> settings = _settings = more.Select(each => each.Split('=')).ToDictionary(
@@ -48,8 +48,7 @@ internal sealed class LockTestProcessCluster : IAsyncDisposable
         [
             .. endpoints.Select((endpoint, index) => new LedgerNodeProcess(endpoint, LogOf(endpoint), settings)
             {
-                Program = ProgramOf(
-                    clones.ElementAtOrDefault(index) ?? Environment.GetEnvironmentVariable("CATGA_LIBRARIES")),
+                Program = programs.ElementAtOrDefault(index) ?? ProgramOf(Environment.GetEnvironmentVariable("CATGA_LIBRARIES")),
                 Wrapper = wrapper ?? [],
             }),
         ];
@@ -72,17 +71,17 @@ internal sealed class LockTestProcessCluster : IAsyncDisposable
     /// <param name="engine">What elects the leader.</param>
     /// <param name="servers">Provides PostgreSQL.</param>
     /// <param name="settings">Environment variables, each as <c>name=value</c>.</param>
-    /// <param name="clones">For the first nodes, the built clones whose libraries they use.</param>
+    /// <param name="programs">The programs of the first nodes.</param>
     public static async Task<LockTestProcessCluster> CreateAsync(
-        Engine engine, DatabaseServersFixture servers, string[] settings, params string?[] clones)
+        Engine engine, DatabaseServersFixture servers, string[] settings, params string[] programs)
     {
         if (engine == Engine.Raft)
-            return new LockTestProcessCluster(database: null, settings, clones);
+            return new LockTestProcessCluster(database: null, settings, programs);
 
         string database = $"{servers.Postgres};Database=locking_{Guid.NewGuid():N}";
         await using LedgerContext context = LedgerContext.Open(database);
         await context.Database.EnsureCreatedAsync(TestContext.Current.CancellationToken);
-        return new LockTestProcessCluster(database, settings, clones);
+        return new LockTestProcessCluster(database, settings, programs);
     }
 
     /// <summary>Creates nodes that use etcd or Kubernetes, which the settings name.</summary>
