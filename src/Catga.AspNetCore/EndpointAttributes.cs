@@ -1,6 +1,5 @@
 using System.Reflection;
 using Catga.Dispatch;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.AspNetCore;
 

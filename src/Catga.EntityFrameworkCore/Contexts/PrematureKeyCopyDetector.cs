@@ -117,7 +117,8 @@ internal sealed partial class PrematureKeyCopyDetector(LostChangesPolicy policy)
 
     // A form for new and existing rows has an empty ID, which the handler can pass on.
     private static bool HasMember(Type request, string name) => ContainedTypes.Of([request])
-        .SelectMany(type => type.GetProperties()).Any(each => each.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        .SelectMany(type => type.GetProperties())
+        .Any(each => each.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private IEnumerable<(string Name, Type Key)> FindEmptyMembers(object? value) => value is null or Unit
         ? []

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
@@ -81,6 +82,7 @@ internal sealed class FailedLogins(IServiceProvider services)
     }
 
     // This package does not depend on Identity.
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "The name is a constant.")]
     private int? FindMaxAttempts() =>
         Type.GetType("Microsoft.AspNetCore.Identity.IdentityOptions, Microsoft.Extensions.Identity.Core") is { } type
         && services.GetService(typeof(IOptions<>).MakeGenericType(type)) is IOptions<object> options

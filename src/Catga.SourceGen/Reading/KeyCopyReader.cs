@@ -61,11 +61,12 @@ internal sealed class KeyCopyReader(Compilation compilation, CancellationToken c
                 case IAssignmentOperation { Target: ILocalReferenceOperation variable } assignment:
                     Assign(_variables, variable.Local, IdOf(assignment.Value));
                     break;
-                case IAssignmentOperation { Target: IPropertyReferenceOperation { Instance.Type: { } type } member } set:
-                    Assign(_places, $"{type.MetadataName}.{member.Property.Name}", IdOf(set.Value));
+                case IAssignmentOperation { Target: IPropertyReferenceOperation member } assignment:
+                    string place = $"{member.Instance?.Type?.MetadataName}.{member.Property.Name}";
+                    Assign(_places, place, IdOf(assignment.Value));
                     break;
-                case IArgumentOperation { Parent: IObjectCreationOperation { Type: { } type }, Parameter: { } name } given:
-                    Assign(_places, $"{type.MetadataName}.{name.Name}", IdOf(given.Value));
+                case IArgumentOperation { Parent: IObjectCreationOperation created } argument:
+                    Assign(_places, $"{created.Type?.MetadataName}.{argument.Parameter?.Name}", IdOf(argument.Value));
                     break;
                 case IInvocationOperation { TargetMethod.DeclaringSyntaxReferences: { Length: 1 } called }:
                     Visit(called[0].GetSyntax(cancellationToken), handle: null);

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Jobs.Batches;
-using Catga.Jobs.Execution;
 using Catga.Jobs.Tests.Harness;
 using Catga.Store;
 using Catga.TestKit.Databases;

@@ -10,7 +10,7 @@ await using (Request request = new(app))
     request.Get<Session>().Account = await request.Get<Customers>().Accounts.FindAsync(1);
     Assert.True(await request.SendAsync(new ChargeUser()));
     Assert.True(await request.SendAsync(new Charge((await request.Get<Customers>().Accounts.FindAsync(2))!)));
-    Assert.Equal([1, 1], await other.Ledger.Accounts.OrderBy(account => account.Id).Take(2).Select(account => account.Total).ToArrayAsync());
+    Assert.Equal([1, 1], await other.Ledger.Accounts.OrderBy(account => account.Id).Take(2).Select(account => account.Total).ToListAsync());
 }
 
 await using (Request request = new(app))
