@@ -39,6 +39,12 @@ internal static partial class RabbitMqLog
             + "handled before the broker's acknowledgment timeout")]
     internal static partial void PrefetchChanged(ILogger logger, string queue, int count);
 
+    [LoggerMessage(EventId = 4608, Level = LogLevel.Warning,
+        Message = "The message {MessageId} has a different ID in its content. Catga detects duplicates by the "
+            + "message_id property. Set Catga:RabbitMq:PrefersIdInContent to true if a duplicate can have a new "
+            + "message_id, or to false otherwise")]
+    internal static partial void TwoIds(ILogger logger, Guid messageId);
+
     [LoggerMessage(EventId = 4609, Level = LogLevel.Warning,
         Message = "CATGA4609: The broker rejected a second connection, so one connection both sends and receives. "
             + "Allow two connections per process, or receiving stops while the broker is low on memory or disk space. "

@@ -64,7 +64,7 @@ public sealed class RabbitMqOptions
     public Func<JsonElement, Guid>? MessageId { get; set; }
 
     /// <summary>Whether <see cref="MessageId"/> also applies to messages that have the ID property.</summary>
-    /// <value>Default: null, which means that a message with two different IDs becomes a dead letter.</value>
+    /// <value>Default: null, which means false, with one warning if a message has two different IDs.</value>
     public bool? PrefersIdInContent { get; set; }
 
     /// <summary>

@@ -31,6 +31,12 @@ public sealed class CurrentTenant
     /// <summary>Reads the application's service; null if the tenant has another source.</summary>
     internal Func<string?>? ReadService { get; init; }
 
+    /// <summary>Whether no scope can supply the tenant, so that <see cref="Id"/> throws an exception.</summary>
+    internal bool LacksScope { get; init; }
+
+    /// <summary>The tenant for Catga's own services, which a singleton can inject too.</summary>
+    internal CurrentTenant OfCaller => LacksScope ? new(_commands, _tenants) : this;
+
     /// <summary>Runs the following code, and all the work that it causes, as a tenant.</summary>
     /// <param name="id">The tenant's ID, with 1 to 256 characters.</param>
     /// <returns>An object that restores the previous tenant when you dispose of it.</returns>

@@ -28,6 +28,7 @@ internal sealed record TenantServiceAccessors<TService>(
     internal CurrentTenant CreateCurrent(IServiceProvider scope) =>
         new(Root.GetRequiredService<CommandScope>(), Root.GetRequiredService<TenantDeclaration>())
         {
+            LacksScope = ReferenceEquals(scope, Root),
             ReadService = () => !ReferenceEquals(scope, Root)
                 ? Read(scope.GetRequiredService<TService>())
                 : throw new InvalidOperationException(

@@ -1,9 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.EntityFrameworkCore.Update;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
@@ -26,7 +24,7 @@ internal sealed class SecondaryContextEnlistment(
     private readonly List<DbContext> _outside = [];
     private readonly List<DbContext> _used = [];
     private readonly List<CollectionEntry> _unloadedCollections = [];
-    private readonly List<EntityEntry[]> _detached = [];
+    private Action? _attachAgain;
     private bool _hasBegun;
 
     /// <summary>Whether any context of the command has unsaved changes.</summary>
@@ -151,7 +149,7 @@ internal sealed class SecondaryContextEnlistment(
         Saves.Dispose();
         foreach (CollectionEntry items in _unloadedCollections)
             items.IsLoaded = true;
-        _detached.ForEach(AttachAgain);
+        _attachAgain?.Invoke();
         _outside.ForEach(context => context.SavingChanges -= CheckSave);
         _inside.ForEach(other => other.Context.SavingChanges -= RefuseParallelSave);
         _inside.ForEach(other => other.Dispose());
@@ -180,7 +178,7 @@ internal sealed class SecondaryContextEnlistment(
         if (Array.Exists(entries, entry => entry.State != EntityState.Unchanged) || HasRemovedPart(stale))
             return;
 
-        _detached.Add(entries);
+        _attachAgain += PrepareAttach(entries);
         Array.ForEach(entries, entry => entry.State = EntityState.Detached);
         Array.ForEach(entries, entry => (scope.DetachedEntities ??= new()).Watch(entry, request, EntryOrigin.Query));
 
@@ -189,15 +187,22 @@ internal sealed class SecondaryContextEnlistment(
     }
 
     // Unless the handler has loaded the row again, the caller goes on with its entity.
-    private static void AttachAgain(EntityEntry[] entries)
+    private static Action PrepareAttach(EntityEntry[] entries)
     {
-        EntityEntry owner = entries[0];
+        (EntityEntry owner, ChangeTracker tracker) = (entries[0], entries[0].Context.ChangeTracker);
         IKey key = owner.Metadata.FindPrimaryKey()!;
-        if (ScopeContexts.IsAlive(owner.Context) && owner.Context.GetService<IUpdateAdapterFactory>().Create()
-            .TryGetEntry(key, [.. key.Properties.Select(part => owner.CurrentValues[part])]) is null)
+        bool isReplaced = false;
+        tracker.Tracked += Compare;
+        return () =>
         {
-            Array.ForEach(entries, entry => entry.State = EntityState.Unchanged);
-        }
+            tracker.Tracked -= Compare;
+            if (!isReplaced && ScopeContexts.IsAlive(owner.Context))
+                Array.ForEach(entries, entry => entry.State = EntityState.Unchanged);
+        };
+
+        void Compare(object? sender, EntityTrackedEventArgs other) =>
+            isReplaced |= other.Entry.Metadata.FindPrimaryKey() == key && key.Properties.All(part =>
+                part.GetKeyValueComparer().Equals(other.Entry.CurrentValues[part], owner.CurrentValues[part]));
     }
 
     // Its rows would be rolled back with the command, although the save has succeeded.

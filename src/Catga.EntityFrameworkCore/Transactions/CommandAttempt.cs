@@ -55,8 +55,7 @@ internal sealed class CommandAttempt<TResponse>(
         try
         {
             using SecondaryContextEnlistment secondaries = work.Secondaries;
-            secondaries.OnContextJoined = caller.Keep;
-            secondaries.OnContextJoined += work.Logins.Watch;
+            secondaries.OnContextJoined = (Action<DbContext>)caller.Keep + work.Logins.Watch;
             work.Logins.Watch(_context);
             await using (work.ConfigureAwait(false))
                 result = await HandleAndCommitAsync(handler, cancellationToken).ConfigureAwait(false);
@@ -95,10 +94,7 @@ internal sealed class CommandAttempt<TResponse>(
         {
             bool isCommitted = result.FindError(_request) is null;
             work.NotifyEnded(isCommitted);
-
-            // A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
-            await work.Logins.KeepAsync()
-                .ConfigureAwait(isCommitted ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
+            await work.Logins.KeepAsync(isCommitted);
         }
 
         if (result.FindError(_request) is not { } error)

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
@@ -36,7 +37,13 @@ internal sealed class FailedLogins(IServiceProvider services)
 
     /// <summary>Writes each saved count again, if the user's row lacks that failure.</summary>
     /// <remarks>Only the row has the earlier count: Identity attaches an untracked user after it has counted.</remarks>
-    internal async Task KeepAsync()
+    /// <param name="isCommitted">
+    /// A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
+    /// </param>
+    internal ConfiguredTaskAwaitable KeepAsync(bool isCommitted) =>
+        StoreAllAsync().ConfigureAwait(isCommitted ? ConfigureAwaitOptions.SuppressThrowing : default);
+
+    private async Task StoreAllAsync()
     {
         _contexts?.ForEach(context => context.SavingChanges -= Record);
         if (_logins is null)
@@ -61,13 +68,24 @@ internal sealed class FailedLogins(IServiceProvider services)
     private static bool IsUser(IEntityType type) => type.FindProperty(Count)?.ClrType == typeof(int)
         && type.FindProperty(End)?.ClrType == typeof(DateTimeOffset?) && type.FindPrimaryKey() is { Properties: [_] };
 
-    private static Task<int> StoreAsync<TUser>(string key, object id, Login login, int from, int to)
-        where TUser : class => login.Context.Set<TUser>().IgnoreQueryFilters()
-        .Where(user => Equals(EF.Property<object>(user, key), id))
-        .Where(user => EF.Property<int>(user, Count) >= from && EF.Property<int>(user, Count) <= to)
-        .ExecuteUpdateAsync(row => row
+    private static async Task StoreAsync<TUser>(string key, object id, Login login, int from, int to)
+        where TUser : class
+    {
+        IQueryable<TUser> row = login.Context.Set<TUser>().IgnoreQueryFilters()
+            .Where(user => Equals(EF.Property<object>(user, key), id))
+            .Where(user => EF.Property<int>(user, Count) >= from && EF.Property<int>(user, Count) <= to);
+
+        // Another request can have locked the user in the meantime. SQLite cannot tell which of two times is later.
+        DateTimeOffset? end = await row.Select(user => EF.Property<DateTimeOffset?>(user, End)).FirstOrDefaultAsync()
+            .ConfigureAwait(false);
+        if (end > (login.End ?? DateTimeOffset.MinValue))
+            return;
+
+        DateTimeOffset? next = login.Count > 0 ? end : login.End;
+        await row.Where(user => EF.Property<DateTimeOffset?>(user, End) == end).ExecuteUpdateAsync(changes => changes
             .SetProperty(user => EF.Property<int>(user, Count), login.Count)
-            .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), login.End));
+            .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), next)).ConfigureAwait(false);
+    }
 
     private void Record(object? sender, SavingChangesEventArgs saving)
     {

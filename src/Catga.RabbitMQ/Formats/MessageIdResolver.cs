@@ -2,15 +2,18 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Catga.Messaging.Foreign;
+using Microsoft.Extensions.Logging;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Finds the id of a received message. A duplicate must have the same id.</summary>
-internal sealed class MessageIdResolver(RabbitMqOptions options)
+internal sealed class MessageIdResolver(RabbitMqOptions options, ILogger logger)
 {
+    private volatile bool _hasWarned;
+
     /// <summary>Finds the id in the properties, or with the function from the options.</summary>
-    /// <exception cref="FormatException">The message has no ID, or two and no setting that chooses.</exception>
+    /// <exception cref="FormatException">The message has no id.</exception>
     internal Guid Find(IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> content)
     {
         if (options.MessageId is not { } find)
@@ -19,12 +22,13 @@ internal sealed class MessageIdResolver(RabbitMqOptions options)
             return FindInContent(content, find);
 
         Guid id = FindInProperties(properties);
-        if (options.PrefersIdInContent is not null || !HasOtherId(content, find, id))
-            return id;
+        if (options.PrefersIdInContent is null && !_hasWarned && HasOtherId(content, find, id))
+        {
+            _hasWarned = true;
+            RabbitMqLog.TwoIds(logger, id);
+        }
 
-        throw new FormatException(
-            "The message has one ID in its message_id property and another in its content. Set "
-            + "Catga:RabbitMq:PrefersIdInContent to true if a duplicate can have a new message_id, or else to false.");
+        return id;
     }
 
     private static bool HasOtherId(ReadOnlyMemory<byte> content, Func<JsonElement, Guid> find, Guid id)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using Catga.Dispatch;
 using Catga.Messaging;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -9,13 +10,14 @@ using RabbitMQ.Client.Events;
 namespace Catga.RabbitMQ.Formats;
 
 /// <summary>Sends the JSON as it is, and everything else in the properties of AMQP.</summary>
-internal sealed class PlainFormat(IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader)
+internal sealed class PlainFormat(
+    IOptions<RabbitMqOptions> options, IMessageRegistry registry, MessageReader reader, ILogger<PlainFormat> logger)
     : IMessageFormat
 {
     private const int MaxPropertyLength = 255;
 
     private readonly RabbitMqOptions _options = options.Value;
-    private readonly MessageIdResolver _ids = new(options.Value);
+    private readonly MessageIdResolver _ids = new(options.Value, logger);
     private readonly ConcurrentDictionary<Type, string[]> _former = new();
 
     public string FailedQueueSuffix => ".failed";

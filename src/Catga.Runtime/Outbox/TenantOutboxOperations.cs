@@ -20,7 +20,7 @@ internal sealed class TenantOutboxOperations(IOutboxOperations all, CurrentTenan
         services.TryAddTransient<IOutboxDeadLetters>(Create);
 
         static TenantOutboxOperations Create(IServiceProvider provider) =>
-            new(provider.GetRequiredService<TOutbox>(), provider.GetService<CurrentTenant>());
+            new(provider.GetRequiredService<TOutbox>(), provider.GetService<CurrentTenant>()?.OfCaller);
     }
 
     /// <summary>Returns the form of an outbox that sees the messages of all tenants, whoever calls it.</summary>

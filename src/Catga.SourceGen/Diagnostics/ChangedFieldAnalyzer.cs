@@ -73,8 +73,12 @@ internal sealed class ChangedFieldAnalyzer() : CatgaAnalyzer(Rule)
     // Other users would see such a value. Counters, lazy caches and state under a lock are shared on purpose.
     private static bool KeepsValueOfCall(IOperation change) =>
         !change.Syntax.Ancestors().Any(each => each is LockStatementSyntax or AccessorDeclarationSyntax)
-        && change.Descendants().Any(each => each is IParameterReferenceOperation or ILocalReferenceOperation
-            && each.Type?.Name != nameof(CancellationToken));
+        && change.Descendants().Any(each => IsArgument(each) || (each is ILocalReferenceOperation variable
+            && variable.Local.DeclaringSyntaxReferences.Any(declaration =>
+                change.SemanticModel!.GetOperation(declaration.GetSyntax()).Descendants().Any(IsArgument))));
+
+    private static bool IsArgument(IOperation value) =>
+        value is IParameterReferenceOperation && value.Type?.Name != nameof(CancellationToken);
 
     // An author who has chosen the lifetime knows who shares the instance.
     private static bool IsShared(INamedTypeSymbol type, KnownSymbols symbols) =>

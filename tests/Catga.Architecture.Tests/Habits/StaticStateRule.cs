@@ -10,9 +10,9 @@ internal static class StaticStateRule
 {
     // This counter assigns the slot numbers of chains. The chains themselves belong to containers and scopes.
     // The mark belongs to one thread, and ends with a synchronous call.
-    // The caches have facts about one assembly, or about one context.
+    // The caches have facts about one assembly, one context or one JSON contract.
     private static readonly string[] Allowed =
-        ["ChainTypeIndexAllocator._takenCount", "ResentRequest._starting", "CatgaPackages.Known", "SnapshotCache.Snapshots"];
+        ["ChainTypeIndexAllocator._takenCount", "ResentRequest._starting", "CatgaPackages.Known", "SnapshotCache.Snapshots", "JsonValueReader.Members"];
 
     private static readonly string[] Changing =
     [

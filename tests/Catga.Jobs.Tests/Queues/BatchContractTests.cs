@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Catga.AspNetCore;
 using Catga.Cluster;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Execution;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Catga.Cluster;
 using Catga.Jobs.Batches;
 using Catga.Jobs.Tests.Harness;
 using Catga.TestKit.Databases;

@@ -16,7 +16,7 @@ async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
     builder.Services.AddIdentity<IdentityUser, IdentityRole>(identity => identity.Lockout.MaxFailedAccessAttempts = attempts)
         .AddEntityFrameworkStores<Members>();
     WebApplication app = await StartAsync<Members>(builder.Build());
-    foreach (string name in (string[])["returns", "throws", "nested", "ignored", "banned"])
+    foreach (string name in (string[])["returns", "throws", "nested", "ignored", "banned", "late"])
         Assert.True((await InScopeAsync(app, (UserManager<IdentityUser> users) => users.CreateAsync(new(name), "Secret-4-all"))).Succeeded);
 
     for (int attempt = 1; attempt <= attempts; attempt++)
@@ -26,12 +26,24 @@ async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
         Assert.False(await SendAsync(new Visit("nested")));
         Assert.True(await SendAsync(new Visit("ignored")));
 
-        IdentityUser[] users = await InScopeAsync(app, (Members members) => members.Users.Where(user => user.UserName != "banned").ToArrayAsync());
+        IdentityUser[] users = await InScopeAsync(app, (Members members) => members.Users.Where(user => user.UserName != "banned" && user.UserName != "late").ToArrayAsync());
         Assert.All(users, user => Assert.Equal((attempt % attempts, attempt == attempts), (user.AccessFailedCount, user.LockoutEnd is not null)));
     }
 
     Assert.False(await SendAsync(new LogIn("returns", "Secret-4-all")));
     Assert.Equal(0, await InScopeAsync(app, (Members members) => members.Roles.CountAsync()));
+
+    // A login that has read its user before a lockout does not lift it. SQLite would not let the two overlap.
+    if (await InScopeAsync(app, async (Members members) => members.Database.IsNpgsql()))
+    {
+        Assert.False(await SendAsync(new LogIn("late", "wrong", async () =>
+        {
+            for (int attempt = 1; attempt <= attempts; attempt++)
+                await RunBesideAsync(() => SendAsync(new LogIn("late", "wrong")));
+        })));
+        Assert.False(await SendAsync(new LogIn("late", "Secret-4-all")));
+    }
+
     if (attempts > 1)
     {
         Assert.False(await SendAsync(new Ban("banned")));
@@ -41,7 +53,13 @@ async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
     Task<bool> SendAsync(ICommand command) => InScopeAsync(app, async (ISender sender) => (await sender.SendAsync(command)).IsSuccess);
 }
 
-record LogIn(string Name, string Password) : ICommand;
+static Task RunBesideAsync(Func<Task> work)
+{
+    using (ExecutionContext.SuppressFlow())
+        return Task.Run(work);
+}
+
+record LogIn(string Name, string Password, Func<Task>? AfterRead = null) : ICommand;
 
 record Visit(string Name) : ICommand;
 
@@ -63,6 +81,7 @@ class Handlers(SignInManager<IdentityUser> logins, Members members, ISender send
     {
         members.Add(new IdentityRole(login.Name));
         IdentityUser user = (await logins.UserManager.FindByNameAsync(login.Name))!;
+        await (login.AfterRead?.Invoke() ?? Task.CompletedTask);
         if ((await logins.CheckPasswordSignInAsync(user, login.Password, lockoutOnFailure: true)).Succeeded)
             return Unit.Value;
 

@@ -1,15 +1,14 @@
-// The setting decides which ID counts. Without it, a message with two different IDs becomes a dead letter.
+// The id in the content counts only if the setting says so. Otherwise, the log names the setting.
 using System.Text;
 using Catga.RabbitMQ;
 using RabbitMQ.Client;
 
 Uri broker = await BrokerAsync();
-int connections = 0;
-foreach ((bool? prefersContent, bool hasTwoIds) in ((bool?, bool)[])[(false, true), (true, true), (null, false), (null, true)])
+foreach (bool prefersContent in new[] { false, true })
 {
     string queue = $"q{Guid.NewGuid():N}";
     Guid id = Guid.NewGuid();
-    WebApplicationBuilder builder = CreateBuilder(prefersContent is null ? [] : [$"Catga:RabbitMq:PrefersIdInContent={prefersContent}"]);
+    WebApplicationBuilder builder = CreateBuilder(prefersContent ? ["Catga:RabbitMq:PrefersIdInContent=true"] : []);
     ConcurrentQueue<string> seen = new();
     builder.Services.AddCatga().AddSingleton(seen).AddRabbitMq(bus =>
     {
@@ -18,22 +17,18 @@ foreach ((bool? prefersContent, bool hasTwoIds) in ((bool?, bool)[])[(false, tru
     });
     WebApplication app = await StartAsync(builder.Build());
 
-    connections++;
-    await UntilAsync("the connection", () => Logged("Connected to RabbitMQ") == connections);
+    await UntilAsync("the connection", () => Logged("Connected to RabbitMQ") == (prefersContent ? 2 : 1));
     await using IConnection sender = await new ConnectionFactory { Uri = broker }.CreateConnectionAsync();
     await using IChannel channel = await sender.CreateChannelAsync();
-    BasicProperties properties = new() { Type = "counted", MessageId = $"{(hasTwoIds ? Guid.NewGuid() : id)}" };
+    BasicProperties properties = new() { Type = "counted", MessageId = $"{Guid.NewGuid()}" };
     string content = $$"""{"inStock":7,"id":"{{id}}"}""";
     await channel.BasicPublishAsync("", queue, mandatory: false, properties, Encoding.UTF8.GetBytes(content));
 
-    IFailedDeliveries failed = app.Services.GetRequiredService<IFailedDeliveries>();
-    await UntilAsync("the message", async () => !seen.IsEmpty || await failed.CountAsync() > 0);
-
-    if (prefersContent is null && hasTwoIds)
-        Assert.Contains("PrefersIdInContent", Assert.Single(await failed.GetFailedAsync(9)).LastError);
-    else
-        Assert.Equal([prefersContent is true ? $"{id}" : properties.MessageId], seen);
+    await UntilAsync("the message", () => !seen.IsEmpty || Logged("Error:") > 0);
+    Assert.Equal([prefersContent ? $"{id}" : properties.MessageId], seen);
 }
+
+Assert.Equal(1, Logged("Warning", "PrefersIdInContent"));
 
 [FromBus, MessageName("counted")]
 record Counted(int InStock) : INotification;

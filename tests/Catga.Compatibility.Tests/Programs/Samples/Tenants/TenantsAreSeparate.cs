@@ -24,6 +24,8 @@ foreach ((string source, Action<IServiceCollection> declare, string[] settings) 
 async Task CheckAsync(string where, WebApplication app, WebApplication other)
 {
     IJobScheduler operators = app.Services.GetRequiredService<IJobScheduler>();
+    await cases.RunAsync($"A singleton reads the outbox, {where}", async () =>
+        Assert.Equal(0, (await app.Services.GetRequiredService<IOutboxOperations>().GetStatusAsync()).Dead));
     await cases.RunAsync($"Replies, {where}", async () =>
     {
         Guid id = Guid.NewGuid();
