@@ -78,7 +78,7 @@ internal sealed class MessagePublisher(
         {
             if (failure is BusUnavailableException && (message.Attempts > 0 || limit is { HasPassed: true }))
                 CannotPublish = true;
-            return CreateFailure(message, failure);
+            return CreateFailure(message, failure, hasWaited: limit is { HasPassed: true });
         }
         finally
         {
@@ -86,14 +86,17 @@ internal sealed class MessagePublisher(
         }
     }
 
-    private OutboxFailure CreateFailure(OutboxMessage message, Exception thrown)
+    private OutboxFailure CreateFailure(OutboxMessage message, Exception thrown, bool hasWaited = false)
     {
         _streaks.Extend(message.Name);
         int attempts = message.Attempts + 1;
         AttemptOutcomeKind outcome = thrown is BusUnavailableException ? AttemptOutcomeKind.Unavailable
             : RedeliveryPolicy.Event.IsFinal(thrown) ? AttemptOutcomeKind.PermanentFailure
             : AttemptOutcomeKind.Failed;
-        TimeSpan? retryAfter = Policy.Decide(outcome, message.Id, message.Attempts).RetryAfter;
+
+        // If the bus waits for its connection, a growing delay would only outlast the outage.
+        int failures = outcome == AttemptOutcomeKind.Unavailable && hasWaited ? 0 : message.Attempts;
+        TimeSpan? retryAfter = Policy.Decide(outcome, message.Id, failures).RetryAfter;
         using IDisposable? scope = WorkLogScope
             .OfDelivery(message.Id, message.Name, CommandContext.OutboxOrigin, attempts, message.Headers).Begin(logger);
 

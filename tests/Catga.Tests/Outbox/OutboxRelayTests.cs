@@ -144,6 +144,23 @@ public class OutboxRelayTests
     }
 
     [Fact]
+    public async Task The_delay_does_not_grow_while_the_bus_waits_for_its_connection()
+    {
+        _bus.Publishing = (_, _) =>
+        {
+            _clock.Advance(_options.Timeout);
+            throw new BusUnavailableException("There is no connection.");
+        };
+        await Append("a");
+
+        for (int attempt = 0; attempt < 5; attempt++)
+        {
+            Assert.Equal(1, (await Relay()).Retrying);
+            _clock.Advance(_options.FirstRetryDelay);
+        }
+    }
+
+    [Fact]
     public void Each_failure_doubles_the_delay_up_to_the_maximum()
     {
         OutboxRelayOptions options = new();
