@@ -86,11 +86,14 @@ internal sealed class ClusterGate : IClusterGate
         WrappedMessage? wrapped = WrappedMessage.In(request);
         Type type = wrapped?.MessageType ?? typeof(TRequest);
         bool isQuery = wrapped?.IsQuery ?? request is IQuery<TResponse>;
-        IIdentified? identified = WrappedMessage.FindIdentified(request);
-        bool usesId = identified is not null && !isQuery && !_replies.RunsAgain(type);
-        var context = CommandContext.Of(usesId ? request : null, _timeout, _caller, _clock);
-        GatedSend<TRequest, TNext> send =
-            new(request, next, wrapped, type, context, canForward) { HasId = usesId && identified!.MayBeRepeated };
+
+        // The ID of a query finds no earlier reply. A follower can resend any command, so its ID always counts there.
+        var context = CommandContext.Of(isQuery ? null : request, _timeout, _caller, _clock);
+        GatedSend<TRequest, TNext> send = new(request, next, wrapped, type, context, canForward)
+        {
+            HasId = !isQuery && WrappedMessage.FindIdentified(request) is { MayBeRepeated: true }
+                && !_replies.RunsAgain(type),
+        };
 
         // An invalid tenant must throw here. In the forwarder, its exception would become an unknown outcome.
         _ = _commands.Context.RequestTenant?.Id;

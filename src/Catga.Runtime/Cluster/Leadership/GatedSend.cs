@@ -9,6 +9,6 @@ internal readonly record struct GatedSend<TRequest, TNext>(
     /// <summary>Whether the leader treats the request as if a follower had forwarded it.</summary>
     internal bool IsSeparate { get; init; }
 
-    /// <summary>Whether a second send with the same ID gets the first reply.</summary>
+    /// <summary>Whether a second send on the leader with the same ID gets the first reply.</summary>
     internal bool HasId { get; init; }
 }

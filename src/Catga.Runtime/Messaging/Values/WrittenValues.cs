@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Hashing;
 using System.Security.Cryptography;
 
 namespace Catga.Messaging.Values;
@@ -10,7 +11,10 @@ internal sealed class WrittenValues
     private const int MinBytes = 4_096;
     private const int Capacity = 1_024;
 
-    private readonly ConcurrentDictionary<(JsonShape Shape, Guid Digest), bool> _values = new();
+    private readonly ConcurrentDictionary<(JsonShape Shape, UInt128 Digest), bool> _values = new();
+
+    // Without the seed, a user could prepare a value with the digest of another one.
+    private readonly long _seed = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 
     /// <summary>Remembers a new value, and returns whether the one that it replaces was written as this type.</summary>
     internal bool Replace(JsonShape shape, ReadOnlySpan<byte> stored, ReadOnlySpan<byte> written)
@@ -25,5 +29,5 @@ internal sealed class WrittenValues
         return isOwn;
     }
 
-    private static Guid DigestOf(ReadOnlySpan<byte> json) => new(SHA256.HashData(json).AsSpan(0, 16));
+    private UInt128 DigestOf(ReadOnlySpan<byte> json) => XxHash128.HashToUInt128(json, _seed);
 }

@@ -5,7 +5,7 @@ using Catga.TestKit.Waiting;
 
 namespace Catga.Jobs.Tests.Commands.Origins;
 
-/// <summary>The rules that make a command take effect once. They also hold for the individual calls .</summary>
+/// <summary>The rules that make a command take effect once. They also hold for the individual calls.</summary>
 public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registration registration)
 {
     private const string Locked = "IOException: The vault is locked.";
@@ -23,10 +23,9 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registr
 
             (FirstAttemptOutcome first, FirstAttemptOutcome repeat) = (await cell.SendAsync(), await cell.SendAsync());
 
-            // Without the inbox, only the origin or the leader can detect a duplicate.
+            // Without the inbox, only the origin can detect a duplicate.
             int times = cell.Expected switch
             {
-                "MessageId" when origin == MessageOrigin.DirectSend => kind == DepositKind.Plain && setUp == SetUp.DatabaseAlone ? 2 : 1,
                 "MessageId" when origin != MessageOrigin.ForwardedSend && origin != MessageOrigin.SendToOwner => kind == DepositKind.Plain ? 2 : 1,
                 "Idempotency-Key" => kind == DepositKind.Plain && setUp == SetUp.DatabaseAlone ? 2 : 1,
                 "MessageId" or "Run ID" or "Message ID" or "CommandId" => 1,

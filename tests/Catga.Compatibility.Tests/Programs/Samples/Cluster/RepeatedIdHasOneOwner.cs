@@ -14,7 +14,7 @@ WebApplication store = await LaunchAsync(builder => builder.Services.AddCatga().
 
 foreach ((string route, WebApplication first, WebApplication second) in routes)
 {
-    foreach (string path in (string[])["/book", "/plain", "/local"])
+    foreach (string path in (string[])["/book", "/plain", "/local", .. route == "follower" ? ["/again", "/plain-again"] : (string[])[]])
     {
         await cases.RunAsync($"{path} on {route}", async () =>
         {
@@ -30,7 +30,8 @@ foreach ((string route, WebApplication first, WebApplication second) in routes)
         });
     }
 
-    foreach (string path in (string[])["/again", "/plain-again", "/query"])
+    // A follower can resend a command, so only a send on the leader can opt out.
+    foreach (string path in route.Contains("follower") ? ["/query"] : (string[])["/again", "/plain-again", "/query"])
     {
         Guid id = Guid.NewGuid();
         await cases.RunAsync($"{path} runs twice on {route}", async () =>

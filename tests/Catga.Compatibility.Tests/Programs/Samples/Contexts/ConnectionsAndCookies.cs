@@ -1,11 +1,11 @@
 // The start or the log names the handlers that do not fit to one open connection, or to a recorded reply.
 // Uses: Ledger
 using System.Transactions;
-using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Identity;
 
 string database = await NewPostgresAsync();
 await using Request request = new(await Ledger.StartAsync(database, register: services =>
-    services.AddHttpContextAccessor().AddDbContext<Archive>(options => Ledger.Connect(options, database))));
+    services.AddScoped<SignInManager<IdentityUser>>(_ => throw new NotSupportedException("Nobody signs in.")).AddDbContext<Archive>(options => Ledger.Connect(options, database))));
 
 Assert.Equal(1, Logged("Warning", "without the cookie: CarelessHandler."));
 Assert.True(await request.SendAsync(new Careful()));
@@ -32,11 +32,11 @@ record Careless(Guid MessageId) : ICommand, IIdentified;
 
 record Careful : ICommand;
 
-class CarelessHandler(IHttpContextAccessor http) : IRequestHandler<Careless>
+class CarelessHandler(SignInManager<IdentityUser> logins) : IRequestHandler<Careless>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Careless command, CancellationToken cancellationToken)
     {
-        await http.HttpContext!.SignInAsync(new());
+        await logins.SignInAsync(new("ann"), isPersistent: false);
         return Unit.Value;
     }
 }
