@@ -168,7 +168,9 @@ internal sealed class EmbeddedRaft(IRaftHost host, TimeProvider clock, IReplicat
             : MemberRole.Voter;
         return new ClusterMember(member.Node?.Value, Endpoints.Format(member.Endpoint), role, member.IsConnected)
         {
-            Metadata = member.Metadata,
+            Metadata = member.Metadata.ContainsKey(ClusterMember.StoreFormatKey)
+                ? member.Metadata.Where(pair => pair.Key != ClusterMember.StoreFormatKey).ToDictionary()
+                : member.Metadata,
         };
     }
 

@@ -16,6 +16,9 @@ public sealed record ClusterMember(string? NodeId, string Endpoint, MemberRole R
     /// </summary>
     public const string PublicAddressKey = "public-address";
 
+    /// <summary>The key under which Raft nodes exchange the format of their store. Users do not see it.</summary>
+    internal const string StoreFormatKey = "catga-store";
+
     /// <summary>Key-value pairs that describe the node, from its <c>Cluster:Metadata</c> setting.</summary>
     /// <value>Empty if the member has never connected to the local node.</value>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;

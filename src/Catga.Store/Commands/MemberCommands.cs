@@ -1,6 +1,5 @@
 using System.Globalization;
 using Catga.Cluster;
-using Catga.Store.Machine;
 
 namespace Catga.Store.Commands;
 
@@ -52,8 +51,7 @@ internal static class MemberCommands
             MemberRole.CatchingUp => "catching up",
             _ => member.Role.ToString().ToLower(CultureInfo.InvariantCulture),
         };
-        string metadata = string.Concat(
-            from pair in member.Metadata where pair.Key != StoreFormat.MetadataKey select $"  {pair.Key}={pair.Value}");
+        string metadata = string.Concat(member.Metadata.Select(pair => $"  {pair.Key}={pair.Value}"));
         string connection = member.IsHealthy ? "" : "  not connected";
         return $"{member.NodeId ?? "(no node has responded)"}  {member.Endpoint}  {role}{connection}{metadata}";
     }

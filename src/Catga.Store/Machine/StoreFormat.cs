@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using Catga.Cluster;
 using Catga.Raft.Hosting;
 
 namespace Catga.Store.Machine;
@@ -7,7 +8,7 @@ namespace Catga.Store.Machine;
 /// <remarks>It uses metadata, because a higher feature level would keep every cluster from downgrading.</remarks>
 internal static class StoreFormat
 {
-    internal const string MetadataKey = "catga-store";
+    private const string MetadataKey = ClusterMember.StoreFormatKey;
 
     internal static void Announce(RaftHostOptions node) => node.Metadata[MetadataKey] = "2";
 
