@@ -123,7 +123,7 @@ internal sealed class BankServiceRegistration(IServiceCollection services, SetUp
             services.AddPipelineBehavior<TCommand, TResponse, RetryBehavior<TCommand, TResponse>>(BehaviorOrder.Retry);
         if (kind == DepositKind.Timeout)
             services.AddPipelineBehavior<TCommand, TResponse, ManualTimeoutBehavior<TCommand, TResponse>>(BehaviorOrder.Timeout);
-        if (kind == DepositKind.HandledOnce && registration != Registration.Service)
+        if (kind != DepositKind.Plain && registration != Registration.Service)
             services.AddPipelineBehavior<TCommand, TResponse, InboxBehavior<TCommand, TResponse>>(BehaviorOrder.Inbox);
     }
 }
