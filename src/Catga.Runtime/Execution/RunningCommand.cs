@@ -45,6 +45,9 @@ internal sealed class RunningCommand(
     /// <summary>Whether the transaction has found that the next leader must run the command.</summary>
     public bool IsWithdrawn { get; private set; }
 
+    /// <summary>Whether the command has passed the leader's check in its chain, so its handler may have run.</summary>
+    public bool HasPassedGate { get; set; }
+
     /// <summary>Cancelled when the sender no longer waits.</summary>
     public CancellationToken SenderLeft { get; set; }
 

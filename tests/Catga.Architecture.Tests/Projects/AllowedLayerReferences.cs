@@ -33,7 +33,7 @@ internal sealed partial class AllowedLayerReferences
                   Catga.Jobs                 -> Catga.Runtime, Cronos, Microsoft.Extensions.Hosting
                   Catga.RabbitMQ             -> Catga.Runtime, RabbitMQ.Client
                   Catga.AspNetCore           -> Catga.Runtime, Microsoft.AspNetCore.App
-        layer 2   Catga.Runtime              -> Catga
+        layer 2   Catga.Runtime              -> Catga, System.IO.Hashing
                   Catga.Behaviors            -> Catga, Polly.Core
                   Catga.FluentValidation     -> Catga, FluentValidation
                   Catga.OpenTelemetry        -> Catga, OpenTelemetry.Api.ProviderBuilderExtensions

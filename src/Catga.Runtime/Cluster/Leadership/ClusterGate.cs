@@ -64,6 +64,11 @@ internal sealed class ClusterGate : IClusterGate
             Type type = wrapped?.MessageType ?? typeof(TRequest);
             bool isItself = running.MessageType == type && running.Is(wrapped?.Message ?? request);
             bool isLost = leadership.Lost.IsCancellationRequested;
+
+            // The next leader can run a command whose handler has not begun, as after a rollback.
+            if (isItself && isLost && !running.HasPassedGate)
+                running.Reach(CommandProgress.InTransaction);
+            running.HasPassedGate |= isItself;
             if (!isLost && (isItself || BelongsTo(running, type, cancellationToken)))
                 return next.InvokeAsync(request, cancellationToken);
 
