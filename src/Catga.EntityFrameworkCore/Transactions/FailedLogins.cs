@@ -75,7 +75,7 @@ internal sealed class FailedLogins(IServiceProvider services)
             .Where(user => Equals(EF.Property<object>(user, key), id))
             .Where(user => EF.Property<int>(user, Count) >= from && EF.Property<int>(user, Count) <= to);
 
-        // Another request can have locked the user in the meantime. SQLite cannot tell which of two times is later.
+        // Another request might have locked the user in the meantime. SQLite cannot tell which of two times is later.
         DateTimeOffset? end = await row.Select(user => EF.Property<DateTimeOffset?>(user, End)).FirstOrDefaultAsync()
             .ConfigureAwait(false);
         if (end > (login.End ?? DateTimeOffset.MinValue))
