@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class ContextSnapshot : IDisposable
 {
     private readonly ChangeTracker _tracker;
-    private readonly EntitySnapshot[] _entities;
+    private readonly List<EntitySnapshot> _entities;
     private readonly Dictionary<object, ObjectSnapshot> _carriedObjects = new(ReferenceEqualityComparer.Instance);
 
     // A handler that works in batches clears its context, and expects that to free the memory.
@@ -26,7 +26,7 @@ internal sealed class ContextSnapshot : IDisposable
 
     internal DbContext Context { get; }
 
-    internal bool IsEmpty => _entities.Length == 0;
+    internal bool IsEmpty => _entities.Count == 0;
 
     /// <summary>Clears the context, and returns the entries that were tracked after the snapshot.</summary>
     /// <param name="isRetry">Whether the handler runs again, and so needs its command in the original state.</param>
@@ -73,12 +73,12 @@ internal sealed class ContextSnapshot : IDisposable
     /// <summary>Tracks the snapshot's entities in the cleared context, and returns their entries.</summary>
     internal EntityEntry[] Restore()
     {
-        Array.ForEach(_entities, static entity => entity.RestoreObject());
+        _entities.ForEach(static entity => entity.RestoreObject());
         EntityEntry[] entries = TrackedEntries.WithoutDetection(
             Context, () => _entities.OrderBy(each => each.TrackingOrder).Select(each => each.Track(Context)).ToArray());
 
         // Tracking has put deleted entities back into the collections from which the caller has removed them.
-        Array.ForEach(_entities, static entity => entity.RestoreCollections());
+        _entities.ForEach(static entity => entity.RestoreCollections());
         _arrivals.Clear();
         return entries;
     }

@@ -19,12 +19,12 @@ internal sealed class SnapshotCache(DbContext context)
 
     private static readonly ConditionalWeakTable<DbContext, WeakReference<SnapshotCache>> Snapshots = [];
 
-    // Unlike the change tracker, the adapter lists the entries without creating an object for each.
-    private readonly IUpdateAdapter _tracker = context.GetService<IUpdateAdapterFactory>().Create();
+    private readonly IUpdateAdapter _tracker = TrackedEntries.CreateAdapter(context);
     private Dictionary<IUpdateEntry, EntitySnapshot> _known = [];
+    private bool _hasEntryChanged;
 
     /// <summary>Detects changes, and returns a snapshot of each entity.</summary>
-    internal static EntitySnapshot[] Capture(DbContext context, ScopeContexts scope)
+    internal static List<EntitySnapshot> Capture(DbContext context, ScopeContexts scope)
     {
         if (Find(context) is not { } cache)
         {
@@ -44,7 +44,7 @@ internal sealed class SnapshotCache(DbContext context)
             return;
 
         if (Find(context) is { } cache)
-            cache.DetectChanges();
+            cache.DetectChanges(proven: null);
         else
             context.ChangeTracker.DetectChanges();
     }
@@ -60,47 +60,62 @@ internal sealed class SnapshotCache(DbContext context)
         .Any(key => key.PrincipalEntityType.GetNavigations().Any(each => each.IsCollection)
             || key.PrincipalEntityType.GetForeignKeys().Any() || key.PrincipalEntityType.GetSkipNavigations().Any());
 
-    private EntitySnapshot[] Capture()
+    private List<EntitySnapshot> Capture()
     {
         ChangeTracker tracker = context.ChangeTracker;
         tracker.StateChanged -= Forget;
         tracker.StateChanged += Forget;
+        tracker.Tracked -= Forget;
+        tracker.Tracked += Forget;
 
         // Without detection, an unchanged entry can hide a change, so its snapshot proves nothing later.
-        bool isDetected = tracker.AutoDetectChangesEnabled;
-        if (isDetected)
-            DetectChanges();
-
-        EntitySnapshot[] all = TrackedEntries.WithoutDetection(context, () => _tracker.Entries
-            .Select(entry => Find(entry) ?? (isDetected ? _known[entry] = new(entry, true) : new(entry, false)))
-            .ToArray());
+        (bool isDetected, _hasEntryChanged) = (tracker.AutoDetectChangesEnabled, false);
+        List<EntitySnapshot> all = new(_known.Count + AlwaysExamined);
+        List<(IUpdateEntry Entry, int Index)>? others = isDetected ? DetectChanges(all) : null;
+        if (others is null || _hasEntryChanged)
+        {
+            all.Clear();
+            TrackedEntries.WithoutDetection(context, () => all.AddRange(_tracker.Entries.Select(Take)));
+        }
+        else
+        {
+            TrackedEntries.WithoutDetection(context, () => others.ForEach(each => all[each.Index] = Take(each.Entry)));
+        }
 
         // Clearing the tracker raises no event.
-        if (_known.Count > 2 * all.Length)
+        if (_known.Count > 2 * all.Count)
             _known = [];
         return all;
+
+        EntitySnapshot Take(IUpdateEntry entry) =>
+            Find(entry) ?? (isDetected ? _known[entry] = new(entry, true) : new(entry, false));
     }
 
-    private void DetectChanges()
+    /// <summary>Returns the entries that it has examined, or null if it has examined the whole context.</summary>
+    /// <param name="proven">Receives the snapshots of the other entries, with a gap for each examined one.</param>
+    private List<(IUpdateEntry Entry, int Index)>? DetectChanges(List<EntitySnapshot>? proven)
     {
-        if (TrackedEntries.WithoutDetection(context, FindFewToDetect) is { } few)
-            few.ForEach(static entry => entry.ToEntityEntry().DetectChanges());
-        else
+        var few = TrackedEntries.WithoutDetection(context, () => FindFewToDetect(proven));
+        if (few is null)
             context.ChangeTracker.DetectChanges();
+        few?.ForEach(static each => each.Entry.ToEntityEntry().DetectChanges());
+        return few;
     }
 
     /// <summary>Lists the entries that may have changed; null if detection in the whole context is faster.</summary>
-    private List<IUpdateEntry>? FindFewToDetect()
+    private List<(IUpdateEntry Entry, int Index)>? FindFewToDetect(List<EntitySnapshot>? proven)
     {
-        (List<IUpdateEntry> others, int skipped) = ([], 0);
+        (List<(IUpdateEntry, int)> others, int skipped) = ([], 0);
         foreach (IUpdateEntry entry in _tracker.Entries)
         {
-            if (Find(entry) is { ProvesNoChange: true })
+            EntitySnapshot? known = Find(entry);
+            if (known is { ProvesNoChange: true })
                 skipped++;
             else if (others.Count < AlwaysExamined + (skipped / SkippedPerDetected) && !IsInCollection(entry))
-                others.Add(entry);
+                others.Add((entry, skipped + others.Count));
             else
                 return null;
+            proven?.Add(known!);
         }
 
         return skipped > others.Count * SkippedPerDetected ? others : null;
@@ -110,6 +125,9 @@ internal sealed class SnapshotCache(DbContext context)
         _known.TryGetValue(entry, out EntitySnapshot? known) && known.Matches(entry) ? known : null;
 
     // After a save, the values of the snapshot would be a change again.
-    private void Forget(object? sender, EntityStateChangedEventArgs change) =>
+    private void Forget(object? sender, EntityEntryEventArgs change)
+    {
+        _hasEntryChanged = true;
         _known.Remove(change.Entry.AsUpdateEntry());
+    }
 }
