@@ -15,12 +15,15 @@ public sealed record JobRun
     /// <summary>The header that has the id of the message which a run delivers.</summary>
     internal const string MessageIdHeader = "catga-run-message-id";
 
+    /// <summary>The prefix of newer headers. With a context hook, Preview 9 refuses <c>catga-</c>.</summary>
+    internal const string HeaderPrefix = "catga.run.";
+
     /// <summary>The header that stores the result of a run, or else its notes. Applications never see it.</summary>
     /// <remarks>A replica of Preview 9 would pass any other header to the application's context hooks.</remarks>
     internal const string ResultHeader = "catga-run-result";
 
     /// <summary>The header that stores the notes of a run that has a result.</summary>
-    private const string NotesHeader = "catga-run-notes";
+    private const string NotesHeader = HeaderPrefix + "notes";
 
     private const string NotesPrefix = "notes ";
 
@@ -28,10 +31,10 @@ public sealed record JobRun
     internal const string FailureEventHeader = "catga-run-failure-event";
 
     /// <summary>The header of a run that had no queue and had started. It has its ID and its original ID.</summary>
-    internal const string MovedHeader = "catga-run-moved";
+    internal const string MovedHeader = HeaderPrefix + "moved";
 
     /// <summary>The header of a batch's item. It has the batch's stored ID, and its chosen ID if they differ.</summary>
-    internal const string BatchHeader = "catga-run-batch";
+    internal const string BatchHeader = HeaderPrefix + "batch";
 
     /// <summary>The ID of the run. Every node derives the same ID from the job and the due time.</summary>
     public required Guid Id { get; init; }

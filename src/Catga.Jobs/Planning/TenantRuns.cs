@@ -9,8 +9,8 @@ namespace Catga.Jobs.Planning;
 /// </remarks>
 internal static class TenantRuns
 {
-    private const string ChosenIdHeader = "catga-run-chosen-id";
-    private const string NoTenantHeader = "catga-run-no-tenant";
+    private const string ChosenIdHeader = JobRun.HeaderPrefix + "chosen-id";
+    private const string NoTenantHeader = JobRun.HeaderPrefix + "no-tenant";
 
     internal static CatgaError OwnerIsUnknown { get; } = CatgaError.Conflict(
         "This ID or name belongs to work that was stored before tenants were declared, so its tenant is unknown. Set "

@@ -45,6 +45,23 @@ public sealed class BatchReplicaCrashTests
         await RunBatchAsync(replicas.Nodes, other);
     }
 
+    [Fact]
+    public async Task The_previous_release_with_a_context_hook_runs_the_items_of_a_new_batch()
+    {
+        await using SharedDatabaseReplicaCluster replicas = new(count: 1);
+        replicas.Settings["HasGates"] = "true";
+        await replicas.StartAsync(Today);
+        (Guid id, UpgradableNode node) = (Guid.NewGuid(), replicas.Nodes[0]);
+        await PostAsync(node, "/queues/exports/pause");
+        await PostAsync(node, $"/batches/{id}?items=2&hanging=0");
+        Assert.Equal(0, await node.StopAsync());
+
+        await node.StartAsync(await FindProgramAsync(isOld: true));
+        await PostAsync(node, "/queues/exports/resume");
+
+        await Poll.UntilAsync("both items", async () => (await TryReadAsync<RunBatchStatus>(node, $"/batches/{id}"))?.Succeeded == 2);
+    }
+
     private static async Task<string> FindProgramAsync(bool isOld) => isOld
         ? Path.Combine(await Release.Previous.BuildAsync(), "Depot.dll")
         : Today;
