@@ -80,14 +80,12 @@ internal sealed class RunChangeHandler(
 
     public async ValueTask<CatgaResult<Unit>> HandleAsync(ChangeRun request, CancellationToken cancellationToken)
     {
-        for (int attempt = 0; attempt < JobChangeHandler.MaxConflictAttempts; attempt++)
+        for ((int stalls, long seen) = (0, 0); stalls < JobChangeHandler.MaxConflictAttempts;)
         {
             if (await store.FindRunsAsync([request.Id], cancellationToken).ConfigureAwait(false) is not [var run])
                 return CatgaError.NotFound($"There is no run or delayed command with the ID {request.Id}.");
-
             if (!Plan(run, request.Action).TryGetValue(out JobChanges? changes, out CatgaError? error))
                 return error;
-
             changes = await writer.AddEventsAsync(changes, cancellationToken).ConfigureAwait(false);
             if (run.EndedAt is not null && IsRetriedItem(changes))
                 changes = await WithBatchAsync(changes.Runs, cancellationToken).ConfigureAwait(false);
@@ -96,6 +94,10 @@ internal sealed class RunChangeHandler(
                 Announce([changes]);
                 return Unit.Value;
             }
+
+            // Concurrent retries of items take turns with their batch, so only rounds without any progress count.
+            long version = changes.Runs.Where(BatchRuns.IsBatch).Sum(batch => batch.Version);
+            (stalls, seen) = (version == seen ? stalls + 1 : stalls, version);
         }
 
         return JobChangeHandler.KeepsChanging;

@@ -154,6 +154,21 @@ public abstract class BatchContractTests(DatabaseServersFixture servers, StoreKi
     }
 
     [Fact]
+    public async Task Failed_items_can_be_retried_in_parallel()
+    {
+        bool isRepaired = false;
+        await using TwoReplicaTestApplication site = await CreateSite(call => call.Error = isRepaired ? null : CatgaError.Permanent("No.")).StartAsync();
+        Guid id = await StartAsync(site, Enumerable.Repeat(new Mail("bad"), 60));
+        IReadOnlyList<Guid> failed = (await WaitForEndAsync(site, id)).FailedRunIds;
+
+        isRepaired = true;
+        CatgaResult<Unit>[] retries = await Task.WhenAll(failed.Select(run => site.Jobs.RetryRunAsync(run, Token).AsTask()));
+
+        Assert.All(retries, retry => Assert.Null(retry.Error));
+        Assert.Equal(60, (await WaitForEndAsync(site, id)).Succeeded);
+    }
+
+    [Fact]
     public async Task Failed_items_are_listed_in_pages_and_retried_without_a_second_final_command()
     {
         bool isRepaired = false;
