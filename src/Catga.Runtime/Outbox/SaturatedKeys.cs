@@ -6,6 +6,9 @@ internal sealed record SaturatedKeys(IReadOnlySet<string> Keys, IReadOnlySet<Lan
     /// <summary>A key is saturated once the relay has this many of its messages.</summary>
     private const int KeyThreshold = 8;
 
+    /// <summary>A key or a lane is also saturated if it has a reader's budget divided by this number.</summary>
+    private const int BudgetDivisor = 8;
+
     /// <summary>Databases limit the number of values in a statement.</summary>
     private const int MaxKeys = 250;
 
@@ -16,14 +19,19 @@ internal sealed record SaturatedKeys(IReadOnlySet<string> Keys, IReadOnlySet<Lan
     internal static SaturatedKeys FindIn(
         IEnumerable<OutboxMessage> all, IEnumerable<OutboxMessage> started, int laneThreshold)
     {
-        HashSet<string> keys = all.Select(message => message.Key).OfType<string>().CountBy(key => key)
-            .Where(key => key.Value >= KeyThreshold).OrderByDescending(key => key.Value).Take(MaxKeys)
-            .Select(key => key.Key).ToHashSet(StringComparer.Ordinal);
+        HashSet<string> keys = all.Where(message => message.Key is not null).GroupBy(message => message.Key!)
+            .Where(key => key.Count() >= KeyThreshold || AreLarge(key)).OrderByDescending(key => key.Count())
+            .Take(MaxKeys).Select(key => key.Key).ToHashSet(StringComparer.Ordinal);
 
         // A busy key counts once, because its backlog says nothing about the other keys in its lane.
         IEnumerable<Lane> lanes = started.DistinctBy(message => (Lane.Of(message), message.Key ?? (object)message.Id))
             .CountBy(Lane.Of).Where(lane => lane.Value >= laneThreshold).Select(lane => lane.Key);
-        return new(keys, lanes.ToHashSet());
+        IEnumerable<Lane> large = all.Where(message => message.Key is null || !keys.Contains(message.Key))
+            .GroupBy(Lane.Of).Where(AreLarge).Select(lane => lane.Key);
+        return new(keys, lanes.Concat(large).ToHashSet());
+
+        static bool AreLarge(IEnumerable<OutboxMessage> messages) =>
+            messages.Sum(message => (long)message.Payload.Length) >= MemoryBudget.OfReader / BudgetDivisor;
     }
 
     internal bool Contains(OutboxMessage message) =>

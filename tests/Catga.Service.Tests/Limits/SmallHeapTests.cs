@@ -36,6 +36,7 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
     [Theory]
     [InlineData(nameof(PublishEventsAsync))]
+    [InlineData(nameof(OvertakeLargeEventsAsync))]
     [InlineData(nameof(HandleCommandsAsync))]
     [InlineData(nameof(ReceiveMessagesAsync))]
     [InlineData(nameof(RefuseManyEventsAsync))]
@@ -71,6 +72,7 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
         await (arguments[0] switch
         {
             nameof(PublishEventsAsync) => PublishEventsAsync(),
+            nameof(OvertakeLargeEventsAsync) => OvertakeLargeEventsAsync(),
             nameof(HandleCommandsAsync) => HandleCommandsAsync(),
             nameof(ReceiveMessagesAsync) => ReceiveMessagesAsync(new(arguments[2])),
             nameof(RefuseManyEventsAsync) => RefuseManyEventsAsync(),
@@ -95,6 +97,26 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
         }
 
         await HandleAllAsync(Count);
+    }
+
+    private async Task OvertakeLargeEventsAsync()
+    {
+        await using WebApplication app = await BuildAsync(static services => services.AddNotificationHandler<Filed, ArchiveHandler>());
+        MessageWriter messages = app.Services.GetRequiredService<MessageWriter>();
+        MessageEnvelope[] backlog =
+        [
+            .. Enumerable.Range(0, 24).Select(index => messages.Write(new Filed(new('a', 1_000_000)), index % 2 == 0 ? null : $"{index % 3}")),
+            messages.Write(new Scanned("small")),
+        ];
+        foreach (MessageEnvelope message in backlog)
+            (await app.Services.GetRequiredService<IOutboxStore>().AppendAsync([new(message, TimeSpan.Zero)], TestToken)).GetValueOrThrow();
+
+        await app.StartAsync(TestToken);
+
+        await Poll.UntilAsync("the small event is handled", () => _handled.Value == 1);
+        Assert.DoesNotContain(_log.Lines, line => line.Contains(nameof(Filed), StringComparison.Ordinal));
+        _handled.Gate.SetResult();
+        await app.StopAsync(TestToken);
     }
 
     private async Task HandleCommandsAsync()
@@ -256,6 +278,8 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
     [MessageName("heap.scanned")]
     internal sealed record Scanned(string Text) : INotification;
 
+    internal sealed record Filed(string Text) : INotification;
+
     internal sealed record Print(string Text) : ICommand;
 
     internal sealed record Scan(int Pages) : ICommand;
@@ -264,8 +288,11 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
 
     [NotRegistered]
     [NotTransactional]
-    internal sealed class ArchiveHandler(Counter handled) : IRequestHandler<Archive, Unit>
+    internal sealed class ArchiveHandler(Counter handled) : IRequestHandler<Archive, Unit>, INotificationHandler<Filed>
     {
+        public ValueTask HandleAsync(Filed notification, CancellationToken cancellationToken) =>
+            new(handled.Gate.Task.WaitAsync(cancellationToken));
+
         public async ValueTask<CatgaResult<Unit>> HandleAsync(Archive request, CancellationToken cancellationToken)
         {
             await handled.Gate.Task.WaitAsync(cancellationToken);
