@@ -7,6 +7,7 @@ internal sealed class NodeLease(
     private readonly string _name = LeaseRecord.NodePrefix + policy.Self.NodeId;
     private readonly string _process = $"{Guid.NewGuid():N}";
     private LeaseRecord? _record;
+    private LeaseRecord? _firstSeen;
     private TimeSpan _sentAt;
 
     /// <summary>Whether the others know this node.</summary>
@@ -37,7 +38,10 @@ internal sealed class NodeLease(
         WasTaken |= _record is not null && found is { IsHeld: true };
         _record = null;
         bool mayTake = policy.MayTake(tracker, found, replacesFormerProcess && !WasTaken);
-        DuplicateNode = mayTake ? null : found?.Node;
+
+        // A process that has crashed leaves its lease behind, so only a change proves that another one is running.
+        _firstSeen ??= found;
+        DuplicateNode = !mayTake && (WasTaken || found?.Version != _firstSeen?.Version) ? found?.Node : null;
         if (mayTake && !IsRemoved)
             await WriteAsync(found, policy.Take(_name, _process, 1), cancellationToken).ConfigureAwait(false);
     }
