@@ -43,7 +43,7 @@ internal sealed class WorkLease(
 
     internal TimeSpan RenewalInterval => Length / ProcessHeartbeat.BeatsPerLease;
 
-    // Older versions of this package compare this time with their clock.
+    // No process compares this time with its clock, but it must change with each renewal.
     private DateTime End => clock.GetUtcNow().UtcDateTime + Length;
 
     private TimeSpan Now => clock.GetElapsedTime(0);

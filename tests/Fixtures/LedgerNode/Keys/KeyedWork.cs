@@ -22,8 +22,7 @@ internal static class KeyedWork
 
         if (builder.Configuration.GetValue<bool>("HasStore"))
             builder.Services.AddReplicatedStore();
-        if (typeof(ClusterRegistrationExtensions).Assembly.GetType("Catga.Cluster.IKeyedTask") is not null)
-            AddTask(builder.Services, builder.Configuration.GetValue<int>("Keys"));
+        AddTask(builder.Services, builder.Configuration.GetValue<int>("Keys"));
     }
 
     /// <summary>Lets a test read how many HTTP requests this process has sent.</summary>
@@ -44,8 +43,7 @@ internal static class KeyedWork
         listener.Start();
         app.Lifetime.ApplicationStopped.Register(listener.Dispose);
         app.MapPost("/echo", async (IMediator mediator) => (await mediator.SendAsync(new Echo())).GetValueOrThrow());
-        if (typeof(ClusterRegistrationExtensions).Assembly.GetType("Catga.Cluster.IClusterControl") is not null)
-            MapControl(app);
+        MapControl(app);
         app.MapGet("/requests", () => $"{Interlocked.Read(ref _requests)} {Environment.CpuUsage.TotalTime.TotalMilliseconds:0}");
     }
 

@@ -24,7 +24,7 @@ internal static class LockingNode
         {
             builder.Services.AddDbContextPool<LedgerContext>(options => LedgerContext.Connect(options, database));
             builder.Services.AddCatgaEntityFramework<LedgerContext>()
-                .AddDatabaseEngine();
+                .AddDatabaseEngine(options => options.QuickTakeover = true); // It is off in the last release.
         }
 
         if (builder.Configuration["Etcd"] is { } etcd)
