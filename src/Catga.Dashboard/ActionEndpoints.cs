@@ -1,19 +1,14 @@
 using Catga.Cluster;
 using Catga.Dashboard.Lists;
-using Catga.Dashboard.Messages;
-using Catga.Dashboard.Queries;
 using Catga.Jobs;
-using Catga.Messaging;
 
 namespace Catga.Dashboard;
 
-/// <summary>Maps the actions for nodes, keys, jobs, queues and runs, and the released dead-letter routes.</summary>
+/// <summary>Maps the actions for nodes, keys, jobs, queues and runs.</summary>
 /// <remarks>An action on many items ends with the application, and not with its request.</remarks>
 internal sealed class ActionEndpoints(
     RouteGroupBuilder page, RunAndMessageStatistics statistics, CancellationToken stopping)
 {
-    public static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
-
     public void MapJobs(IJobScheduler jobs)
     {
         Map("jobs/run", (context, token) => jobs.RunNowAsync(NameIn(context), token));
@@ -48,36 +43,7 @@ internal sealed class ActionEndpoints(
         static string KeyIn(HttpContext context) => context.Request.Query["key"].ToString();
     }
 
-    public void MapDeadLetters(OutboxActionExecutor outbox)
-    {
-        Map("dead-letters/{id:guid}/replay", (context, token) =>
-            outbox.ChangeAsync(OperatorAction.Retry, IdIn(context), isDead: true, token));
-        Map("dead-letters/{id:guid}/discard", (context, token) =>
-            outbox.ChangeAsync(OperatorAction.Discard, IdIn(context), isDead: true, token));
-        Map("dead-letters/replay", (_, _) => outbox.ReplayAllAsync(stopping));
-    }
-
-    public void MapReceived(IFailedDeliveries received, FailedDeliveryList list, NodeQueryRunner queries)
-    {
-        MapOne("{id:guid}/replay", (context, token) => received.SendAgainAsync(IdIn(context), token));
-        MapOne("{id:guid}/discard", (context, token) => received.DiscardAsync(IdIn(context), token));
-        MapOne("replay", async (_, token) =>
-        {
-            await received.SendAgainAsync(cancellationToken: token).ConfigureAwait(false);
-            return Unit.Value;
-        });
-        MapOne("discard", async (_, token) =>
-        {
-            await received.DiscardAllAsync(token).ConfigureAwait(false);
-            return Unit.Value;
-        });
-
-        // Without a broker connection, a call would block. With one, thousands of messages may take a long time.
-        void MapOne(string path, Func<HttpContext, CancellationToken, ValueTask<CatgaResult<Unit>>> press) =>
-            Map($"received/{path}", async (context, token) =>
-                (await list.CountAsync(token).ConfigureAwait(false)).Error ?? await queries.TryAsync(
-                    limited => press(context, limited), Timeout.InfiniteTimeSpan, stopping).ConfigureAwait(false));
-    }
+    private static Guid IdIn(HttpContext context) => Guid.Parse((string)context.GetRouteValue("id")!);
 
     // The name of a job or a handler can contain any character, so it is not part of the path.
     private static string NameIn(HttpContext context) => context.Request.Query["name"].ToString();

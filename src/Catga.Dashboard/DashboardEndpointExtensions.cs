@@ -84,33 +84,17 @@ public static class DashboardEndpointExtensions
         ActionEndpoints actions = new(page, statistics, stopping);
         if (services.GetService<Cluster.IClusterControl>() is { } control)
             actions.MapCluster(control);
-        if (services.GetService<IJobScheduler>() is { } registered)
+        if (TenantJobScheduler.FindUnrestricted(services) is { } scheduler)
         {
-            IJobScheduler scheduler = TenantJobScheduler.Unrestricted(registered);
             actions.MapJobs(scheduler);
             MapList("runs", ActivatorUtilities.CreateInstance<RunList>(services, scheduler));
         }
 
         OutboxActionExecutor executor = ActivatorUtilities.CreateInstance<OutboxActionExecutor>(services);
-        actions.MapDeadLetters(executor);
         if (DeadLetterList.Choose(services) is { } outbox)
-        {
             MapList("outbox", new OutboxList(outbox, executor, clock));
-            page.MapGet("dashboard/dead-letters/{id:guid}", context => MessageContentResponder.WriteAsync(
-                context,
-                async (id, token) => await outbox.FindAsync(id, token).ConfigureAwait(false)
-                    is { State: MessageState.Failed } dead ? dead.Message : null));
-        }
-
         if (IRestrictedFailedDeliveries.Unwrap(services.GetService<IFailedDeliveries>()) is { } deliveries)
-        {
-            FailedDeliveryList received = new(deliveries, queries);
-            actions.MapReceived(deliveries, received, queries);
-            MapList("received", received);
-            page.MapGet(
-                "dashboard/received/{id:guid}",
-                context => MessageContentResponder.WriteAsync(context, new FailedDeliveryReader(deliveries).FindAsync));
-        }
+            MapList("received", new FailedDeliveryList(deliveries, queries));
 
         void MapList(string name, IRunOrMessageList list) =>
             new ListEndpoints(

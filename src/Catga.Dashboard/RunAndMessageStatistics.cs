@@ -19,9 +19,9 @@ internal sealed class RunAndMessageStatistics
         CancellationTokenSource reads = new();
         lifetime.ApplicationStopping.Register(() => _ = reads.CancelAsync());
         CancellationToken stopping = reads.Token;
-        if (services.GetService<IJobScheduler>() is { } scheduler)
+        if (TenantJobScheduler.FindUnrestricted(services) is { } scheduler)
         {
-            JobReader jobs = new(TenantJobScheduler.Unrestricted(scheduler), services);
+            JobReader jobs = new(scheduler, services);
             Jobs = new(queries, clock, jobs.ReadAsync, stopping);
             Queues = new(queries, clock, jobs.ReadQueuesAsync, stopping);
         }

@@ -187,12 +187,7 @@ public static class JobRegistrationExtensions
         .AddTransient<TimerScheduler>()
         .AddTransient<RunSearcher>()
         .AddTransient<JobScheduler>()
-        .TryAddTransient(CreateScheduler);
-
-    private static IJobScheduler CreateScheduler(IServiceProvider provider) =>
-        provider.GetRequiredService<JobScheduler>() is var all && all.HasTenants
-            ? new TenantJobScheduler(all, provider.GetRequiredService<CurrentRun>())
-            : all;
+        .TryAddTransient(TenantJobScheduler.Create);
 
     private static void AddOptions(IServiceCollection services)
     {

@@ -25,11 +25,6 @@ internal sealed class FailedDeliveryReader(IFailedDeliveries deliveries)
         };
     }
 
-    /// <summary>Finds one of the messages that a snapshot has; null if it is no longer there.</summary>
-    public async Task<MessageEnvelope?> FindAsync(Guid id, CancellationToken cancellationToken) =>
-        (await deliveries.GetFailedAsync(MaxMessages, cancellationToken).ConfigureAwait(false))
-        .FirstOrDefault(message => message.FailureId == id || message.Id == id);
-
     private async Task<FailedDeliverySummary> ReadFailedAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<FailedDelivery> oldest =

@@ -22,9 +22,6 @@ internal sealed class OutboxActionExecutor(
                 cancellationToken),
         };
 
-    public ValueTask<CatgaResult<Unit>> ReplayAllAsync(CancellationToken cancellationToken) =>
-        SendAsync(new ReplayDeadLetters(), new DeadLettersHandler(operations), cancellationToken);
-
     private async ValueTask<CatgaResult<Unit>> SendAsync<TCommand>(
         TCommand command, IRequestHandler<TCommand, Unit> handler, CancellationToken cancellationToken)
         where TCommand : ICommand =>

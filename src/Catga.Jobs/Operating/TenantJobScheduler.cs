@@ -1,5 +1,6 @@
 using Catga.Jobs.Planning;
 using Catga.Tenancy;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Jobs.Operating;
 
@@ -8,11 +9,15 @@ internal sealed class TenantJobScheduler(JobScheduler all, CurrentRun current) :
 {
     private const int MaxJobNameLength = 160;
 
-    /// <summary>Returns the form of a scheduler that sees the work of all tenants, whoever calls it.</summary>
-    internal static IJobScheduler Unrestricted(IJobScheduler scheduler) =>
-        scheduler is TenantJobScheduler restricted ? restricted.All : scheduler;
+    /// <summary>Creates the scheduler that the application gets, before any decorator of the application.</summary>
+    internal static IJobScheduler Create(IServiceProvider services) =>
+        services.GetRequiredService<JobScheduler>() is var all && all.HasTenants
+            ? new TenantJobScheduler(all, services.GetRequiredService<CurrentRun>())
+            : all;
 
-    private JobScheduler All => all;
+    /// <summary>Finds a scheduler that sees the work of all tenants, whoever calls it.</summary>
+    internal static IJobScheduler? FindUnrestricted(IServiceProvider services) =>
+        services.GetService<JobScheduler>() is { HasTenants: true } all ? all : services.GetService<IJobScheduler>();
 
     public ValueTask<CatgaResult<Guid>> EnqueueAsync<TResponse>(
         IRequest<TResponse> command, Guid? id = null, CancellationToken cancellationToken = default) => AddAsync(

@@ -138,7 +138,7 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
             return null;
 
         IServiceProvider services = context.RequestServices;
-        CatgaResult<IReadOnlyList<RunOutcome>> found = services.GetService<IJobScheduler>() is TenantJobScheduler own
+        CatgaResult<IReadOnlyList<RunOutcome>> found = TenantJobScheduler.Create(services) is TenantJobScheduler own
             ? await own.ReadOutcomeAsync(run.Id, context.RequestAborted).ConfigureAwait(false)
             : await services.GetRequiredService<JobScheduler>().ReadOutcomeAsync(run.Id, context.RequestAborted)
                 .ConfigureAwait(false);
@@ -156,11 +156,8 @@ internal static class BackgroundEndpoints<TCommand, TResponse>
 
         IJobScheduler jobs = context.RequestServices.GetRequiredService<IJobScheduler>();
         CatgaResult<JobRun> run = await jobs.FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
-        if (!run.IsSuccess && jobs is TenantJobScheduler)
-        {
-            run = await TenantJobScheduler.Unrestricted(jobs).FindRunAsync(id, context.RequestAborted)
-                .ConfigureAwait(false);
-        }
+        if (!run.IsSuccess && context.RequestServices.GetService<JobScheduler>() is { HasTenants: true } all)
+            run = await all.FindRunAsync(id, context.RequestAborted).ConfigureAwait(false);
 
         return context.RequestServices.GetRequiredService<MessageSerializer>()
             .DeserializeWhole(Encoding.UTF8.GetBytes(run.GetValueOrThrow().Content), notes: null, typeof(TCommand));

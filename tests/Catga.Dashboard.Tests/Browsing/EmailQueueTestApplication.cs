@@ -48,6 +48,11 @@ internal sealed class EmailQueueTestApplication(WebApplication application, stri
             .AddJobs();
         if (builder.Configuration["hasTenants"] is not null)
             builder.Services.AddTenantFromHeader();
+        if (builder.Configuration["decoratesScheduler"] is not null)
+        {
+            Func<IServiceProvider, object> create = builder.Services.Single(each => each.ServiceType == typeof(IJobScheduler)).ImplementationFactory!;
+            builder.Services.AddTransient(provider => SchedulerDecorator.Around(create(provider)));
+        }
 
         WebApplication application = builder.Build();
         await using (AsyncServiceScope scope = application.Services.CreateAsyncScope())

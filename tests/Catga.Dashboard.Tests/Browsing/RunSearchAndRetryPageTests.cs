@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using Catga.Dashboard.Tests.Browsers;
 using Catga.Dashboard.Tests.Endpoints;
 using Catga.Jobs;
@@ -12,6 +13,23 @@ namespace Catga.Dashboard.Tests.Browsing;
 public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
 {
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task With_a_decorated_scheduler_the_list_has_the_runs_that_a_bulk_action_changes()
+    {
+        await using EmailQueueTestApplication mailroom = await EmailQueueTestApplication.StartAsync("--hasTenants=true", "--decoratesScheduler=true");
+        foreach (string tenant in (string[])["north", "south"])
+        {
+            using IDisposable visit = mailroom.Tenant.Enter(tenant);
+            (await mailroom.Jobs.SendAtAsync(new WriteReport(1), DateTimeOffset.UtcNow.AddYears(1), null, TestToken)).GetValueOrThrow();
+        }
+
+        using HttpClient http = new() { BaseAddress = mailroom.Page, DefaultRequestHeaders = { { "X-Tenant-Id", "north" } } };
+        JsonNode list = JsonNode.Parse(await http.GetStringAsync("/catga/dashboard/lists/runs?state=waiting", TestToken))!;
+        using HttpResponseMessage stop = await http.PostAsync("/catga/dashboard/lists/runs/stop?state=waiting", content: null, TestToken);
+
+        Assert.Equal((2, "2"), (list["items"]!.AsArray().Count, await stop.Content.ReadAsStringAsync(TestToken)));
+    }
 
     [Fact]
     [Trait("Suite", "Full")]

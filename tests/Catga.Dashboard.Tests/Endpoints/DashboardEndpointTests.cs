@@ -9,21 +9,20 @@ namespace Catga.Dashboard.Tests.Endpoints;
 [Collection(DashboardTestApplication.Collection)]
 public sealed class DashboardEndpointTests(OpenDashboard dashboard) : IClassFixture<OpenDashboard>
 {
-    private const string Replay = "/catga/dashboard/dead-letters/019a0000-0000-7000-8000-000000000000/replay";
+    private const string Replay = "/catga/dashboard/lists/outbox/retry?state=failed";
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     private HttpClient Http => dashboard.Application.Http;
 
-    /// <summary>There is no message with this id, so a request that is allowed gets the status 404.</summary>
     [Theory]
     [InlineData("cross-site", "https://evil.example", HttpStatusCode.Forbidden)]
     [InlineData("same-site", "https://other.example.com", HttpStatusCode.Forbidden)]
     [InlineData(null, "https://evil.example", HttpStatusCode.Forbidden)]
     [InlineData(null, "null", HttpStatusCode.Forbidden)]
-    [InlineData("same-origin", "http://{host}", HttpStatusCode.NotFound)]
-    [InlineData(null, "http://{host}", HttpStatusCode.NotFound)]
-    [InlineData(null, null, HttpStatusCode.NotFound)]
+    [InlineData("same-origin", "http://{host}", HttpStatusCode.OK)]
+    [InlineData(null, "http://{host}", HttpStatusCode.OK)]
+    [InlineData(null, null, HttpStatusCode.OK)]
     public async Task Buttons_work_only_on_the_page_itself(string? site, string? origin, HttpStatusCode expected)
     {
         using HttpRequestMessage request = new(HttpMethod.Post, Replay);
@@ -58,7 +57,6 @@ public sealed class DashboardEndpointTests(OpenDashboard dashboard) : IClassFixt
     }
 
     [Theory]
-    [InlineData("received/replay")]
     [InlineData("lists/received/retry?state=failed")]
     public async Task Without_the_message_broker_a_button_says_why_it_does_nothing(string path)
     {

@@ -55,7 +55,7 @@ public sealed class SlowOutboxCountTests : IAsyncLifetime
         int kept = (int)(await ReadAsync())["outbox"]!["pending"]!;
         _clock.Advance(TimeSpan.FromSeconds(1));
         await AwaitCountAsync(3);
-        (await _http.PostAsync("/catga/dashboard/dead-letters/replay", content: null, TestToken)).Dispose();
+        (await _http.PostAsync("/catga/dashboard/lists/outbox/retry?state=failed", content: null, TestToken)).Dispose();
 
         Assert.Equal(2, kept);
         await AwaitCountAsync(4);
