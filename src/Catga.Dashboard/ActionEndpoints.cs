@@ -1,5 +1,4 @@
 using Catga.Cluster;
-using Catga.Dashboard.Lists;
 using Catga.Jobs;
 
 namespace Catga.Dashboard;

@@ -5,10 +5,8 @@ using Catga.Dashboard.Lists;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Queries;
 using Catga.Dashboard.Requests;
-using Catga.Jobs;
 using Catga.Jobs.Operating;
 using Catga.Messaging;
-using Catga.Outbox;
 using Catga.Telemetry;
 using Catga.Tenancy;
 

@@ -1,7 +1,6 @@
 using Catga.Dashboard.Jobs;
 using Catga.Dashboard.Messages;
 using Catga.Dashboard.Queries;
-using Catga.Jobs;
 using Catga.Jobs.Operating;
 using Catga.Messaging;
 using Catga.Outbox;

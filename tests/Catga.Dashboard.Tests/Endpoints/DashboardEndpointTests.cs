@@ -56,11 +56,10 @@ public sealed class DashboardEndpointTests(OpenDashboard dashboard) : IClassFixt
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
     }
 
-    [Theory]
-    [InlineData("lists/received/retry?state=failed")]
-    public async Task Without_the_message_broker_a_button_says_why_it_does_nothing(string path)
+    [Fact]
+    public async Task Without_the_message_broker_a_button_says_why_it_does_nothing()
     {
-        using HttpResponseMessage response = await Http.PostAsync($"/catga/dashboard/{path}", content: null, TestToken);
+        using HttpResponseMessage response = await Http.PostAsync("/catga/dashboard/lists/received/retry?state=failed", content: null, TestToken);
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
         Assert.Equal(NoBroker.Reason, await response.Content.ReadAsStringAsync(TestToken));
