@@ -10,6 +10,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _leftovers = [];
     private readonly RewriteDetector _rewrites = new(policy, request);
     private int _runningCount;
+    private bool _watchesKeys;
 
     /// <summary>Whether a save is calling the application's interceptors or its SaveChanges override.</summary>
     internal bool IsRunning => _runningCount > 0;
@@ -39,6 +40,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     /// <summary>Records the keys that the current save generates, because its domain events came earlier.</summary>
     internal void WatchKeys(DbContext context)
     {
+        _watchesKeys = true;
         context.ChangeTracker.StateChanged -= OnStateChanged;
         context.ChangeTracker.StateChanged += OnStateChanged;
     }
@@ -132,7 +134,8 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
             _rewrites.RecordEnd(first: 0);
         Count += saved.EntitiesSavedCount;
         var context = (DbContext)sender!;
-        context.ChangeTracker.StateChanged -= OnStateChanged;
+        if (_watchesKeys)
+            context.ChangeTracker.StateChanged -= OnStateChanged;
         if (saved.AcceptAllChangesOnSuccess)
             _leftovers.Remove(context);
         else

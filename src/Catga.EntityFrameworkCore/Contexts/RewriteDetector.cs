@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -20,11 +21,17 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
     /// <summary>Called when a save has ended. The entries before the first belong to a save that encloses it.</summary>
     internal void RecordEnd(int first)
     {
-        _laterValues.AddRange(
-            from entry in _written.Skip(first)
-            from property in entry.Metadata.GetFlattenedProperties()
-            where IsChanged(entry, property)
-            select (entry, property, property.GetValueComparer().Snapshot(entry.Property(property).CurrentValue)));
+        foreach (EntityEntry entry in CollectionsMarshal.AsSpan(_written)[first..])
+        {
+            foreach (IProperty property in entry.Metadata.GetFlattenedProperties())
+            {
+                if (!IsChanged(entry, property))
+                    continue;
+                object? value = property.GetValueComparer().Snapshot(entry.Property(property).CurrentValue);
+                _laterValues.Add((entry, property, value));
+            }
+        }
+
         _written.RemoveRange(first, _written.Count - first);
     }
 

@@ -8,7 +8,6 @@ using Catga.Execution;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -21,6 +20,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
     DbContext context,
     TransactionServices shared,
     IServiceProvider services,
+    ScopeContexts contexts,
     Type requestType,
     RunningCommand? command,
     Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
@@ -28,14 +28,12 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
 {
     private const int MaxRepeats = 2;
 
-    private readonly CallerEntitySnapshot _caller = new(requestType, services.GetRequiredService<ScopeContexts>());
+    private readonly CallerEntitySnapshot _caller = new(requestType, contexts);
 
     // These are read before the first await, when a task that the sender starts next cannot have changed any.
-    private readonly DbContext[] _changedBySender =
-    [
-        .. services.GetRequiredService<ScopeContexts>().All
-            .Where(other => !ReferenceEquals(other, context) && ContextInspection.HasIdleChanges(other)),
-    ];
+    private readonly DbContext[] _changedBySender = contexts.All is [var only] && ReferenceEquals(only, context)
+        ? []
+        : [.. contexts.All.Where(other => !ReferenceEquals(other, context) && ContextInspection.HasIdleChanges(other))];
 
     private CommandAttempt<TResponse>? _attempt;
     private (AggregateException Failure, Exception Cause)? _wrappedFailure;

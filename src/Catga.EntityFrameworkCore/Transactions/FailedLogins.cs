@@ -41,11 +41,12 @@ internal sealed class FailedLogins(IServiceProvider services)
     /// A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
     /// </param>
     internal ConfiguredTaskAwaitable KeepAsync(bool isCommitted) =>
-        StoreAllAsync().ConfigureAwait(isCommitted ? ConfigureAwaitOptions.SuppressThrowing : default);
+        (_contexts is null ? Task.CompletedTask : StoreAllAsync(_contexts))
+        .ConfigureAwait(isCommitted ? ConfigureAwaitOptions.SuppressThrowing : default);
 
-    private async Task StoreAllAsync()
+    private async Task StoreAllAsync(List<DbContext> contexts)
     {
-        _contexts?.ForEach(context => context.SavingChanges -= Record);
+        contexts.ForEach(context => context.SavingChanges -= Record);
         if (_logins is null)
             return;
 

@@ -64,7 +64,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             RunningCommand? command =
                 shared.Commands.FindOwn(requestType, isNested: shared.Current.Transaction is not null);
             using ExecutionStrategyRunner<TState, TResponse> runner =
-                new(context, shared, services, requestType, command, handler, state);
+                new(context, shared, services, _contexts, requestType, command, handler, state);
             return await runner.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateConcurrencyException)

@@ -1,5 +1,4 @@
 using Catga.Background;
-using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Settings;
@@ -26,9 +25,9 @@ public static class OutboxRegistrationExtensions
     public static IServiceCollection AddOutbox(this IServiceCollection services)
     {
         services.AddMessaging();
-        services.TryAddScoped(static provider => new OutboxBuffer(
-            provider.GetRequiredService<MessageWriter>(), provider.GetRequiredService<CommandScope>(), provider));
-        services.TryAddScoped<IOutboxSessions>(static provider => provider.GetRequiredService<OutboxBuffer>());
+        services.TryAddSingleton<OutboxBuffer.Shared>();
+        services.TryAddScoped(static scope => new OutboxBuffer(scope.GetRequiredService<OutboxBuffer.Shared>(), scope));
+        services.TryAddTransient<IOutboxSessions>(static provider => provider.GetRequiredService<OutboxBuffer>());
         services.TryAddScoped<IOutbox>(static provider => provider.GetRequiredService<OutboxBuffer>());
 
         // With a factory, an application that publishes nothing needs no message bus.

@@ -1,7 +1,6 @@
 using Catga.Cluster;
 using Catga.Messaging;
 using Catga.Startup;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Outbox;
 
@@ -24,8 +23,8 @@ public sealed class OutboxBuffer : IOutbox, IOutboxSessions
     /// <param name="writer">Creates the envelopes of the messages.</param>
     public OutboxBuffer(MessageWriter writer) => (_writer, _commands) = (writer, new());
 
-    internal OutboxBuffer(MessageWriter writer, CommandScope commands, IServiceProvider scope) =>
-        (_writer, _commands, _scope, _runtimeWarnings) = (writer, commands, scope, scope.GetService<RuntimeWarnings>());
+    internal OutboxBuffer(Shared shared, IServiceProvider scope) =>
+        (_writer, _commands, _runtimeWarnings, _scope) = (shared.Writer, shared.Commands, shared.Warnings, scope);
 
     // Every running handler has its own session, even if handlers run in parallel or one sends a request to another. No
     // handler can store or discard the messages of another.
@@ -94,6 +93,9 @@ public sealed class OutboxBuffer : IOutbox, IOutboxSessions
         if (sender.FindPending(key, except: _commands.Context.Transaction as IEnqueueObserver) is { } earlier)
             throw Overtakes(message, earlier);
     }
+
+    /// <summary>The services that the outboxes of all scopes use. Each scope then resolves only one.</summary>
+    internal sealed record Shared(MessageWriter Writer, CommandScope Commands, RuntimeWarnings? Warnings = null);
 }
 
 /// <summary>A transaction that must know when each message was enqueued, because nested commands join it.</summary>

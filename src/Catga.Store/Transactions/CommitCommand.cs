@@ -41,10 +41,7 @@ internal sealed record CommitCommand : StoreCommand
         : CommandReply is null ? StoreCommandKind.Commit
         : StoreCommandKind.RecordedCommit;
 
-    internal bool WritesNothing => Writes.Count == 0 && Messages.Count == 0 && !AllReplies.Any();
-
-    private IEnumerable<RecordedReply> AllReplies =>
-        ((RecordedReply?[])[Reply, .. OtherReplies, CommandReply]).OfType<RecordedReply>();
+    internal bool WritesNothing => Writes.Count == 0 && Messages.Count == 0 && ListReplies().Count == 0;
 
     internal override void Write(ByteWriter writer)
     {
@@ -111,7 +108,8 @@ internal sealed record CommitCommand : StoreCommand
 
     internal override object Apply(StoreStateBuilder update)
     {
-        if (FindError(update) is { } error)
+        List<RecordedReply> replies = ListReplies();
+        if (FindError(replies, update) is { } error)
             return error;
 
         foreach ((byte[] key, byte[]? value) in Writes)
@@ -123,7 +121,7 @@ internal sealed record CommitCommand : StoreCommand
         update.Put(StoreTable.Entries, Writes);
         foreach (EnqueuedMessage message in Messages)
             OutboxTable.Add(update, message);
-        foreach (RecordedReply reply in AllReplies)
+        foreach (RecordedReply reply in replies)
             ReplyTable.Record(reply, update);
         ReplyTable.RemoveExpired(update);
         return Unit.Value;
@@ -143,17 +141,26 @@ internal sealed record CommitCommand : StoreCommand
         return changed is null ? null : StoreErrors.Conflict(StoreKeys.Text(changed.From) + "…");
     }
 
-    private CatgaError? FindError(StoreStateBuilder update)
+    private List<RecordedReply> ListReplies()
+    {
+        List<RecordedReply> all = Reply is null ? [] : [Reply];
+        all.AddRange(OtherReplies);
+        if (CommandReply is not null)
+            all.Add(CommandReply);
+        return all;
+    }
+
+    private CatgaError? FindError(List<RecordedReply> replies, StoreStateBuilder update)
     {
         // The next attempt finds the recorded reply.
-        if (AllReplies.Any(reply => ReplyTable.Contains(reply, update)))
+        if (replies.Exists(reply => ReplyTable.Contains(reply, update)))
             return CatgaError.Conflict("Another transaction handled the same message concurrently.");
 
         if (FindConflict(update[StoreTable.Entries]) is { } conflict)
             return conflict;
         if (Messages.Count > 0 && FindOutboxError(update) is { } outboxError)
             return outboxError;
-        return HasSpace(update) ? null : StoreErrors.StoreFull(update.ToState(), MaxCost);
+        return HasSpace(replies, update) ? null : StoreErrors.StoreFull(update.ToState(), MaxCost);
     }
 
     private CatgaError? FindOutboxError(StoreStateBuilder update)
@@ -166,12 +173,12 @@ internal sealed record CommitCommand : StoreCommand
     }
 
     // Expired replies are removed first, so that no transaction is rejected because of them.
-    private bool HasSpace(StoreStateBuilder update)
+    private bool HasSpace(List<RecordedReply> replies, StoreStateBuilder update)
     {
         // Replies of other kinds have their own space.
         long growth = Writes.Sum(write => write.Value is null ? 0 : StoredRecord.CostOf(write.Key, write.Value))
             + Messages.Sum(OutboxTable.CostOf)
-            + AllReplies.Sum(reply => reply.Kind == ReplyKind.Client ? reply.Cost : 0);
+            + replies.Sum(reply => reply.Kind == ReplyKind.Client ? reply.Cost : 0);
 
         // Finding the replaced entries takes time, so it is done only if the store is almost full.
         if (update.Cost + growth <= MaxCost)

@@ -255,7 +255,9 @@ internal sealed class StoreTransaction(
             // If the inbox records a reply to the same message with the same retention, one record is enough.
             bool isRecorded = _reply is { Kind: ReplyKind.Client } reply
                 && reply.Key.AsSpan().SequenceEqual(_commandReply?.Key);
-            RecordedReply[] replies = [.. _nestedReplies.Values.Prepend(_reply).OfType<RecordedReply>()];
+            RecordedReply[] replies = _reply is null ? [] : [_reply];
+            if (!_nestedReplies.IsEmpty)
+                replies = [.. replies, .. _nestedReplies.Values];
             bool recordsCommand = !isRecorded
                 && (_mustRecordCommandReply || _writes.Count > 0 || _messages.Count > 0 || replies.Length > 0);
             return new CommitCommand
@@ -265,8 +267,8 @@ internal sealed class StoreTransaction(
                 Ranges = [.. _ranges],
                 Writes = [.. _writes.Select(write => (write.Key, write.Value))],
                 Messages = _messages.Sort(),
-                Reply = replies.FirstOrDefault(),
-                OtherReplies = [.. replies.Skip(1)],
+                Reply = replies is [var first, ..] ? first : null,
+                OtherReplies = replies.Length > 1 ? replies[1..] : [],
                 CommandReply = recordsCommand ? _commandReply : null,
                 MaxCost = capacity.GetLimit(
                     addsEntries: !UsesReserve && _entries.Count > State[StoreTable.Entries].Count),

@@ -19,6 +19,8 @@ internal sealed class ValueSerializer(MessageSerializerOptions options) : Inbox.
     private readonly ConcurrentDictionary<JsonTypeInfo, JsonShape?> _shapes = new();
     private readonly WrittenValues _written = new();
 
+    private static ReadOnlySpan<byte> UnitJson => "{}"u8;
+
     /// <summary>Whether any message of a type can need notes.</summary>
     internal bool NeedsNotes(JsonTypeInfo contract) => FindAnnotated(contract, ValueRole.Message) is not null;
 
@@ -46,6 +48,8 @@ internal sealed class ValueSerializer(MessageSerializerOptions options) : Inbox.
     /// <summary>Serializes a response. It keeps internal members, because a refusal would come too late.</summary>
     internal byte[] WriteResponse(object? response, Type type)
     {
+        if (type == typeof(Unit))
+            return UnitJson.ToArray();
         JsonTypeInfo contract = ResponseContractOf(type);
         return Embed(JsonSerializer.SerializeToUtf8Bytes(response, contract), contract, ValueRole.Response);
     }
@@ -53,7 +57,9 @@ internal sealed class ValueSerializer(MessageSerializerOptions options) : Inbox.
     /// <summary>Deserializes a response.</summary>
     /// <exception cref="JsonException">The JSON cannot be read whole.</exception>
     internal object? ReadResponse(ReadOnlySpan<byte> json, Type type) =>
-        Read(json, notes: null, ResponseContractOf(type), ValueRole.Response);
+        type == typeof(Unit) && json.SequenceEqual(UnitJson)
+            ? Unit.Value
+            : Read(json, notes: null, ResponseContractOf(type), ValueRole.Response);
 
     /// <summary>Reads the response of a command that has succeeded, or returns an error that says so.</summary>
     internal CatgaResult<TResponse> ReadReply<TResponse>(ReadOnlySpan<byte> json)
