@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
+using Catga.Messaging;
 
 namespace Catga.Jobs;
 
@@ -15,26 +17,28 @@ public sealed record JobRun
     /// <summary>The header that has the id of the message which a run delivers.</summary>
     internal const string MessageIdHeader = "catga-run-message-id";
 
-    /// <summary>The prefix of newer headers. With a context hook, Preview 9 refuses <c>catga-</c>.</summary>
-    internal const string HeaderPrefix = "catga.run.";
-
     /// <summary>The header that stores the result of a run, or else its notes. Applications never see it.</summary>
     /// <remarks>A replica of Preview 9 would pass any other header to the application's context hooks.</remarks>
     internal const string ResultHeader = "catga-run-result";
 
-    /// <summary>The header that stores the notes of a run that has a result.</summary>
-    private const string NotesHeader = HeaderPrefix + "notes";
+    /// <summary>The header that stores the notes of a run that has succeeded with a result.</summary>
+    private const string NotesHeader = "catga-run-notes";
 
     private const string NotesPrefix = "notes ";
+
+    // A run with an error can start again, also on Preview 9, so its notes are a last member of the error's JSON.
+    private const string ErrorPrefix = "error ";
+    private const string NotesMember = ",\"catga:notes\":\"";
+    private const string NotesMemberEnd = "\"}";
 
     /// <summary>The header of a failed run whose failure event is stored.</summary>
     internal const string FailureEventHeader = "catga-run-failure-event";
 
     /// <summary>The header of a run that had no queue and had started. It has its ID and its original ID.</summary>
-    internal const string MovedHeader = HeaderPrefix + "moved";
+    internal const string MovedHeader = ContextHeaders.RunPrefix + "moved";
 
     /// <summary>The header of a batch's item. It has the batch's stored ID, and its chosen ID if they differ.</summary>
-    internal const string BatchHeader = HeaderPrefix + "batch";
+    internal const string BatchHeader = ContextHeaders.RunPrefix + "batch";
 
     /// <summary>The ID of the run. Every node derives the same ID from the job and the due time.</summary>
     public required Guid Id { get; init; }
@@ -192,7 +196,9 @@ public sealed record JobRun
 
     /// <summary>What another release needs to read the command; null if it needs nothing.</summary>
     internal string? Notes =>
-        HasNotesAsResult ? Headers![ResultHeader][NotesPrefix.Length..] : Headers?.GetValueOrDefault(NotesHeader);
+        HasNotesAsResult ? Headers![ResultHeader][NotesPrefix.Length..]
+        : IsError(Result) && Result.Split(NotesMember) is [_, .., var notes] ? notes[..^NotesMemberEnd.Length]
+        : Headers?.GetValueOrDefault(NotesHeader);
 
     private bool HasNotesAsResult =>
         Headers?.GetValueOrDefault(ResultHeader)?.StartsWith(NotesPrefix, StringComparison.Ordinal) == true;
@@ -206,8 +212,10 @@ public sealed record JobRun
 
     /// <summary>Replaces the values that applications never see.</summary>
     internal JobRun WithHidden(string? result, string? notes) =>
-        WithHeader(ResultHeader, result ?? (notes is null ? null : NotesPrefix + notes))
-            .WithHeader(NotesHeader, result is null ? null : notes);
+        notes is not null && IsError(result)
+            ? WithHidden($"{result[..^1]}{NotesMember}{notes}{NotesMemberEnd}", notes: null)
+            : WithHeader(ResultHeader, result ?? (notes is null ? null : NotesPrefix + notes))
+                .WithHeader(NotesHeader, result is null ? null : notes);
 
     /// <summary>Replaces a header, or removes it if the value is null.</summary>
     internal JobRun WithHeader(string name, string? value)
@@ -222,6 +230,9 @@ public sealed record JobRun
             headers[name] = value;
         return this with { Headers = headers.Count == 0 ? null : headers };
     }
+
+    private static bool IsError([NotNullWhen(true)] string? result) =>
+        result?.StartsWith(ErrorPrefix, StringComparison.Ordinal) == true;
 }
 
 /// <summary>Why the last attempt of a run failed.</summary>

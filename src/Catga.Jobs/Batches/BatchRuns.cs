@@ -101,6 +101,14 @@ internal static class BatchRuns
         && StoredBatch.Read(run) is var batch
         && (batch.Final is not null || batch.FindItems(ItemOutcome.Pending).Any());
 
+    /// <summary>Whether any ID is an item's. Preview 9 copies an item's headers to the runs it causes.</summary>
+    internal static bool HasAnyItem(JobRun run, IEnumerable<Guid> ids)
+    {
+        StoredBatch batch = StoredBatch.Read(run);
+        int count = batch.ReadOutcomes().Length;
+        return ids.Any(id => batch.IndexOf(id, count) is not null);
+    }
+
     /// <summary>Lets a batch wait for items again. Its final command is not enqueued a second time.</summary>
     /// <returns>The changed batch; null if an earlier release has canceled it before its final command.</returns>
     internal static JobRun? Reopen(JobRun run, IEnumerable<Guid> retried, DateTimeOffset now)

@@ -192,7 +192,7 @@ internal sealed class RunChangeHandler(
             .ToLookup(run => run.BatchId!.Value, run => run.Id);
         IEnumerable<JobRun?> batches =
             from batch in await ReadAsync([.. items.Select(each => each.Key)], cancellationToken).ConfigureAwait(false)
-            where BatchRuns.IsBatch(batch)
+            where BatchRuns.IsBatch(batch) && BatchRuns.HasAnyItem(batch, items[batch.Id])
             select BatchRuns.Reopen(batch, items[batch.Id], clock.GetUtcNow());
         return new() { Runs = [.. runs, .. batches.OfType<JobRun>()] };
     }

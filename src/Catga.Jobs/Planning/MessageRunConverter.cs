@@ -77,5 +77,5 @@ internal static class MessageRunConverter
     /// <summary>Removes the headers in which a run keeps its own values.</summary>
     internal static Dictionary<string, string> WithoutOwnHeaders(IReadOnlyDictionary<string, string> headers) =>
         headers.Where(header => !header.Key.StartsWith(Prefix, StringComparison.Ordinal)
-            && !header.Key.StartsWith(JobRun.HeaderPrefix, StringComparison.Ordinal)).ToDictionary();
+            && !ContextHeaders.BelongsToRun(header.Key)).ToDictionary();
 }

@@ -29,7 +29,7 @@ internal static class RunKeys
         '\n',
         (run.Headers ?? MessageHeaders.None)
             .Where(header => !header.Key.StartsWith("catga-", StringComparison.Ordinal)
-                && ignores?.Invoke(header.Key) != true)
+                && !ContextHeaders.BelongsToRun(header.Key) && ignores?.Invoke(header.Key) != true)
             .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value}")
             .Order(StringComparer.Ordinal));
 

@@ -1,3 +1,4 @@
+using Catga.Messaging;
 using Catga.Tenancy;
 
 namespace Catga.Jobs.Planning;
@@ -9,8 +10,8 @@ namespace Catga.Jobs.Planning;
 /// </remarks>
 internal static class TenantRuns
 {
-    private const string ChosenIdHeader = JobRun.HeaderPrefix + "chosen-id";
-    private const string NoTenantHeader = JobRun.HeaderPrefix + "no-tenant";
+    private const string ChosenIdHeader = ContextHeaders.RunPrefix + "chosen-id";
+    private const string NoTenantHeader = ContextHeaders.RunPrefix + "no-tenant";
 
     internal static CatgaError OwnerIsUnknown { get; } = CatgaError.Conflict(
         "This ID or name belongs to work that was stored before tenants were declared, so its tenant is unknown. Set "

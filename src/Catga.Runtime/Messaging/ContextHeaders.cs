@@ -19,6 +19,13 @@ internal sealed class ContextHeaders(
     internal const int MaxBytes = 8 * 1024;
     internal const int MaxNameLength = 128;
 
+    /// <summary>The prefix of the headers in which a run that can still start keeps Catga's own values.</summary>
+    /// <remarks>
+    /// Preview 9 propagates them like the application's headers, and with a context hook it refuses reserved names. So
+    /// this prefix is not reserved, but its headers never count as content.
+    /// </remarks>
+    internal const string RunPrefix = "catga.run.";
+
     private static readonly string[] Ids = [MessageHeaders.CorrelationId, MessageHeaders.ConversationId];
 
     // Brokers and tracing give these names a special meaning.
@@ -112,6 +119,8 @@ internal sealed class ContextHeaders(
         return chosen;
     }
 
+    internal static bool BelongsToRun(string name) => name.StartsWith(RunPrefix, StringComparison.Ordinal);
+
     /// <summary>Whether a header can differ between the attempts of a command.</summary>
     internal bool MayChange(string name) => _changing.Contains(name);
 
@@ -120,7 +129,7 @@ internal sealed class ContextHeaders(
     internal string? Describe(IReadOnlyDictionary<string, string> headers, string? except = null)
     {
         string text = headers.Count == 0 ? "" : string.Join('\n', headers
-            .Where(header => !MayChange(header.Key) && !IsReserved(header.Key)
+            .Where(header => !MayChange(header.Key) && !IsReserved(header.Key) && !BelongsToRun(header.Key)
                 && !header.Key.Equals(except, StringComparison.OrdinalIgnoreCase))
             .Select(header => $"{header.Key.ToUpperInvariant()} {header.Value.Length} {header.Value}")
             .Order(StringComparer.Ordinal));

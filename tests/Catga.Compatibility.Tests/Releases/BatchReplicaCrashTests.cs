@@ -62,6 +62,37 @@ public sealed class BatchReplicaCrashTests
         await Poll.UntilAsync("both items", async () => (await TryReadAsync<RunBatchStatus>(node, $"/batches/{id}"))?.Succeeded == 2);
     }
 
+    [Fact]
+    public async Task The_previous_release_with_a_context_hook_retries_and_recognizes_runs_that_have_notes()
+    {
+        await using SharedDatabaseReplicaCluster replicas = new(count: 1);
+        (replicas.Settings["HasGates"], replicas.Settings["HasTrouble"]) = ("true", "true");
+        replicas.Settings["Now"] = $"{DateTimeOffset.UtcNow:O}";
+        await replicas.StartAsync(Today);
+        (Guid good, Guid damaged, UpgradableNode node) = (Guid.NewGuid(), Guid.NewGuid(), replicas.Nodes[0]);
+        await EnqueueBothAsync();
+        await WaitForAsync(good, "Good");
+        await WaitForAsync(damaged, CatgaErrorCodes.Permanent);
+        Assert.Equal(0, await node.StopAsync());
+
+        (replicas.Settings["HasTrouble"], replicas.Settings["Now"]) = ("false", $"{DateTimeOffset.UtcNow:O}");
+        await node.StartAsync(await FindProgramAsync(isOld: true));
+        await WaitForAsync(damaged, CatgaErrorCodes.Permanent);
+        await PostAsync(node, $"/runs/{damaged}/retry");
+
+        await WaitForAsync(damaged, "Damaged");
+        await EnqueueBothAsync();
+
+        async Task EnqueueBothAsync()
+        {
+            await PostAsync(node, $"/appraisals/{good}?grade=Good");
+            await PostAsync(node, $"/appraisals/{damaged}?grade=Damaged");
+        }
+
+        Task WaitForAsync(Guid id, string result) => Poll.UntilAsync(result, async () =>
+            (await node.Http.GetStringAsync($"/results/{id}", Token)).Contains(result, StringComparison.Ordinal));
+    }
+
     private static async Task<string> FindProgramAsync(bool isOld) => isOld
         ? Path.Combine(await Release.Previous.BuildAsync(), "Depot.dll")
         : Today;

@@ -1,4 +1,5 @@
 using Catga.Jobs.Batches;
+using Catga.Messaging;
 
 namespace Catga.Jobs.Tests.Queues;
 
@@ -51,6 +52,18 @@ public sealed class BatchFormatTests
         JobRun item = Assert.Single(page.Unpack());
         Assert.True(BatchRuns.IsPage(run));
         Assert.Equal((Guid.Parse(FirstId), "mail", "mails"), (page.BatchId, item.Message, item.Queue));
+    }
+
+    [Fact]
+    public void The_batch_header_that_the_previous_release_propagates_is_no_content_and_makes_no_item()
+    {
+        JobRun batch = CreateRun("catga.jobs.batch", $$"""
+            {"finalMessage":"report","firstId":"{{FirstId}}","digest":"00ff","outcomes":"Y2BkZGJmAQA"}
+            """);
+
+        Assert.Null(new ContextHeaders([], []).Describe(new Dictionary<string, string> { ["catga.run.batch"] = FirstId }));
+        Assert.False(BatchRuns.HasAnyItem(batch, [Guid.NewGuid()]));
+        Assert.True(BatchRuns.HasAnyItem(batch, [Guid.NewGuid(), Guid.Parse(FirstId)]));
     }
 
     private static JobRun CreateRun(string message, string content) => new()

@@ -30,6 +30,8 @@ internal static class Quotes
         app.MapGet("/results/{id}", async (Guid id, IJobScheduler jobs, CancellationToken stop) =>
             (await jobs.GetResultAsync<Price>(id, stop)).Match(
                 price => Results.Json(price), error => Results.Json(new { error.Code, error.Details })));
+        app.MapPost("/appraisals/{id}", async (Guid id, Grade grade, IJobScheduler jobs, CancellationToken stop) =>
+            Routes.Answer(await jobs.EnqueueAsync(new Appraise(grade), id, stop)));
         app.MapPost("/unload/{text}", async (string text, IJobScheduler jobs, CancellationToken stop) =>
             Routes.Answer(await jobs.EnqueueAsync(new Unload(text), id: null, stop)));
         app.MapPost("/timers/{owner}/{name}/{text}", async (
@@ -88,6 +90,20 @@ internal sealed class QuoteHandler(IEffects effects) : IRequestHandler<Quote, Pr
             _ => new(new Price($"{request.Text} für 2 €", 12.5m)),
         };
     }
+}
+
+internal enum Grade { Good, Damaged }
+
+/// <summary>A command with an enum and a result. With the setting <c>HasTrouble</c>, a damaged item fails.</summary>
+internal sealed record Appraise(Grade Grade) : ICommand<Price>;
+
+[Background(Queue = "exports", KeepsResult = true)]
+internal sealed class AppraiseHandler(IConfiguration settings) : IRequestHandler<Appraise, Price>
+{
+    public ValueTask<CatgaResult<Price>> HandleAsync(Appraise request, CancellationToken cancellationToken) =>
+        request.Grade is Grade.Damaged && settings.GetValue<bool>("HasTrouble")
+            ? new(CatgaError.Permanent("No expert is available."))
+            : new(new Price($"{request.Grade}", 1));
 }
 
 /// <summary>With the setting <c>HasTrouble</c>, this command holds its queue for 12 hours.</summary>

@@ -1,0 +1,44 @@
+// The headers in which a run keeps Catga's own values make no repeat look like other work.
+// Uses: Works
+WebApplication app = await LaunchAsync(NewSqlite());
+IJobScheduler jobs = app.Jobs();
+
+// A command with an enum has notes, which the run stores beside its result or its last error.
+foreach (Format format in Enum.GetValues<Format>())
+{
+    Guid id = await jobs.EnqueueAsync(new Export(format), Guid.NewGuid()).OkAsync();
+    await UntilAsync("an attempt", async () => await app.FindAsync(id) is { EndedAt: not null } or { Failures: > 0 });
+    Assert.Equal(id, await jobs.EnqueueAsync(new Export(format), id).OkAsync());
+}
+
+// An item has the ID of its batch.
+await jobs.PauseQueueAsync("index").OkAsync();
+await jobs.EnqueueAsync(new Reindex(1)).OkAsync();
+await jobs.EnqueueBatchAsync([new Reindex(1)], new Export(Format.Csv)).OkAsync();
+await jobs.ResumeQueueAsync("index").OkAsync();
+await UntilAsync("the end of both", async () =>
+    (await jobs.FindRunsAsync(new() { Queue = "index" }).OkAsync()).Count(run => run.EndedAt is not null) == 2);
+Assert.Equal(["1"], Seen);
+
+enum Format { Csv, Pdf }
+
+record Export(Format Format) : ICommand<string>;
+
+[Background(KeepsResult = true, FirstPauseSeconds = 600)]
+class ExportHandler : IRequestHandler<Export, string>
+{
+    public async ValueTask<CatgaResult<string>> HandleAsync(Export export, CancellationToken cancellationToken) =>
+        export.Format is Format.Pdf ? CatgaError.Unavailable("The converter is down.") : "export.csv";
+}
+
+record Reindex(int Product) : ICommand;
+
+[Background(Queue = "index", SkipsDuplicates = true)]
+class ReindexHandler : IRequestHandler<Reindex>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Reindex request, CancellationToken cancellationToken)
+    {
+        Seen.Enqueue($"{request.Product}");
+        return Unit.Value;
+    }
+}
