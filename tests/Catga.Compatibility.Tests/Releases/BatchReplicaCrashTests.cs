@@ -67,7 +67,7 @@ public sealed class BatchReplicaCrashTests
     {
         await using SharedDatabaseReplicaCluster replicas = new(count: 1);
         (replicas.Settings["HasGates"], replicas.Settings["HasTrouble"]) = ("true", "true");
-        replicas.Settings["Now"] = $"{DateTimeOffset.UtcNow:O}";
+        replicas.Settings["Now"] = $"{TimeProvider.System.GetUtcNow():O}";
         await replicas.StartAsync(Today);
         (Guid good, Guid damaged, UpgradableNode node) = (Guid.NewGuid(), Guid.NewGuid(), replicas.Nodes[0]);
         await EnqueueBothAsync();
@@ -75,7 +75,7 @@ public sealed class BatchReplicaCrashTests
         await WaitForAsync(damaged, CatgaErrorCodes.Permanent);
         Assert.Equal(0, await node.StopAsync());
 
-        (replicas.Settings["HasTrouble"], replicas.Settings["Now"]) = ("false", $"{DateTimeOffset.UtcNow:O}");
+        (replicas.Settings["HasTrouble"], replicas.Settings["Now"]) = ("false", $"{TimeProvider.System.GetUtcNow():O}");
         await node.StartAsync(await FindProgramAsync(isOld: true));
         await WaitForAsync(damaged, CatgaErrorCodes.Permanent);
         await PostAsync(node, $"/runs/{damaged}/retry");

@@ -21,7 +21,7 @@ public sealed class RunSearchAndRetryPageTests(SharedBrowser browser)
         foreach (string tenant in (string[])["north", "south"])
         {
             using IDisposable visit = mailroom.Tenant.Enter(tenant);
-            (await mailroom.Jobs.SendAtAsync(new WriteReport(1), DateTimeOffset.UtcNow.AddYears(1), null, TestToken)).GetValueOrThrow();
+            (await mailroom.Jobs.SendAtAsync(new WriteReport(1), TimeProvider.System.GetUtcNow().AddYears(1), null, TestToken)).GetValueOrThrow();
         }
 
         using HttpClient http = new() { BaseAddress = mailroom.Page, DefaultRequestHeaders = { { "X-Tenant-Id", "north" } } };
