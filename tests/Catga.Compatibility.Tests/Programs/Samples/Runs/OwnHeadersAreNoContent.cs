@@ -15,6 +15,10 @@ foreach (Format format in Enum.GetValues<Format>())
 await jobs.PauseQueueAsync("index").OkAsync();
 await jobs.EnqueueAsync(new Reindex(1)).OkAsync();
 await jobs.EnqueueBatchAsync([new Reindex(1)], new Export(Format.Csv)).OkAsync();
+
+// A worker compares the runs, which it can do only until the first one starts.
+await UntilAsync("the skipped item", async () =>
+    await jobs.FindRunsAsync(new() { Queue = "index", State = JobRunState.Skipped }).OkAsync() is [_]);
 await jobs.ResumeQueueAsync("index").OkAsync();
 await UntilAsync("the end of both", async () =>
     (await jobs.FindRunsAsync(new() { Queue = "index" }).OkAsync()).Count(run => run.EndedAt is not null) == 2);
