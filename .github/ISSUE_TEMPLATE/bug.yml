@@ -21,7 +21,7 @@ body:
     id: version
     attributes:
       label: Which packages and versions do you use?
-      placeholder: Catga.Cluster 0.1.0, .NET 10.0.12, Debian 12
+      placeholder: Catga.Cluster 0.1.0, .NET 11.0.0, Debian 12
     validations:
       required: true
   - type: textarea

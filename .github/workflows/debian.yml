@@ -38,6 +38,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: eng/tools/linters/package.json
       # The long runs get Kubernetes and the newer servers from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         if: contains(inputs.command, 'eng/faults')

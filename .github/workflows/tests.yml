@@ -51,6 +51,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: eng/tools/linters/package.json
       - run: dotnet build --configuration Release -p:NuGetAudit=true
       - run: eng/lint
 

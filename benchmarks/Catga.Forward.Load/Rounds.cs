@@ -27,7 +27,7 @@ internal static class Rounds
             foreach ((int inFlight, string target, LoadedCluster cluster) in loads)
             {
                 Measurement load = await cluster.MeasureAsync(target, inFlight, settings.Seconds, cancellationToken);
-                await Console.Error.WriteLineAsync(load.ToString());
+                await Console.Error.WriteLineAsync(load.ToString(), cancellationToken);
                 measured.Add((cluster, load));
             }
 

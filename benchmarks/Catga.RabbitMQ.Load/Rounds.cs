@@ -28,7 +28,7 @@ internal sealed class Rounds(
         {
             foreach (string library in settings.Libraries)
             {
-                await progress.WriteLineAsync($"warming up: {library}");
+                await progress.WriteLineAsync($"warming up: {library}", cancellationToken);
                 processes.Add(new(library, [await postgres.CreateDatabaseAsync(), broker.AbsoluteUri, .. arguments]));
 
                 // This load opens all connections to the database, and does not count.
@@ -38,14 +38,15 @@ internal sealed class Rounds(
             List<Measurement> measurements = [];
             for (int round = 1; round <= settings.Rounds; round++)
             {
-                await progress.WriteLineAsync($"round {round}");
+                await progress.WriteLineAsync($"round {round}", cancellationToken);
                 foreach (int writers in settings.Writers.Append(0))
                 {
                     foreach (LibraryProcess process in Choose(processes, round))
                     {
                         await Task.Delay(Pause, cancellationToken);
                         Measurement load = await process.MeasureAsync(writers, cancellationToken);
-                        await progress.WriteLineAsync($"  {load.Library}, {writers} writers: {(int)load.Rate}/s");
+                        await progress.WriteLineAsync(
+                            $"  {load.Library}, {writers} writers: {(int)load.Rate}/s", cancellationToken);
                         measurements.Add(load with { Round = round });
                     }
                 }

@@ -19,7 +19,7 @@ internal sealed record ProjectRun(TestProject Project, string Phase, string[] Op
     {
         string name = Path.Combine(reports, $"{Project.Name}.{Phase}");
         long started = Stopwatch.GetTimestamp();
-        int exitCode = await Programs.RunAsync(Describe("-noAutoReporters", "-xml", $"{name}.xml"), $"{name}.log");
+        int exitCode = await Programs.RunAsync(Describe("-noAutoReporters", "-result-xml", $"{name}.xml"), $"{name}.log");
 
         if (TestReport.Read($"{name}.xml") is not { } report || (exitCode != 0 && report.Failed == 0))
         {

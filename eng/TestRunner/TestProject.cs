@@ -18,7 +18,7 @@ internal sealed record TestProject(string Name)
 
     internal string ProjectFile => Path.Combine(Folder, $"{Name}.csproj");
 
-    internal string AssemblyFile => Path.Combine(Folder, "bin", "Release", "net10.0", $"{Name}.dll");
+    internal string AssemblyFile => Path.Combine(Folder, "bin", "Release", "net11.0", $"{Name}.dll");
 
     internal bool IsInFirstTier =>
         !Contains(Path.Combine(Folder, "AssemblyAttributes.cs"), """assembly: Trait("Suite", "Full")""");

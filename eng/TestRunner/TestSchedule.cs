@@ -32,7 +32,7 @@ internal sealed class TestSchedule(Selection selection, string reports, StageTim
 
         stages.Begin("Tests with processes in real time");
         await RunAsync(
-            ProjectsWith("RealTime").Select(project => Plan(project, "real-time", "-trait", "Kind=RealTime", "-parallel", "none")),
+            ProjectsWith("RealTime").Select(project => Plan(project, "real-time", "-trait", "Kind=RealTime", "-parallelMode", "none")),
             MaxParallelRealTimeRuns);
     }
 
@@ -48,7 +48,7 @@ internal sealed class TestSchedule(Selection selection, string reports, StageTim
     private ProjectRun Plan(TestProject project, string phase, params string[] options) => new(
         project,
         phase,
-        ["-quiet", .. options, .. HasOwnOptions ? [] : (string[])["-trait-", "Suite=Combinations"], .. selection.Options]);
+        ["-reporter", "quiet", .. options, .. HasOwnOptions ? [] : (string[])["-trait-", "Suite=Combinations"], .. selection.Options]);
 
     private ProjectRun[] PlanParallelRuns(TestProject project)
     {
@@ -78,7 +78,7 @@ internal sealed class TestSchedule(Selection selection, string reports, StageTim
 
     private async Task<ProjectRun[]> SplitElectionsAsync(TestProject project)
     {
-        ProjectRun whole = Plan(project, "elections", "-trait", "Kind=Elections", "-parallel", "none");
+        ProjectRun whole = Plan(project, "elections", "-trait", "Kind=Elections", "-parallelMode", "none");
 
         // If the classes cannot be listed, the whole run reports the cause.
         if (HasOwnOptions || await whole.ListClassesAsync(reports) is not { } classes)

@@ -9,7 +9,7 @@ run_contracts() {
         -class "*.${kind}JobStoreTests" -class "*.${kind}TransactionTests" -class '*.DialectErrorAndLockingTests' \
         -class '*.FencingTokenBatchUpdateTests' "$@"
     run_project "$phase" Catga.Jobs.Tests -class "*.${kind}QueueTests"
-    run_project "$phase" Catga.Cluster.Database.Tests -parallel none -class "*.${kind}LeaseTests" \
+    run_project "$phase" Catga.Cluster.Database.Tests -parallelMode none -class "*.${kind}LeaseTests" \
         -class "*.${kind}EngineTests"
 }
 
@@ -54,14 +54,14 @@ run_on_server() {
         sqlserver)
             echo "Contracts on SQL Server:"
             # Each test creates a database, which can fail while another one is being created.
-            run_project sqlserver Catga.EntityFrameworkCore.Tests -parallel none -class '*SqlServer*' \
+            run_project sqlserver Catga.EntityFrameworkCore.Tests -parallelMode none -class '*SqlServer*' \
                 -class '*.DialectErrorAndLockingTests' -class '*.UnstorableTextAndCollationTests' -class '*.DomainEventTests' \
                 -class '*.ForwardedCommandStoredReplyTests' -class '*.FencingAcrossIsolationLevelsTests' -class '*.OutboxMessageOrderingTests' \
                 -class '*.ReceivedCommandDeduplicationTests' -class '*.DatabaseOutboxRelayTests' -class '*.SaveChangesTests' -class '*.FencingTokenBatchUpdateTests'
-            run_project sqlserver Catga.Jobs.Tests -parallel none -class '*SqlServer*' \
+            run_project sqlserver Catga.Jobs.Tests -parallelMode none -class '*SqlServer*' \
                 -class '*.ConcurrentDuplicateEnqueueTests' -class '*.OutboxRelayFairnessTests' -class '*.EnqueueInApplicationTransactionTests' \
                 -class '*.PausedQueueTests' -class '*.WorkerRecoveryTests'
-            run_project sqlserver Catga.Cluster.Database.Tests -parallel none -class '*SqlServer*' \
+            run_project sqlserver Catga.Cluster.Database.Tests -parallelMode none -class '*SqlServer*' \
                 -class '*.ModifiedFencingTokenRowTests' -class '*.KeyedTaskFencingTests' -class '*.LeaderFencingTests' \
                 -class '*.DatabaseErrorReportingTests' -class '*.StaleLeaderTests' \
                 -class '*.OutboxLeaderNotificationTests' -class '*.CanceledSqlStatementTests' \

@@ -1,7 +1,7 @@
 # Builds eng/TestRunner for eng/test and eng/faults, which run in the root of the repository. The functions are its
 # individual steps. They write to the folder in the variable "reports".
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
-test_runner=eng/TestRunner/bin/Debug/net10.0/TestRunner.dll
+test_runner=eng/TestRunner/bin/Debug/net11.0/TestRunner.dll
 
 if ! build_output=$(dotnet build eng/TestRunner --configuration Debug --verbosity quiet -nodeReuse:false 2>&1); then
     echo "$build_output"

@@ -47,7 +47,7 @@ for node in 0 1 2; do
   # Use a separate process group, so that Ctrl+C reaches only this script, which then stops the nodes in order.
   set -m
   Cluster__LocalNodeEndpoint=${members[node]} \
-    dotnet "$here/bin/Release/net10.0/DotNextCluster.dll" </dev/null >"$folder/node$node.log" 2>&1 &
+    dotnet "$here/bin/Release/net11.0/DotNextCluster.dll" </dev/null >"$folder/node$node.log" 2>&1 &
   set +m
   nodes+=($!)
 done

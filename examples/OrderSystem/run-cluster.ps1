@@ -155,7 +155,7 @@ if (Get-RunningNode) {
 }
 Confirm-PortsAreFree
 
-$program = [IO.Path]::Combine($PSScriptRoot, 'bin', 'Release', 'net10.0', 'OrderSystem.dll')
+$program = [IO.Path]::Combine($PSScriptRoot, 'bin', 'Release', 'net11.0', 'OrderSystem.dll')
 if (-not $NoBuild) {
     Write-Host 'Building OrderSystem ...'
     & dotnet build ([IO.Path]::Combine($PSScriptRoot, 'OrderSystem.csproj')) -c Release -v quiet -nologo

@@ -130,7 +130,7 @@ mkdir -p "$folder"
 # Builds a project, unless --no-build was given, and prints the path of the program.
 build_program() {
   local program
-  program=$(dirname "$1")/bin/Release/net10.0/$(basename "$1" .csproj).dll
+  program=$(dirname "$1")/bin/Release/net11.0/$(basename "$1" .csproj).dll
   if [[ $build == true ]]; then
     echo "Building $(basename "$1" .csproj) …" >&2
     dotnet build "$1" -c Release -v quiet -nologo >"$folder/build.log" 2>&1 ||

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Catga;
 
@@ -21,7 +20,7 @@ internal sealed class CatgaResultJsonConverter : JsonConverterFactory
     {
         public override CatgaResult<T> Read(
             ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            JsonSerializer.Deserialize(ref reader, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)))!;
+            JsonSerializer.Deserialize(ref reader, options.GetTypeInfo<T>())!;
 
         public override void Write(Utf8JsonWriter writer, CatgaResult<T> value, JsonSerializerOptions options)
         {
@@ -31,7 +30,7 @@ internal sealed class CatgaResultJsonConverter : JsonConverterFactory
                     $"A failed result cannot be serialized to JSON. Check IsSuccess first. The error is {error}.");
             }
 
-            JsonSerializer.Serialize(writer, content, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+            JsonSerializer.Serialize(writer, content, options.GetTypeInfo<T>());
         }
     }
 }

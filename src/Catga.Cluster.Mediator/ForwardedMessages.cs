@@ -86,7 +86,7 @@ internal sealed class ForwardedMessages : IWrappedTargets
             return null;
         try
         {
-            var contract = (JsonTypeInfo<MediatorCommand>)_options.InternalJson.GetTypeInfo(typeof(MediatorCommand));
+            JsonTypeInfo<MediatorCommand> contract = _options.InternalJson.GetTypeInfo<MediatorCommand>();
             return JsonSerializer.Deserialize(body, contract)
                 is { Name: not null, Body.ValueKind: not JsonValueKind.Undefined } wrapper
                 ? (wrapper.Name, JsonMarshal.GetRawUtf8Value(wrapper.Body).ToArray())

@@ -1,4 +1,3 @@
-#pragma warning disable ASP0029 // The interfaces of the validation are experimental. An application uses attributes.
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Reflection;
@@ -24,25 +23,30 @@ public sealed class MinimalApiValidationTests
         Assert.Contains("There is no coffee.", coffee.Text);
     }
 
-    private sealed class NoCoffee : IValidatableInfoResolver, IValidatableInfo
+    private sealed class NoCoffee : IValidatableInfoResolver, IValidatableParameterInfo
     {
-        public bool TryGetValidatableTypeInfo(Type type, [NotNullWhen(true)] out IValidatableInfo? validatableInfo)
+        public bool TryGetValidatableTypeInfo(Type type, [NotNullWhen(true)] out IValidatableTypeInfo? validatableInfo)
         {
             validatableInfo = null;
             return false;
         }
 
         public bool TryGetValidatableParameterInfo(
-            ParameterInfo parameterInfo, [NotNullWhen(true)] out IValidatableInfo? validatableInfo)
+            ParameterInfo parameterInfo, [NotNullWhen(true)] out IValidatableParameterInfo? validatableInfo)
         {
             validatableInfo = parameterInfo.ParameterType == typeof(AddToShop) ? this : null;
             return validatableInfo is not null;
         }
 
-        public Task ValidateAsync(object? value, ValidateContext context, CancellationToken cancellationToken)
+        public void Validate(object? value, ValidateContext context)
         {
             if (value is AddToShop { Name: "coffee" })
-                context.ValidationErrors = new() { ["name"] = ["There is no coffee."] };
+                context.AddValidationError(new() { Name = "name", Path = "name", ErrorMessage = "There is no coffee.", Container = value });
+        }
+
+        public Task ValidateAsync(object? value, ValidateContext context, CancellationToken cancellationToken)
+        {
+            Validate(value, context);
             return Task.CompletedTask;
         }
     }

@@ -21,7 +21,7 @@ public sealed class DeclaredPackageDependencyTests(NuGetPackagesFixture package)
         List<string> broken = [];
         foreach (string library in libraries)
         {
-            string program = Path.Combine(folder.Path, library, "bin", "Debug", "net10.0", $"Uses{library}.dll");
+            string program = Path.Combine(folder.Path, library, "bin", "Debug", "net11.0", $"Uses{library}.dll");
             broken.AddRange((await DotNetCli.RunAsync(folder.Path, package.Environment, "exec", program, library))
                 .Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries));
         }
@@ -43,7 +43,7 @@ public sealed class DeclaredPackageDependencyTests(NuGetPackagesFixture package)
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <OutputType>Exe</OutputType>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <UseAppHost>false</UseAppHost>
             <RunAnalyzers>false</RunAnalyzers>
           </PropertyGroup>

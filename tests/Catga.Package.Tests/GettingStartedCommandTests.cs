@@ -72,7 +72,7 @@ public sealed class GettingStartedCommandTests(NuGetPackagesFixture package)
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "Greeter.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <OutputType>Exe</OutputType>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
@@ -92,7 +92,7 @@ public sealed class GettingStartedCommandTests(NuGetPackagesFixture package)
         // The projects of the clone are already built in this configuration.
         Dictionary<string, string> environment = new(StringComparer.Ordinal);
         await DotNetCli.RunAsync(folder.Path, environment, "build", "--configuration", package.BuildConfiguration);
-        string program = Path.Combine(folder.Path, "bin", package.BuildConfiguration, "net10.0", "Greeter.dll");
+        string program = Path.Combine(folder.Path, "bin", package.BuildConfiguration, "net11.0", "Greeter.dll");
 
         Assert.Equal("Hello, Ada!", (await DotNetCli.RunAsync(folder.Path, environment, "exec", program)).Trim());
     }

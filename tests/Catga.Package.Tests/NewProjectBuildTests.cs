@@ -51,7 +51,7 @@ public sealed class NewProjectBuildTests(NuGetPackagesFixture package)
     private async Task<string[]> BuildAndRunAsync(TemporaryProjectFolder folder, params string[] properties)
     {
         await DotNetCli.RunAsync(folder.Path, package.Environment, ["build", "Shop/Shop.csproj", .. properties]);
-        string program = Path.Combine(folder.Path, "Shop", "bin", "Debug", "net10.0", "Shop.dll");
+        string program = Path.Combine(folder.Path, "Shop", "bin", "Debug", "net11.0", "Shop.dll");
         string output = await DotNetCli.RunAsync(folder.Path, package.Environment, "exec", program);
         return output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }

@@ -10,8 +10,8 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
     {
         string[] library = [.. package.Entries().Where(entry => entry.StartsWith("lib/", StringComparison.Ordinal))];
 
-        Assert.Equal(["lib/net10.0/Catga.dll", "lib/net10.0/Catga.xml"], library.Order(StringComparer.Ordinal));
-        Assert.Contains("T:Catga.IMediator", package.Read("lib/net10.0/Catga.xml"), StringComparison.Ordinal);
+        Assert.Equal(["lib/net11.0/Catga.dll", "lib/net11.0/Catga.xml"], library.Order(StringComparer.Ordinal));
+        Assert.Contains("T:Catga.IMediator", package.Read("lib/net11.0/Catga.xml"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -76,14 +76,14 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
             packages.Order(StringComparer.Ordinal));
     }
 
-    // With a higher version, an application that uses an earlier patch of .NET 10 would get the error NU1605.
+    // With a higher version, an application that uses an earlier patch of .NET 11 would get the error NU1605.
     [Fact]
     public void The_package_asks_for_the_lowest_versions_that_it_works_with()
     {
         IEnumerable<XElement> extensions = Dependencies()
             .Where(element => ((string)element.Attribute("id")!).StartsWith("Microsoft.", StringComparison.Ordinal));
 
-        Assert.All(extensions, element => Assert.Equal("10.0.0", (string?)element.Attribute("version")));
+        Assert.All(extensions, element => Assert.Equal("11.0.0", (string?)element.Attribute("version")));
     }
 
     // With a higher version, an application that has chosen an earlier one would get the error NU1109.

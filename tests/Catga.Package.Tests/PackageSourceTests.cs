@@ -15,7 +15,7 @@ public sealed class PackageSourceTests(NuGetPackagesFixture package)
     private const string Project = """
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <NuGetAudit>false</NuGetAudit>
           </PropertyGroup>
           <ItemGroup>

@@ -3,7 +3,7 @@ using Catga.TestKit.Versions;
 
 namespace Catga.Package.Tests;
 
-/// <summary>Builds the README's program and the templates of the last release, unchanged, with today's packages.</summary>
+/// <summary>Builds the README's program and the templates of the last release with today's packages and .NET.</summary>
 [Trait("Suite", "Full")]
 public sealed class ReleasedExampleCompatibilityTests(NuGetPackagesFixture package)
 {
@@ -19,7 +19,7 @@ public sealed class ReleasedExampleCompatibilityTests(NuGetPackagesFixture packa
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ManagePackageVersionsCentrally>false</ManagePackageVersionsCentrally>
               </PropertyGroup>
               <ItemGroup>
@@ -31,7 +31,7 @@ public sealed class ReleasedExampleCompatibilityTests(NuGetPackagesFixture packa
 
         await BuildAsync(folder, [project]);
 
-        string output = await DotNetCli.RunAsync(greeter, package.Environment, "exec", "bin/Debug/net10.0/Greeter.dll");
+        string output = await DotNetCli.RunAsync(greeter, package.Environment, "exec", "bin/Debug/net11.0/Greeter.dll");
         Assert.Equal("Hello, Ada!", output.Trim());
     }
 
@@ -45,7 +45,9 @@ public sealed class ReleasedExampleCompatibilityTests(NuGetPackagesFixture packa
         {
             string text = await File.ReadAllTextAsync(project);
             await File.WriteAllTextAsync(
-                project, text.Replace("CATGA_VERSION", package.Version, StringComparison.Ordinal));
+                project,
+                text.Replace("CATGA_VERSION", package.Version, StringComparison.Ordinal)
+                    .Replace("net10.0", "net11.0", StringComparison.Ordinal));
         }
 
         await BuildAsync(folder, projects);
@@ -54,7 +56,7 @@ public sealed class ReleasedExampleCompatibilityTests(NuGetPackagesFixture packa
         Assert.NotEmpty(tests);
         foreach (string project in tests)
         {
-            string program = $"bin/Debug/net10.0/{Path.GetFileNameWithoutExtension(project)}.dll";
+            string program = $"bin/Debug/net11.0/{Path.GetFileNameWithoutExtension(project)}.dll";
             string output =
                 await DotNetCli.RunAsync(Path.GetDirectoryName(project)!, package.Environment, "exec", program);
             Assert.Matches("Total: [1-9]", output);

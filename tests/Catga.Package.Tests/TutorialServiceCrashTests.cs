@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Net.Http.Json;
 using System.Net.Sockets;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Network;
@@ -115,7 +114,7 @@ public sealed class TutorialServiceCrashTests(NuGetPackagesFixture package) : ID
         Process process = _replicas[replica] = Process.Start(new ProcessStartInfo(
             "dotnet",
             [
-                Path.Combine(project, "bin", "Debug", "net10.0", "Shop.dll"), "--environment", "Production",
+                Path.Combine(project, "bin", "Debug", "net11.0", "Shop.dll"), "--environment", "Production",
                 "--urls", $"http://localhost:{_ports[replica]}", "--ConnectionStrings:Postgres", database,
             ])
         {

@@ -19,7 +19,7 @@ public sealed class OrderPlacementTests : IAsyncDisposable
 
         Assert.Equal(HttpStatusCode.Created, response.StatusCode);
         string json = await response.Content.ReadAsStringAsync();
-        string id = JsonDocument.Parse(json).RootElement.GetProperty("id").GetString()!;
+        string id = JsonElement.Parse(json).GetProperty("id").GetString()!;
         Assert.Equal($$"""{"id":"{{id}}",{{AnOrder[1..^1]}},"total":19.0,"status":"pending"}""", json);
     }
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Catga.Raft.Load.Http;
 using Catga.Raft.Load.Reporting;

@@ -59,5 +59,5 @@ internal sealed class ForwardedExceptionType<TException, TData>(
         toException(JsonSerializer.Deserialize(data.Span, TypeOf(json))!);
 
     private static JsonTypeInfo<TData> TypeOf(JsonSerializerOptions json) =>
-        (JsonTypeInfo<TData>)json.GetTypeInfo(typeof(TData));
+        json.GetTypeInfo<TData>();
 }

@@ -77,7 +77,7 @@ internal sealed class MessageEntities(ApplicationDatabase database, IOptions<Mes
     {
         try
         {
-            var contract = (JsonTypeInfo<T>)options.Value.Json.GetTypeInfo(typeof(T));
+            JsonTypeInfo<T> contract = options.Value.Json.GetTypeInfo<T>();
             T copy = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(message, contract), contract)!;
             return (copy as IIdentified)?.MessageId == (message as IIdentified)?.MessageId ? copy : message;
         }

@@ -22,7 +22,7 @@ internal sealed class DatabaseInboxKeyBuilder(
 
     public InboxKey Complete<TRequest>(InboxKey key, TRequest request)
     {
-        JsonTypeInfo typeInfo = messageOptions.Value.Json.GetTypeInfo(typeof(TRequest));
+        JsonTypeInfo typeInfo = messageOptions.Value.Json.GetTypeInfo<TRequest>();
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, typeInfo);
         return caller.Complete(key.WithContent(typeof(TRequest), json));
     }

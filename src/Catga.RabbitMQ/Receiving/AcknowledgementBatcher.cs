@@ -53,7 +53,8 @@ internal sealed class AcknowledgementBatcher(IChannel channel, int batchSize, Ac
         {
             while (HasMore())
             {
-                await Task.WhenAny(_batchDue.Task, Task.Delay(MaxWaitMilliseconds)).ConfigureAwait(false);
+                await _batchDue.Task.WaitAsync(TimeSpan.FromMilliseconds(MaxWaitMilliseconds), TimeProvider.System)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 foreach ((ulong deliveryTag, bool coversEarlier) in Take())
                     await channel.BasicAckAsync(deliveryTag, coversEarlier).ConfigureAwait(false);
             }

@@ -38,7 +38,7 @@ internal sealed class RunStatusFormatter<TResponse>
     {
         try
         {
-            _ = JsonSerializer.Serialize(default(TResponse), json.GetTypeInfo(typeof(TResponse)));
+            _ = JsonSerializer.Serialize(default(TResponse)!, json.GetTypeInfo<TResponse>());
             return default(TResponse);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)

@@ -167,7 +167,7 @@ internal sealed class LockTestProcessCluster : IAsyncDisposable
         {
             string name = Path.GetFileName(file);
             string built = Path.Combine(
-                clone, "src", Path.GetFileNameWithoutExtension(file), "bin", "Release", "net10.0", name);
+                clone, "src", Path.GetFileNameWithoutExtension(file), "bin", "Release", "net11.0", name);
             File.Copy(File.Exists(built) ? built : file, Path.Combine(copy, name));
         }
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Catga.Cluster.Database.Tests.Ledgers;
 using Catga.TestKit.Network;

@@ -147,13 +147,12 @@ public sealed class ConfigurationTests
     [InlineData("PersistentStatePath", @"%TEMP%\orders", "it must be a literal path, because Catga does not expand ~ or variables")]
     [InlineData("Secret", "                    ", "Cluster:Secret is only whitespace; it must be a random string.")]
     [InlineData("Forwarding:MaxRetries", "many", "Cluster:Forwarding:MaxRetries is 'many'; it must be a whole number.")]
-    public void An_invalid_setting_stops_startup_with_its_key_its_value_and_the_allowed_values(
+    public async Task An_invalid_setting_stops_startup_with_its_key_its_value_and_the_allowed_values(
         string setting, string value, string sentence)
     {
         ServiceProvider services = Build(new(Guide) { [$"Cluster:{setting}"] = value });
 
-        OptionsValidationException wrong = Assert.Throws<OptionsValidationException>(
-            () => services.GetRequiredService<IStartupValidator>().Validate());
+        OptionsValidationException wrong = await Assert.ThrowsAsync<OptionsValidationException>(() => ValidateAsync(services));
 
         Assert.Contains(sentence, wrong.Message);
     }
@@ -181,31 +180,30 @@ public sealed class ConfigurationTests
     }
 
     [Fact]
-    public void The_error_for_a_path_with_a_tilde_names_the_folder_that_holds_the_existing_data()
+    public async Task The_error_for_a_path_with_a_tilde_names_the_folder_that_holds_the_existing_data()
     {
         DirectoryInfo former = Directory.CreateDirectory($"~{Guid.NewGuid():N}");
         ServiceProvider services = Build(new(Guide) { ["Cluster:PersistentStatePath"] = former.Name });
 
-        OptionsValidationException wrong = Assert.Throws<OptionsValidationException>(
-            () => services.GetRequiredService<IStartupValidator>().Validate());
+        OptionsValidationException wrong = await Assert.ThrowsAsync<OptionsValidationException>(() => ValidateAsync(services));
 
         former.Delete();
         Assert.Contains($"Move the existing data from {former.FullName} to that path.", wrong.Message);
     }
 
     [Fact]
-    public void Two_nodes_can_use_the_same_port_on_different_addresses()
+    public async Task Two_nodes_can_use_the_same_port_on_different_addresses()
     {
         ServiceProvider services = Build(new(Guide)
         {
             ["Cluster:LocalNodeEndpoint"] = "http://127.0.0.1:5000", ["Cluster:Members:0"] = "http://127.0.0.2:5000",
         });
 
-        services.GetRequiredService<IStartupValidator>().Validate();
+        await ValidateAsync(services);
     }
 
     [Fact]
-    public void A_heartbeat_interval_of_a_third_of_the_election_timeout_is_accepted()
+    public async Task A_heartbeat_interval_of_a_third_of_the_election_timeout_is_accepted()
     {
         ServiceProvider services = Build(new(Guide)
         {
@@ -213,21 +211,23 @@ public sealed class ConfigurationTests
             ["Cluster:HeartbeatInterval"] = "00:00:00.1666667",
         });
 
-        services.GetRequiredService<IStartupValidator>().Validate();
+        await ValidateAsync(services);
     }
 
     [Fact]
-    public void A_node_that_others_can_reach_needs_a_secret()
+    public async Task A_node_that_others_can_reach_needs_a_secret()
     {
         Dictionary<string, string?> reachable = new(Guide) { ["Cluster:LocalNodeEndpoint"] = "http://node0:5000" };
 
         Assert.Contains(
             "Cluster:Secret is missing",
-            Assert.Throws<OptionsValidationException>(
-                () => Build(reachable).GetRequiredService<IStartupValidator>().Validate()).Message);
+            (await Assert.ThrowsAsync<OptionsValidationException>(() => ValidateAsync(Build(reachable)))).Message);
         Assert.NotNull(Build(new(reachable) { ["Cluster:Secret"] = "a secret of many letters" })
             .GetRequiredService<IOptions<RaftClusterConfiguration>>().Value);
     }
+
+    private static Task ValidateAsync(ServiceProvider services) =>
+        services.GetRequiredService<IAsyncStartupValidator>().ValidateAsync(TestContext.Current.CancellationToken);
 
     private static IConfiguration Configured(Dictionary<string, string?> settings) =>
         new ConfigurationBuilder().AddInMemoryCollection(settings).Build();

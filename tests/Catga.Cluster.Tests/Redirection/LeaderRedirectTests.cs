@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Tests.Clusters;

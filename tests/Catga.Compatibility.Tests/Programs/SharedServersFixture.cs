@@ -1,6 +1,5 @@
 using Catga.TestKit.Brokers;
 using Catga.TestKit.Databases;
-using Microsoft.EntityFrameworkCore;
 
 namespace Catga.Compatibility.Tests.Programs;
 
@@ -29,13 +28,8 @@ public sealed class SharedServersFixture : IAsyncDisposable
         return _folders[^1];
     }
 
-    // NextDotNetVersionTests runs a copy of the tests on a later version.
-    private static void RequireProviders() => Assert.SkipUnless(
-        typeof(DbContext).Assembly.GetName().Version!.Major == 10, "Only the provider for SQLite is installed.");
-
     private async Task<string> StartPostgresAsync()
     {
-        RequireProviders();
         Assert.SkipUnless(PostgresServer.IsInstalled, "PostgreSQL is not installed.");
         PostgresServer server = new(CreateFolder());
         _started.Add(server);
@@ -45,7 +39,7 @@ public sealed class SharedServersFixture : IAsyncDisposable
 
     private async Task<string> StartMariaDbAsync()
     {
-        RequireProviders();
+        DatabaseServersFixture.RequireEntityFramework10();
         Assert.SkipUnless(MariaDbServer.IsInstalled, "MariaDB is not installed.");
         MariaDbServer server = new(CreateFolder());
         _started.Add(server);

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Catga.Compatibility.Tests.Releases.Nodes;
 using Catga.TestKit.Databases;
 using Catga.TestKit.Versions;

@@ -5,7 +5,6 @@ using Catga.Compatibility.Tests.Releases.Nodes;
 using Catga.Jobs;
 using Catga.TestKit.Versions;
 using Catga.TestKit.Waiting;
-using Entry = Courier.Entry;
 
 namespace Catga.Compatibility.Tests.Releases;
 
@@ -186,4 +185,7 @@ public sealed class MixedReleaseClusterTests
             throw new TimeoutException($"These are lost: {string.Join(", ", missing)}\n{await node.ReadLogAsync()}", late);
         }
     }
+
+    /// <summary>An entry of the journal, as the fixture Courier returns it.</summary>
+    private sealed record Entry(Guid Id, string Text, string Replica, Guid? Run, DateTimeOffset At);
 }

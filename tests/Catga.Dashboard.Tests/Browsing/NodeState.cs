@@ -1,5 +1,3 @@
-using System.Net.Http.Json;
-
 namespace Catga.Dashboard.Tests.Browsing;
 
 /// <summary>The state that a node of the order system reports to the page's buttons.</summary>

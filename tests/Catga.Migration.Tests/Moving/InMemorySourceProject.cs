@@ -92,10 +92,9 @@ internal sealed class InMemorySourceProject(Project project) : FixAllContext.Dia
         using MemoryStream image = new();
         EmitResult result = compilation.Emit(image);
 
-        // The compiler of .NET 10 no longer warns of an async method without await, as that of these tests does.
         Diagnostic[] problems =
         [
-            .. result.Diagnostics.Where(each => each is { Severity: >= DiagnosticSeverity.Warning, Id: not ("CS1701" or "CS1998") })
+            .. result.Diagnostics.Where(each => each is { Severity: >= DiagnosticSeverity.Warning, Id: not "CS1701" })
                 .Where(each => acceptedAdvice is null || !$"{each}".Contains(acceptedAdvice, StringComparison.Ordinal)),
         ];
         Assert.True(problems.Length == 0, $"{string.Join<Diagnostic>('\n', problems)}\n{await ReadTextAsync()}");

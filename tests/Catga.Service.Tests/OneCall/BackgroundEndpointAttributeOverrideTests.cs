@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Catga.Service.Tests.Shop;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;

@@ -18,21 +18,28 @@ public sealed class DatabaseServersFixture : IAsyncLifetime
     public string Folder { get; } = CreateFolder();
 
     /// <summary>Whether PostgreSQL is installed.</summary>
-    public static bool HasPostgres => PostgresServer.IsInstalled && HasProviders;
+    public static bool HasPostgres => PostgresServer.IsInstalled;
 
     /// <summary>The server's part of the connection strings. Skips the test if PostgreSQL is not installed.</summary>
     public string Postgres => Require(PostgresServer.IsInstalled, "PostgreSQL", _postgres.Connection);
 
     /// <summary>The server's part of the connection strings. Skips the test if MariaDB is not installed.</summary>
-    public string MariaDb => Require(MariaDbServer.IsInstalled, "MariaDB", _mariaDb.Connection);
+    public string MariaDb
+    {
+        get
+        {
+            RequireEntityFramework10();
+            return Require(MariaDbServer.IsInstalled, "MariaDB", _mariaDb.Connection);
+        }
+    }
 
-    // NextDotNetVersionTests runs a copy of the tests on a later version.
-    private static bool HasProviders =>
+    // EntityFramework11TestProgram has no providers for MariaDB and SQL Server.
+    private static bool HasEntityFramework10 =>
         typeof(Microsoft.EntityFrameworkCore.DbContext).Assembly.GetName().Version!.Major == 10;
 
     public async ValueTask InitializeAsync() => await Task.WhenAll(
         HasPostgres ? _postgres.StartAsync() : Task.CompletedTask,
-        MariaDbServer.IsInstalled && HasProviders ? _mariaDb.StartAsync() : Task.CompletedTask);
+        MariaDbServer.IsInstalled && HasEntityFramework10 ? _mariaDb.StartAsync() : Task.CompletedTask);
 
     public async ValueTask DisposeAsync()
     {
@@ -42,8 +49,8 @@ public sealed class DatabaseServersFixture : IAsyncLifetime
         TemporaryFolder.Delete(Folder);
     }
 
-    internal static void RequireProviders() =>
-        Assert.SkipUnless(HasProviders, "Only the provider for SQLite is installed for this Entity Framework.");
+    public static void RequireEntityFramework10() =>
+        Assert.SkipUnless(HasEntityFramework10, "The provider needs Entity Framework Core 10.");
 
     // Pooled connections keep their files open, which Windows cannot delete. Not every test project references SQLite.
     private static void CloseSqliteFiles() => AppDomain.CurrentDomain.GetAssemblies()
@@ -62,7 +69,6 @@ public sealed class DatabaseServersFixture : IAsyncLifetime
 
     private static string Require(bool isInstalled, string name, string connection)
     {
-        RequireProviders();
         Assert.SkipUnless(isInstalled, $"{name} is not installed. eng/install servers installs it on Debian.");
         return connection;
     }

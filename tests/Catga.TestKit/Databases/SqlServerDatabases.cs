@@ -14,7 +14,7 @@ public static class SqlServerDatabases
 
     public static string ConnectionOf(DatabaseServersFixture servers, string database)
     {
-        DatabaseServersFixture.RequireProviders();
+        DatabaseServersFixture.RequireEntityFramework10();
         return Server is null
             ? $"Data Source={Path.Combine(servers.Folder, database)}"
             : $"{Server};Database=catga_{database}";

@@ -27,6 +27,14 @@ public sealed record Release(string Commit)
 
     private static string DataFolder => Path.Combine(Repository, "tests", "Catga.Compatibility.Tests", "Releases", "Data");
 
+    /// <summary>Returns the folder of today's build of a project, in the configuration of the running tests.</summary>
+    /// <param name="project">The folder of the project in the repository.</param>
+    public static string OutputOf(string project)
+    {
+        DirectoryInfo tests = new(AppContext.BaseDirectory);
+        return Path.GetFullPath(Path.Combine(Repository, project, "bin", tests.Parent!.Name, tests.Name));
+    }
+
     public override string ToString() => Commit;
 
     /// <summary>Writes the content of an archive of this release into a folder.</summary>

@@ -61,8 +61,8 @@ public class MessageSerializerTests
         _options.Json.TypeInfoResolverChain.Insert(0, ParcelContext.Default);
         _ = new MessageSerializer(Options.Create(_options)).Serialize(new Parcel("tea"));
 
-        Assert.Same(ParcelContext.Default, _options.Json.GetTypeInfo(typeof(Parcel)).OriginatingResolver);
-        Assert.NotSame(ParcelContext.Default, _options.Json.GetTypeInfo(typeof(Stamp)).OriginatingResolver);
+        Assert.Same(ParcelContext.Default, _options.Json.GetTypeInfo<Parcel>().OriginatingResolver);
+        Assert.NotSame(ParcelContext.Default, _options.Json.GetTypeInfo<Stamp>().OriginatingResolver);
     }
 
     [Fact]

@@ -186,7 +186,7 @@ public sealed partial class WholeValueTests
     [Fact]
     public void Notes_of_another_value_and_text_that_looks_like_notes_are_ignored()
     {
-        string? notes = _options.Values.Annotate("""{"value":2}"""u8, _options.Json.GetTypeInfo(typeof(Box<OldLevel>)));
+        string? notes = _options.Values.Annotate("""{"value":2}"""u8, _options.Json.GetTypeInfo<Box<OldLevel>>());
         Dictionary<string, string?> text = new(StringComparer.Ordinal) { ["a"] = "b", [$"catga:{notes}"] = null };
 
         Assert.Equal(NewLevel.Collections, Read<Box<NewLevel>>("""{"value": 2}""", notes).Value);

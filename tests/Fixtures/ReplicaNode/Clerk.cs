@@ -30,7 +30,7 @@ internal abstract class Clerk(IServiceProvider services)
             }
             catch (CatgaException refusal) when (refusal.Error.Code == CatgaErrorCodes.Fenced)
             {
-                await Console.Out.WriteLineAsync($"{TaskName} is fenced");
+                await Console.Out.WriteLineAsync($"{TaskName} is fenced", CancellationToken.None);
             }
         }
     }

@@ -19,7 +19,7 @@ internal sealed record CommandResponse(HttpStatusCode Status, string? HandledBy,
             response.StatusCode,
             response.Headers.TryGetValues("X-Catga-Handled-By", out IEnumerable<string>? nodes) ? nodes.Single() : null,
             response.Headers.RetryAfter is not null,
-            JsonDocument.Parse(text).RootElement.Clone());
+            JsonElement.Parse(text));
     }
 
     private string? Text(string name) => Body.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -149,7 +148,7 @@ public sealed partial class PowerShellClusterScriptTests : IDisposable
 
     private void CopyProgram()
     {
-        string target = Directory.CreateDirectory(Path.Combine(_clone, "bin", "Release", "net10.0")).FullName;
+        string target = Directory.CreateDirectory(Path.Combine(_clone, "bin", "Release", "net11.0")).FullName;
         foreach (string file in Directory.GetFiles(AppContext.BaseDirectory))
             File.Copy(file, Path.Combine(target, Path.GetFileName(file)));
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using Catga.TestKit.Network;
 using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;
@@ -71,7 +70,7 @@ public sealed class AspireAppHostTests : IDisposable
 
     private static Process Start(int firstPort, string data, ConcurrentQueue<string> output)
     {
-        // The app host was built like these tests, for example as "Release/net10.0".
+        // The app host was built like these tests, for example as "Release/net11.0".
         string built = Path.Combine(AppContext.BaseDirectory.Split(Path.DirectorySeparatorChar)[^3..]);
         string folder = Path.Combine(ReadmeCodeBlocks.Repository, "examples", "OrderSystem.AppHost", "bin", built);
         IReadOnlyList<int> ports = FreePorts.Choose(3);

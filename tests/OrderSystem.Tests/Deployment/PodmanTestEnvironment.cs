@@ -14,7 +14,7 @@ internal sealed class PodmanTestEnvironment : IAsyncDisposable
         set -euo pipefail
         cd "$LAB/deploy"
         dotnet() { (cd "$REPOSITORY/deploy" && command dotnet "$@" --no-build -nodeReuse:false -p:PublishDir="$LAB/published/" \
-            -p:ContainerBaseImage=localhost:5999/aspnet:10.0 -p:LocalRegistry=Podman); }
+            -p:ContainerBaseImage=localhost:5999/aspnet:11.0 -p:LocalRegistry=Podman); }
         """;
 
     private static readonly string Tools = Path.Combine(ReadmeCodeBlocks.Repository, "artifacts", "containers");

@@ -41,7 +41,7 @@ END
 
 docker-registry serve registry.yml > registry.log 2>&1 &
 podman import --quiet --change ENV=APP_UID=1654 --change ENV=ASPNETCORE_HTTP_PORTS=8080 --change ENV=PATH=/usr/bin \
-    --change ENV=DOTNET_RUNNING_IN_CONTAINER=true "$TOOLS/base.tar" localhost:5999/aspnet:10.0
-podman push --quiet --tls-verify=false --format v2s2 localhost:5999/aspnet:10.0
+    --change ENV=DOTNET_RUNNING_IN_CONTAINER=true "$TOOLS/base.tar" localhost:5999/aspnet:11.0
+podman push --quiet --tls-verify=false --format v2s2 localhost:5999/aspnet:11.0
 podman system service --time 0 "$DOCKER_HOST" &
 wait $!

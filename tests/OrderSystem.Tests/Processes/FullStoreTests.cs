@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Shop;
 

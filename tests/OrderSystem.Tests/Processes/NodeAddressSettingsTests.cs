@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Catga.TestKit.Network;
 using Catga.TestKit.Processes;
 using Catga.TestKit.Waiting;

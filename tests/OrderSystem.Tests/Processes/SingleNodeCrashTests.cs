@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Catga.TestKit.Waiting;
 using OrderSystem.Tests.Shop;
 

@@ -111,7 +111,7 @@ internal sealed class CommandSerializer(
             if (wrapped is not null)
                 wrapped.Response = _values.ReadResponse(value, wrapped.ResponseType);
             return CatgaResult<TResponse>.Success((TResponse)(IsInternal(command.Message)
-                ? JsonSerializer.Deserialize(value, JsonFor(command.Message).GetTypeInfo(typeof(TResponse)))
+                ? JsonSerializer.Deserialize(value, JsonFor(command.Message).GetTypeInfo<TResponse>())
                 : _values.ReadResponse(value, typeof(TResponse)))!);
         }
         catch (UnreadableValueException failure)

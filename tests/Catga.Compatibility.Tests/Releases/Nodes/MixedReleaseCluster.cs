@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
@@ -40,7 +39,7 @@ internal sealed class MixedReleaseCluster : IAsyncDisposable
     public UpgradableNode[] Nodes { get; }
 
     public static string NameOf(string program) =>
-        program.StartsWith(AppContext.BaseDirectory, StringComparison.Ordinal) ? "today's program" : "the release";
+        program == UpgradableNode.TodaysProgram(Path.GetFileNameWithoutExtension(program)) ? "today's program" : "the release";
 
     /// <summary>Starts a program on each node.</summary>
     public async Task StartAsync(string[] programs)

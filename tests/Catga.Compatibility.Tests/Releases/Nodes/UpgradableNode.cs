@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Catga.TestKit.Processes;
+using Catga.TestKit.Versions;
 using Catga.TestKit.Waiting;
 
 namespace Catga.Compatibility.Tests.Releases.Nodes;
@@ -26,7 +27,8 @@ internal sealed class UpgradableNode(
     private string Log => Path.Combine(folder, $"{name}.log");
 
     /// <summary>The path of a program that was built together with the tests.</summary>
-    public static string TodaysProgram(string name) => Path.Combine(AppContext.BaseDirectory, $"{name}.dll");
+    public static string TodaysProgram(string name) => Path.Combine(
+        Release.OutputOf(name is "OrderSystem" or "TeamTasks" ? $"examples/{name}" : $"tests/Fixtures/{name}"), $"{name}.dll");
 
     /// <summary>Starts a program, and waits until it is healthy.</summary>
     /// <param name="program">The path of the program.</param>

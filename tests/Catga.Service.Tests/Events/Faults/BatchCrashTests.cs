@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Catga.Jobs;
 using Catga.TestKit.Waiting;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using Catga.Service.Tests.Events.Shop;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;

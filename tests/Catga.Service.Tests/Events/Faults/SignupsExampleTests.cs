@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Catga.Service.Tests.Events.Shop;
 using Catga.TestKit.Waiting;
 using Signups;

@@ -2,8 +2,8 @@ using Catga.TestKit.Versions;
 
 namespace Catga.EntityFrameworkCore.Tests.Transactions;
 
-/// <summary>The packages allow the next major versions of .NET and Entity Framework Core.</summary>
-public sealed class NextDotNetVersionTests
+/// <summary>The packages are built against Entity Framework Core 10 and Npgsql 10, and work with version 11 of both.</summary>
+public sealed class EntityFramework11Tests
 {
     [Fact]
     [Trait("Suite", "Full")]
@@ -14,9 +14,9 @@ public sealed class NextDotNetVersionTests
             "SqliteTransactionTests", "DomainEventTests", "ForwardedCommandStoredReplyTests", "ReceivedCommandDeduplicationTests",
             "SaveChangesTests", "SqliteInboxTests", "SqliteOutboxTests", "SqliteJobStoreTests",
         ];
-        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
+        using EntityFramework11TestProgram copy = new();
 
-        string[] passed = await next.PassAsync(contracts.SelectMany(name => (string[])["-class", $"*.{name}"]));
+        string[] passed = await copy.PassAsync(contracts.SelectMany(name => (string[])["-class", $"*.{name}"]));
 
         Assert.All(contracts, name => Assert.Contains(passed, test => test.Contains(name, StringComparison.Ordinal)));
     }

@@ -9,32 +9,31 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Compatibility.Tests.Programs;
 
-/// <summary>The packages allow the next major versions of .NET, Entity Framework Core and Npgsql.</summary>
-public sealed class NextDotNetVersionTests
+/// <summary>The packages are built against Entity Framework Core 10 and Npgsql 10, and work with version 11 of both.</summary>
+public sealed class EntityFramework11Tests
 {
     private const string Program = $"*.{nameof(SampleProgramTests.A_program_passes)}";
 
     [Fact]
     public async Task A_rollback_restores_a_graph_of_entities_on_version_11_and_no_used_member_is_missing()
     {
-        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
-        next.RemoveMember("Npgsql", "get_Multiplexing");
+        using EntityFramework11TestProgram copy = new();
 
-        string[] passed = await next.PassAsync(
+        string[] passed = await copy.PassAsync(
             ["-method", Program, "-method", $"*.{nameof(Each_member_of_other_libraries_that_Catga_uses_exists)}"],
             programs: "AGraphOfEntities");
 
         Assert.Equal(2, passed.Length);
     }
 
-    // A program is skipped when it asks for PostgreSQL, MariaDB or SQL Server. Several have run on SQLite before that.
+    // A program is skipped when it asks for MariaDB or SQL Server. Several have run on other databases before that.
     // The test above is the short form.
     [Fact(Explicit = true)]
     public async Task The_programs_about_contexts_and_health_pass_on_version_11()
     {
-        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
+        using EntityFramework11TestProgram copy = new();
 
-        string[] passed = await next.PassAsync(["-method", Program], programs: "Contexts/,Keys/,ResultTypes/,/Health");
+        string[] passed = await copy.PassAsync(["-method", Program], programs: "Contexts/,Keys/,ResultTypes/,/Health");
 
         Assert.Contains(passed, name => name.Contains("EntitiesAfterARollback", StringComparison.Ordinal));
     }
@@ -43,14 +42,14 @@ public sealed class NextDotNetVersionTests
     [Trait("Suite", "Full")]
     public async Task A_version_that_lacks_a_method_of_the_change_tracker_stops_startup()
     {
-        using NextDotNetTestProgram next = await NextDotNetTestProgram.CreateAsync();
-        next.RemoveMember("Microsoft.EntityFrameworkCore", "SetTemporaryValue");
+        using EntityFramework11TestProgram copy = new();
+        copy.RemoveMember("Microsoft.EntityFrameworkCore", "SetTemporaryValue");
 
-        Exception? refusal = await Record.ExceptionAsync(() => next.PassAsync(
+        Exception? refusal = await Record.ExceptionAsync(() => copy.PassAsync(
             ["-method", $"*.{nameof(The_registration_accepts_this_version_of_Entity_Framework)}"]));
 
         Assert.Contains(
-            "does not work with Entity Framework Core 11.0.0, whose change tracker has no method SetTemporaryValue",
+            "does not work with Entity Framework Core 11.0.1, whose change tracker has no method SetTemporaryValue",
             refusal?.Message);
     }
 

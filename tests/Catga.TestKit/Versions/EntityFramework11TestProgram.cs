@@ -5,31 +5,24 @@ using Catga.TestKit.Processes;
 
 namespace Catga.TestKit.Versions;
 
-/// <summary>A copy of the running test program, with .NET 11 and Entity Framework Core 11.</summary>
-public sealed class NextDotNetTestProgram : IDisposable
+/// <summary>A copy of the running test program, with Entity Framework Core 11.</summary>
+/// <remarks>Projects that test MariaDB are built with version 10, because no provider is released for version 11.</remarks>
+public sealed class EntityFramework11TestProgram : IDisposable
 {
-    private readonly string _installed;
-    private readonly string _copy;
+    private readonly string _copy = Path.Combine(Release.Repository, "artifacts", $"entity-framework-11-{Guid.NewGuid():N}");
     private readonly string _program;
 
-    private NextDotNetTestProgram(string installed)
+    public EntityFramework11TestProgram()
     {
         // The tests find the repository and their configuration in the folders above them.
         DirectoryInfo built = new(AppContext.BaseDirectory);
-        (_installed, _copy) = (installed, Path.Combine(installed, $"copy-{Guid.NewGuid():N}"));
         _program = Directory.CreateDirectory(Path.Combine(_copy, built.Parent!.Name, built.Name)).FullName;
-        foreach (string file in Directory.GetFiles(built.FullName).Concat(Directory.GetFiles($"{installed}/libraries")))
+        string libraries = Release.OutputOf("tests/Fixtures/EntityFramework11");
+        foreach (string file in Directory.GetFiles(built.FullName).Concat(Directory.GetFiles(libraries)))
             File.Copy(file, Path.Combine(_program, Path.GetFileName(file)), overwrite: true);
 
         // The list of dependencies names the old files.
         Array.ForEach(Directory.GetFiles(_program, "*.deps.json"), File.Delete);
-    }
-
-    public static async Task<NextDotNetTestProgram> CreateAsync()
-    {
-        PlatformSkip.RequireLinux("eng/install next-dotnet needs Linux.");
-        string script = Path.Combine(Release.Repository, "eng", "installers", "next-dotnet");
-        return new((await ExternalCommand.ReadOutputAsync(new(script), TestContext.Current.CancellationToken)).Trim());
     }
 
     /// <summary>Gives a member of a library another name, as if a later version had removed it.</summary>
@@ -50,25 +43,19 @@ public sealed class NextDotNetTestProgram : IDisposable
         string report = Path.Combine(_copy, "report.xml");
         ProcessStartInfo start = new(
             Path.Combine(_program, System.Reflection.Assembly.GetEntryAssembly()!.GetName().Name!),
-            ["-noLogo", "-noColor", "-noAutoReporters", "-xml", report, .. options])
+            ["-noLogo", "-noColor", "-noAutoReporters", "-result-xml", report, .. options])
         {
-            Environment = { ["DOTNET_ROLL_FORWARD"] = "Major", ["CATGA_PROGRAMS"] = programs, ["CATGA_SHARD"] = "1/1" },
+            Environment = { ["CATGA_PROGRAMS"] = programs, ["CATGA_SHARD"] = "1/1" },
         };
-        foreach (string name in start.Environment.Keys.Where(IsRoot).Append("DOTNET_ROOT").ToArray())
-            start.Environment[name] = Path.Combine(_installed, "dotnet");
         await ExternalCommand.ReadOutputAsync(start, TestContext.Current.CancellationToken);
 
-        XElement assembly = XDocument.Load(report).Descendants("assembly").Single();
-        Assert.Contains(".NET 11.", (string?)assembly.Attribute("environment"));
         return
         [
-            .. from test in assembly.Descendants("test")
+            .. from test in XDocument.Load(report).Descendants("test")
                where (string?)test.Attribute("result") == "Pass"
                select (string)test.Attribute("name")!,
         ];
     }
 
     public void Dispose() => TemporaryFolder.Delete(_copy);
-
-    private static bool IsRoot(string variable) => variable.StartsWith("DOTNET_ROOT", StringComparison.Ordinal);
 }
