@@ -36,7 +36,14 @@ internal sealed class BorrowedConnection : IDisposable
         if (!ScopeContexts.IsAlive(Context))
             return;
 
-        Context.Database.UseTransaction(transaction: null);
+        // Joining a transaction counts as opening the connection. If that count stayed, Entity Framework Core 11 would
+        // never close the context's own connection again. The lender has opened this one, so it stays open.
+        if (Context.Database.CurrentTransaction is not null)
+        {
+            Context.Database.UseTransaction(transaction: null);
+            Context.Database.CloseConnection();
+        }
+
         Context.Database.SetDbConnection(_givenConnection, contextOwnsConnection: _givenConnection is null);
         if (Context.Database.GetConnectionString() is null)
             Context.Database.SetConnectionString(_connectionString);
