@@ -66,14 +66,15 @@ internal sealed class PeerCertificates
     /// </summary>
     public string? Explain(Uri node, Exception failure)
     {
-        if (failure.InnerException is CertificateRefusedException refusal)
+        if (failure.GetBaseException() is CertificateRefusedException refusal)
         {
             _ = SendNoticeAsync(node, refusal);
             return refusal.Message;
         }
 
-        // A server that checks certificates itself closes the connection without a response.
-        return failure is HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded }
+        // A server that checks certificates itself ends the handshake, or the connection without a response.
+        return (failure as HttpRequestException)?.HttpRequestError
+                is HttpRequestError.SecureConnectionError or HttpRequestError.Unknown or HttpRequestError.ResponseEnded
             && OwnCertificate is { } own
             && CertificateProblems.Find(own, _clock.GetUtcNow()) is CertificateProblem.Expired
                 ? RefusalOf(CertificateProblem.Expired)
