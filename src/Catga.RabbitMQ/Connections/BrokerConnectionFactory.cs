@@ -1,13 +1,8 @@
-using System.Net.Security;
 using RabbitMQ.Client;
 
 namespace Catga.RabbitMQ.Connections;
 
 /// <summary>Creates the settings of a connection.</summary>
-/// <remarks>
-/// When it is given an <c>amqps</c> address, the client accepts a certificate for any host name. Anyone with a trusted
-/// certificate could then obtain the password, so only the application may allow that.
-/// </remarks>
 internal static class BrokerConnectionFactory
 {
     /// <summary>Opens a connection to the broker, or to any of its hosts that responds.</summary>
@@ -28,8 +23,6 @@ internal static class BrokerConnectionFactory
             ? host
             : null;
 
-    // If ConfigureConnection sets another Uri, or the same HostName and Ssl.ServerName, only a validation callback can
-    // accept a name mismatch.
     internal static ConnectionFactory Create(RabbitMqOptions options, string applicationName)
     {
         ConnectionFactory factory = new()
@@ -39,17 +32,11 @@ internal static class BrokerConnectionFactory
             AutomaticRecoveryEnabled = false,
             TopologyRecoveryEnabled = false,
         };
-        factory.Ssl.AcceptablePolicyErrors = SslPolicyErrors.None;
 
-        // These copies reveal by reference equality what the application assigns, even if the text is the same.
-        string host = factory.HostName = new(factory.HostName);
-        string serverName = factory.Ssl.ServerName = new(host);
+        // The certificate must be for the host that the application chooses, unless it expects another name.
+        factory.Ssl.ServerName = "";
         options.ConfigureConnection?.Invoke(factory);
-
-        // Assigning another address sets both properties to the same new string.
-        if (!ReferenceEquals(factory.HostName, host) && ReferenceEquals(factory.HostName, factory.Ssl.ServerName))
-            factory.Ssl.AcceptablePolicyErrors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
-        if (ReferenceEquals(factory.Ssl.ServerName, serverName))
+        if (string.IsNullOrEmpty(factory.Ssl.ServerName))
             factory.Ssl.ServerName = factory.HostName;
         return factory;
     }
