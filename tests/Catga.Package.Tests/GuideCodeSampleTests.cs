@@ -14,7 +14,7 @@ public sealed class GuideCodeSampleTests(NuGetPackagesFixture package)
             {tutorial.Service}
             dotnet add Shop.Tests package Catga.Testing --prerelease
             {Copy("service", "class MailTests", "Shop.Tests/MailTests.cs")}
-            dotnet test --filter MailTests
+            dotnet test --filter-class '*MailTests'
             grep '^using [A-Za-z.]*;' Shop/Program.cs > usings
             mv usings Shop/Program.cs
             {Copy("service", "Host.CreateApplicationBuilder", "Shop/Program.cs")}
