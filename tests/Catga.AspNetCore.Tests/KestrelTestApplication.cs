@@ -106,8 +106,8 @@ internal sealed record OpenApiOperation(JsonElement Document, JsonElement Operat
     internal JsonElement Body => Resolve(Operation.GetProperty("requestBody").GetProperty("content")
         .GetProperty("application/json").GetProperty("schema"));
 
-    internal JsonElement Response(string status, string type) => Resolve(Operation.GetProperty("responses")
-        .GetProperty(status).GetProperty("content").GetProperty(type).GetProperty("schema"));
+    internal JsonElement Response(string status, string type, string schema = "schema") => Resolve(Operation.GetProperty("responses")
+        .GetProperty(status).GetProperty("content").GetProperty(type).GetProperty(schema));
 
     private JsonElement Resolve(JsonElement schema)
     {

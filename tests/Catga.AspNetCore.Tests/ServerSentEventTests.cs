@@ -46,7 +46,7 @@ public sealed class ServerSentEventTests(ServerSentEventTests.Endpoints endpoint
         OpenApiOperation watch = await endpoints.Server.DescriptionOfAsync("get", "/items/{count}");
 
         Assert.Equal(["path count"], watch.Parameters);
-        Assert.Contains("data", watch.Response("200", "text/event-stream").GetRawText(), StringComparison.Ordinal);
+        Assert.Contains("data", watch.Response("200", "text/event-stream", "itemSchema").GetRawText(), StringComparison.Ordinal);
     }
 
     public sealed record WatchItems(int Count) : IStreamRequest<Item>;

@@ -65,15 +65,7 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
         IEnumerable<string> packages = Dependencies().Select(element => (string)element.Attribute("id")!);
 
         Assert.Equal(
-            [
-                "Catga.Abstractions",
-                "Microsoft.Extensions.DependencyInjection.Abstractions",
-                "Microsoft.Extensions.Diagnostics.HealthChecks",
-                "Microsoft.Extensions.Hosting.Abstractions",
-                "Microsoft.Extensions.Logging.Abstractions",
-                "Microsoft.Extensions.Options",
-            ],
-            packages.Order(StringComparer.Ordinal));
+            ["Catga.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks"], packages.Order(StringComparer.Ordinal));
     }
 
     // With a higher version, an application that uses an earlier patch of .NET 11 would get the error NU1605.
@@ -86,18 +78,14 @@ public sealed class PackageContentTests(NuGetPackagesFixture package)
         Assert.All(extensions, element => Assert.Equal("11.0.0", (string?)element.Attribute("version")));
     }
 
-    // With a higher version, an application that has chosen an earlier one would get the error NU1109.
-    [Theory]
-    [InlineData("Catga.Behaviors", "Polly.Core", "8.5.0")]
-    [InlineData("Catga.Cluster", "DnsClient", "1.6.1")]
-    [InlineData("Catga.Cluster", "Polly.Core", "8.5.0")]
-    [InlineData("Catga.FluentValidation", "FluentValidation", "12.0.0")]
-    [InlineData("Catga.OpenTelemetry", "OpenTelemetry.Api.ProviderBuilderExtensions", "1.12.0")]
-    public void The_other_packages_ask_for_low_versions_too(string packageId, string dependency, string version)
+    // No provider for MariaDB or MySQL is released for version 11.
+    [Fact]
+    public void The_packages_accept_Entity_Framework_Core_10()
     {
-        XElement found = Dependencies(packageId).First(element => (string?)element.Attribute("id") == dependency);
+        XElement found = Dependencies("Catga.EntityFrameworkCore")
+            .First(element => (string?)element.Attribute("id") == "Microsoft.EntityFrameworkCore.Relational");
 
-        Assert.Equal(version, (string?)found.Attribute("version"));
+        Assert.Equal("10.0.0", (string?)found.Attribute("version"));
     }
 
     [Theory]

@@ -28,6 +28,7 @@ internal sealed class PowerShellProcess : IAsyncDisposable
             Environment =
             {
                 ["CATGA_LOCATION"] = location,
+                ["DOTNET_ROLL_FORWARD"] = "Major", // PowerShell 7.6 is built for .NET 10.
                 ["POWERSHELL_TELEMETRY_OPTOUT"] = "1",
                 ["POWERSHELL_UPDATECHECK"] = "Off",
             },

@@ -16,6 +16,9 @@ internal sealed class RestartableServiceProcess(string program, Uri address, str
 
     internal HttpClient Http { get; } = new() { BaseAddress = address, Timeout = TimeSpan.FromSeconds(40) };
 
+    /// <summary>The folder of the built program.</summary>
+    internal string Output { get; set; } = AppContext.BaseDirectory;
+
     /// <summary>Describes a process with a free port, and with its log in a folder.</summary>
     internal static RestartableServiceProcess Of(string program, string folder, params string[] settings) => new(
         program,
@@ -33,7 +36,7 @@ internal sealed class RestartableServiceProcess(string program, Uri address, str
         _process = Process.Start("/bin/sh",
         [
             "-c", "exec \"$@\" >> \"$0\" 2>&1", log,
-            "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, $"{program}.dll"),
+            "dotnet", "exec", Path.Combine(Output, $"{program}.dll"),
             $"--urls={address}", "--Logging:LogLevel:Microsoft.Hosting.Lifetime=Information",
             $"--contentRoot={AppContext.BaseDirectory}", .. settings.Concat(more).Select(each => $"--{each}"),
         ]);

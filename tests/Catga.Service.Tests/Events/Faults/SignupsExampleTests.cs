@@ -1,4 +1,5 @@
 using Catga.Service.Tests.Events.Shop;
+using Catga.TestKit.Versions;
 using Catga.TestKit.Waiting;
 using Signups;
 
@@ -14,6 +15,9 @@ public sealed class SignupsExampleTests(TestDatabaseFixture databases)
         string database = $"ConnectionStrings:Signups=Data Source={Path.Combine(databases.Folder, "signups.db")}";
         await using var web = RestartableServiceProcess.Of("Signups.Web", databases.Folder, database);
         await using var worker = RestartableServiceProcess.Of("Signups.Worker", databases.Folder, database);
+
+        // A worker needs libraries that a web project, such as this one, takes from ASP.NET Core.
+        worker.Output = Release.OutputOf("examples/Signups/Signups.Worker");
         await web.StartAsync();
         await worker.StartAsync();
         await worker.KillAsync();
