@@ -7,5 +7,6 @@ internal static class ResultSymbols
 {
     internal static bool Contains(INamedTypeSymbol type) => !type.IsAbstract && type.AllInterfaces.Any(each =>
         each.ToDisplayString() is "Catga.IResultType" or "ErrorOr.IErrorOr" or "Ardalis.Result.IResult"
-            or "FluentResults.IResultBase" or "OneOf.IOneOf" or "CSharpFunctionalExtensions.IResult");
+            or "FluentResults.IResultBase" or "OneOf.IOneOf" or "CSharpFunctionalExtensions.IResult"
+            or "System.Runtime.CompilerServices.IUnion");
 }

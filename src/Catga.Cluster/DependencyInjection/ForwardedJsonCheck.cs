@@ -46,7 +46,7 @@ internal sealed class ForwardedJsonCheck(RouteCatalog catalog, IOptions<MessageS
     }
 
     private static bool NeedsReflection(Type type) =>
-        ResultType.Of(type) is ArdalisResult or FluentResult or OneOfResult;
+        ResultType.Of(type) is ArdalisResult or FluentResult or (OneOfResult and not UnionResult);
 
     private static bool IsOwnConverter(JsonConverter converter, Type type) =>
         converter is not OneOfConverter && converter.CanConvert(type);

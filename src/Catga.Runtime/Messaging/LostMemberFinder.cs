@@ -100,6 +100,7 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
             || contract.Properties.Where(member => member is { Get: not null, CustomConverter: null })
                 .Select(Type? (member) => member.PropertyType).Append(contract.ElementType)
                 .Concat((contract.PolymorphismOptions?.DerivedTypes ?? []).Select(each => each.DerivedType))
+                .Concat((UnionConverter.Of(contract)?.Cases ?? []).Select(each => each.Type))
                 .Any(part => OmitsMembers(part, withIgnored, visited)));
 
     private static IEnumerable<OmittedMember> FindOmitted(JsonTypeInfo contract) => FindHidden(contract).Concat(
@@ -150,6 +151,8 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
         // Generated JSON metadata may lack the actual type of a collection.
         if (IsInMemory(type))
             return new([], [], HasItems: ContractOf(type)?.ElementType is not { } item || CanHaveMembers(item));
+        if (type.IsAssignableTo(typeof(IUnion)))
+            return new([], type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic), HasItems: false);
         if (ContractOf(type) is not { Kind: JsonTypeInfoKind.Object } contract)
             return new([], [], HasItems: false);
 
@@ -161,7 +164,8 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
     }
 
     private bool CanHaveMembers(Type type) =>
-        ContractOf(Nullable.GetUnderlyingType(type) ?? type) is { Kind: not JsonTypeInfoKind.None };
+        ContractOf(Nullable.GetUnderlyingType(type) ?? type) is { } contract
+        && (contract.Kind != JsonTypeInfoKind.None || UnionConverter.Of(contract) is not null);
 
     private JsonTypeInfo? ContractOf(Type type) => json.TryGetTypeInfo(type, out JsonTypeInfo? found) ? found : null;
 

@@ -38,6 +38,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
         IJsonTypeInfoResolver inner = JsonTypeInfoResolver.Combine([.. json.TypeInfoResolverChain]);
         CommonValueConverters.AddTo(json.Converters);
         json.Converters.Add(new OneOfConverter());
+        json.Converters.Add(new UnionConverter.Factory());
         json.DictionaryKeyPolicy = null; // Reading could not restore the keys.
         json.TypeInfoResolver = Create(inner, json, carriesInternal: false);
     }
@@ -59,7 +60,7 @@ internal sealed class RoundTripResolver : IJsonTypeInfoResolver
                 options, JsonMetadataServices.JsonElementConverter);
         }
 
-        if (contract is null or { IsReadOnly: true } or { Kind: JsonTypeInfoKind.None })
+        if (contract is null or { IsReadOnly: true } or { Kind: JsonTypeInfoKind.None or JsonTypeInfoKind.Union })
             return contract;
 
         if (contract.Kind == JsonTypeInfoKind.Object)

@@ -1,3 +1,4 @@
+using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -56,7 +57,7 @@ internal sealed class UncheckedResultTypeAnalyzer() : CatgaAnalyzer(Rule)
         ? parameter.ConstraintTypes.Any(CanFail)
         : NamesOf(type).Any(name => name is "Catga.IResultType" or "ErrorOr.IErrorOr" or "Ardalis.Result.IResult"
             or "FluentResults.IResultBase" or "CSharpFunctionalExtensions.IResult")
-            || CasesOf(type).SelectMany(NamesOf).Any(name =>
+            || CasesOf(type).Concat(type.UnionCases()).SelectMany(NamesOf).Any(name =>
                 name is "Catga.IResultType" or "Catga.CatgaError" or "OneOf.Types.NotFound" or "OneOf.Types.Error");
 
     private static IEnumerable<ITypeSymbol> CasesOf(ITypeSymbol? type) =>

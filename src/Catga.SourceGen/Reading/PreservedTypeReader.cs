@@ -130,8 +130,9 @@ internal static class PreservedTypeReader
         type.TypeKind == TypeKind.Class || type.Interfaces.Length > 0
         || type.GetMembers().Any(member => member is IPropertySymbol or IFieldSymbol);
 
-    private static bool IsResultType(ITypeSymbol type) => type.AllInterfaces.Append(type).Any(
-        each => each.Is("Catga.IResultType") || ResultLibraries.Contains(each.ContainingAssembly?.Name));
+    private static bool IsResultType(ITypeSymbol type) =>
+        type.UnionCases().Any() || type.AllInterfaces.Append(type).Any(
+            each => each.Is("Catga.IResultType") || ResultLibraries.Contains(each.ContainingAssembly?.Name));
 
     private static bool HasRules(INamedTypeSymbol type) => !TypeGraph.IsOfFramework(type)
         && (type.AllInterfaces.Any(each => each.Is(Annotations + "IValidatableObject"))

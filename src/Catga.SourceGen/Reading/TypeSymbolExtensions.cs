@@ -22,6 +22,14 @@ internal static class TypeSymbolExtensions
     internal static string NullableMark(this ITypeSymbol type) =>
         type.IsReferenceType && type.NullableAnnotation == NullableAnnotation.Annotated ? "?" : "";
 
+    /// <summary>Returns the cases of a union of C#; none for another type.</summary>
+    internal static IEnumerable<ITypeSymbol> UnionCases(this ITypeSymbol type) =>
+        type is INamedTypeSymbol union
+        && type.AllInterfaces.Any(each => each.Is("System.Runtime.CompilerServices.IUnion"))
+            ? union.InstanceConstructors.Where(each => each.Parameters.Length == 1)
+                .Select(each => each.Parameters[0].Type)
+            : [];
+
     /// <summary>True when the type has this metadata name, such as <c>Catga.IRequestHandler`2</c>.</summary>
     internal static bool Is(this ITypeSymbol? type, string metadataName) =>
         type is INamedTypeSymbol named

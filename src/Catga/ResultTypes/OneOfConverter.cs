@@ -15,7 +15,7 @@ namespace Catga.ResultTypes;
 internal sealed class OneOfConverter : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) =>
-        JsonSerializer.IsReflectionEnabledByDefault && ResultType.Of(typeToConvert) is OneOfResult
+        JsonSerializer.IsReflectionEnabledByDefault && ResultType.Of(typeToConvert) is OneOfResult and not UnionResult
         && AttributeReader.Find<JsonConverterAttribute>(typeToConvert) is null
         && (typeToConvert.IsValueType || FindConstructor(typeToConvert) is not null);
 

@@ -1,10 +1,10 @@
 namespace Catga.ResultTypes;
 
 /// <summary>The unions of the package OneOf. The type of a case says whether it is a failure.</summary>
-internal sealed class OneOfResult(Type type) : ResultType(type)
+internal class OneOfResult(Type type, Type[]? cases = null) : ResultType(type)
 {
     /// <summary>The types of the cases, in their order.</summary>
-    internal Type[] Cases { get; } = FindCases(type);
+    internal Type[] Cases { get; } = cases ?? FindCases(type);
 
     internal override bool HasFailures => Array.Exists(Cases, MayFail);
 

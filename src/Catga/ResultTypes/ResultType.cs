@@ -36,6 +36,7 @@ internal class ResultType(Type type)
                 "Ardalis.Result.IResult" => (new ArdalisResult(type), "Status"),
                 "FluentResults.IResultBase" => (new FluentResult(type), "Errors"),
                 "OneOf.IOneOf" => (new OneOfResult(type), "Value"),
+                "System.Runtime.CompilerServices.IUnion" => (new UnionResult(type), "Value"),
                 "CSharpFunctionalExtensions.IResult" => (new FunctionalResult(type), "IsFailure"),
                 "Microsoft.AspNetCore.Http.IResult" when !type.IsAssignableTo(typeof(IResultType)) =>
                     (new HttpResult(type), ""),

@@ -21,6 +21,7 @@ public sealed class IgnoredThirdPartyResultTests
     [InlineData("var result = await sender.SendAsync(new Pay()); [|result.GetValueOrThrow()|];")]
     [InlineData("Task Run() => [|sender.SendAsync(new Pay()).GetValueOrThrowAsync()|];")]
     [InlineData("[|Get<OneOf.OneOf<int, OneOf.Types.Error<string>>>().GetValueOrThrow()|];")]
+    [InlineData("[|Get<Placed>().GetValueOrThrow()|];")]
     [InlineData("[|Get<IResultType>().GetValueOrThrow()|];")]
     [InlineData("void Check<T>(CatgaResult<T> result) where T : ErrorOr.IErrorOr => [|result.GetValueOrThrow()|];")]
     public Task An_ignored_response_that_can_be_a_failure_is_reported(string code) => ExpectAsync(code);
@@ -60,6 +61,8 @@ public sealed class IgnoredThirdPartyResultTests
 
         namespace OneOf { public struct OneOf<T0, T1>; }
         namespace OneOf.Types { public struct Error<T>; }
+
+        public union Placed(int, CatgaError);
 
         public record Pay : ICommand<ErrorOr.ErrorOr<int>>;
 

@@ -256,6 +256,32 @@ public sealed partial class WholeValueTests
     }
 
     [Fact]
+    public void A_union_keeps_its_case_even_if_the_JSON_of_another_case_looks_the_same()
+    {
+        AssertArrives<Box<Either<Totaled, Gone>>>(new(new Gone()));
+        AssertArrives<Box<Either<int, long>>>(new(5L));
+        AssertArrives<Box<Either<Guid, string>>>(new($"{Guid.Empty}"));
+        AssertArrives<Box<Either<Box<int>, Box<long>>>>(new(new Box<long>(5)));
+        AssertArrives<Box<Either<int, string>>>(new(default));
+        AssertArrives<Box<Either<int, string>?>>(new(null));
+        AssertArrives<Box<Either<int, string>?>>(new(new Either<int, string>(5)));
+        AssertArrives<Either<Gone, Box<OldLevel>>>(new Box<OldLevel>(OldLevel.FinalNotice));
+        Assert.Equal("""{"WholeValueTests.Totaled":{"total":70}}""", JsonSerializer.Serialize<Either<Totaled, Gone>>(new Totaled(70), _options.Json));
+    }
+
+    [Fact]
+    public void The_case_of_a_union_is_read_whole_or_not_at_all()
+    {
+        Box<Either<Box<OldLevel>, Gone>> notice = new(new Box<OldLevel>(OldLevel.FinalNotice));
+
+        Assert.Equal(new Box<NewLevel>(NewLevel.FinalNotice), Send<Box<Either<Gone, Box<NewLevel>>>>(notice).Value.Value);
+        Assert.Equal(new Box<NewLevel>(NewLevel.FinalNotice), Reply<Either<Gone, Box<NewLevel>>>(notice.Value).GetValueOrThrow().Value);
+        Assert.Contains("'amount'", Refusal<Either<Box<Amounted>, Gone>>(new Either<Box<Totaled>, Gone>(new Box<Totaled>(new(70)))));
+        Assert.Contains("another type or format", Refusal<Box<Either<Totaled, Gone>>>(notice));
+        Assert.Throws<UnreadableValueException>(() => Read<Box<Either<Totaled, Gone>>>("""{"value":null}"""));
+    }
+
+    [Fact]
     public void A_response_carries_its_internal_member() =>
         Assert.Equal("north", Reply<Settable>(new Settable { Tenant = "north" }).Value.Tenant);
 
@@ -304,6 +330,10 @@ public sealed partial class WholeValueTests
     private string Refusal<T>(object message) => Assert.Throws<UnreadableValueException>(() => Send<T>(message)).ToString().Split('\n')[0];
 
     private CatgaResult<T> Reply<T>(object response) => _options.Values.ReadReply<T>(_options.Values.WriteResponse(response, response.GetType()));
+
+    private union Either<TFirst, TSecond>(TFirst, TSecond);
+
+    private sealed record Gone;
 
     private sealed record Box<T>(T Value);
 

@@ -69,6 +69,9 @@ internal ref struct JsonScan
             case (JsonTokenType.StartObject, JsonTypeInfoKind.Dictionary) when shape!.Items is { } items:
                 VisitItems(items, path is null ? null : path + ValueNotes.AnyKey);
                 break;
+            case (JsonTokenType.StartObject, _) when shape?.Union is not null:
+                VisitCase(shape, path);
+                break;
             case (JsonTokenType.StartArray, JsonTypeInfoKind.Enumerable) when shape!.Items is { } items:
                 VisitItems(items, path);
                 break;
@@ -95,6 +98,16 @@ internal ref struct JsonScan
         {
             if (_reader.TokenType != JsonTokenType.PropertyName)
                 Visit(items, path);
+        }
+    }
+
+    private void VisitCase(JsonShape union, string? path)
+    {
+        while (_reader.Read() && _reader.TokenType == JsonTokenType.PropertyName)
+        {
+            string name = _reader.GetString()!;
+            _reader.Read();
+            Visit(union.FindEntry(name), path is null ? null : path + ValueNotes.Segment(name));
         }
     }
 

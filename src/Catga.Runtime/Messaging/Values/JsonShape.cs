@@ -20,7 +20,7 @@ internal sealed class JsonShape
 
     private JsonShape(JsonTypeInfo contract, ConcurrentDictionary<JsonTypeInfo, JsonShape?> shapes)
     {
-        (Contract, _shapes) = (contract, shapes);
+        (Contract, _shapes, Union) = (contract, shapes, UnionConverter.Of(contract));
         Members = [.. contract.Properties
             .Where(each => !each.IsExtensionData && !IsIgnored(each)).Select(each => new JsonMember(each, this))];
         HasExtensionData = contract.Properties.Any(each => each.IsExtensionData);
@@ -31,6 +31,11 @@ internal sealed class JsonShape
     }
 
     internal JsonTypeInfo Contract { get; }
+
+    /// <summary>The kind of the JSON. A union is a dictionary with one entry, whose key selects the type.</summary>
+    internal JsonTypeInfoKind Kind => Union is null ? Contract.Kind : JsonTypeInfoKind.Dictionary;
+
+    internal UnionConverter? Union { get; }
 
     internal JsonMember[] Members { get; }
 
@@ -57,6 +62,9 @@ internal sealed class JsonShape
     internal JsonShape? Find(Type type) =>
         Contract.Options.TryGetTypeInfo(type, out JsonTypeInfo? contract) ? Of(contract, _shapes) : null;
 
+    /// <summary>Returns the shape of a dictionary's entry, or of a union's case.</summary>
+    internal JsonShape? FindEntry(string key) => Union?.Find(key) is { } found ? Find(found.Type) : Items;
+
     /// <summary>Returns the index of the member with a name, or -1.</summary>
     internal int IndexOf(string name)
     {
@@ -78,6 +86,8 @@ internal sealed class JsonShape
     private static JsonShape? Create(JsonTypeInfo contract, ConcurrentDictionary<JsonTypeInfo, JsonShape?> shapes)
     {
         Type type = contract.Type;
+        if (UnionConverter.Of(contract) is not null)
+            return new(contract, shapes);
 
         // Catga keeps its own types compatible. Its generic types contain those of the application.
         if (contract.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly
@@ -106,6 +116,7 @@ internal sealed class JsonShape
         visited.Add(this) && (visited.Count > MaxReachableTypes || matches(this)
             || Members.Select(member => member.Content).Append(Items)
                 .Concat(Contract.PolymorphismOptions?.DerivedTypes.Select(each => Find(each.DerivedType)) ?? [])
+                .Concat(Union?.Cases.Select(each => Find(each.Type)) ?? [])
                 .Any(part => part?.Reaches(matches, visited) == true));
 
     [SuppressMessage("Design", "CA1031", Justification = "The application's constructor can reject empty arguments.")]

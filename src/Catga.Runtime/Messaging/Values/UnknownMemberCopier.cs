@@ -13,14 +13,14 @@ internal static class UnknownMemberCopier
     /// </exception>
     internal static void Copy(JsonNode? stored, JsonNode? written, JsonShape? shape)
     {
-        switch (stored, written, shape?.Contract.Kind)
+        switch (stored, written, shape?.Kind)
         {
             case (JsonObject before, JsonObject after, JsonTypeInfoKind.Object):
                 CopyMembers(before, after, shape!);
                 break;
             case (JsonObject before, JsonObject after, JsonTypeInfoKind.Dictionary):
                 foreach ((string key, JsonNode? value) in after)
-                    Copy(before[key], value, shape!.Items);
+                    Copy(before[key], value, shape!.FindEntry(key));
                 break;
             case (JsonArray before, JsonArray after, JsonTypeInfoKind.Enumerable) when shape!.Items is { } items:
                 CopyItems(before, after, items);
@@ -90,7 +90,7 @@ internal static class UnknownMemberCopier
                 orderby member.Key
                 select $"{member.Key}:{text}") + "}",
         JsonObject entries => "{" + string.Join(',', entries.Select(
-            entry => $"{entry.Key}:{Describe(entry.Value, shape?.Items, withUnknown)}")) + "}",
+            entry => $"{entry.Key}:{Describe(entry.Value, shape?.FindEntry(entry.Key), withUnknown)}")) + "}",
         JsonArray items =>
             "[" + string.Join(',', items.Select(item => Describe(item, shape?.Items, withUnknown))) + "]",
         _ => node?.ToJsonString() ?? "null",

@@ -69,11 +69,12 @@ internal sealed class ValueFitter(
         return node;
     }
 
-    private JsonNode? Fit(JsonNode? node, JsonShape? shape, Place place) => (node, shape?.Contract.Kind) switch
+    private JsonNode? Fit(JsonNode? node, JsonShape? shape, Place place) => (node, shape?.Kind) switch
     {
         (JsonObject members, JsonTypeInfoKind.Object) => FitObject(members, shape!, place),
         (JsonObject entries, JsonTypeInfoKind.Dictionary) => new JsonObject(entries.Select(entry =>
-            KeyValuePair.Create(entry.Key, Fit(entry.Value, shape!.Items, place.Append(ValueNotes.AnyKey))))),
+            KeyValuePair.Create(entry.Key, Fit(entry.Value, shape!.FindEntry(entry.Key), place.Append(
+                shape.Union is null ? ValueNotes.AnyKey : ValueNotes.Segment(entry.Key)))))),
         (JsonArray items, JsonTypeInfoKind.Enumerable) =>
             new JsonArray([.. items.Select(item => Fit(item, shape!.Items, place))]),
         (JsonValue value, JsonTypeInfoKind.None) =>

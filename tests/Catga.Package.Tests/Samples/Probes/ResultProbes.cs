@@ -25,6 +25,7 @@ internal static class ResultProbes
         });
         await runner.WriteAsync("a forwarded custom failure", key => new Book(key));
         await runner.WriteAsync("a forwarded failure in a struct", key => new Rent(key));
+        await runner.WriteAsync("a forwarded failure in a union", key => new Lend(key));
 
         // These types are not in the JSON context, which would keep their members for another reason.
         await FindErrorAsync(runner, "ErrorOr", new GetErrorOr());
@@ -57,11 +58,22 @@ internal readonly record struct Rental(bool IsFree) : IResultType
     public CatgaError? ToError() => IsFree ? null : CatgaError.Conflict("The car is taken.");
 }
 
+internal sealed record Lend(string Key) : ICommand<Loan>;
+
+internal union Loan(int, CatgaError);
+
 [ForwardToLeader]
 [Transactional]
 internal sealed class ReserveHandler(IStoreTransaction store)
-    : IRequestHandler<Reserve, ErrorOr<int>>, IRequestHandler<Book, Booking>, IRequestHandler<Rent, Rental>
+    : IRequestHandler<Reserve, ErrorOr<int>>, IRequestHandler<Book, Booking>, IRequestHandler<Rent, Rental>,
+      IRequestHandler<Lend, Loan>
 {
+    public ValueTask<CatgaResult<Loan>> HandleAsync(Lend request, CancellationToken cancellationToken)
+    {
+        store.Put(request.Key, 1);
+        return new(new Loan(CatgaError.Conflict("The book is taken.")));
+    }
+
     public ValueTask<CatgaResult<Rental>> HandleAsync(Rent request, CancellationToken cancellationToken)
     {
         store.Put(request.Key, 1);

@@ -13,6 +13,8 @@ internal static class ValueProbes
         await StoreAsync(runner, "a private setter", new Wallet().Deposit(70));
         await StoreAsync(runner, "a list without a setter", new Basket { Items = { "tea" } });
         await StoreAsync(runner, "a private constructor", Voucher.Create("spring"));
+        await StoreAsync<Holding>(runner, "a union", new Wallet().Deposit(70));
+        await StoreAsync<Holding>(runner, "a union with an internal member", new Cart { Total = 6 });
         await StoreAsync(runner, "only private state", new Counter(70));
         await StoreAsync(runner, "an internal member", new Cart { Total = 6 });
         await StoreAsync<Animal>(runner, "an undeclared derived type", new Dog { Tricks = 3 });
@@ -98,6 +100,11 @@ internal sealed class Wallet
     }
 
     public override string ToString() => $"{Cents}";
+}
+
+internal union Holding(Cart, Wallet)
+{
+    public override readonly string ToString() => $"{Value}";
 }
 
 internal sealed class Basket

@@ -4,7 +4,7 @@ using OneOf;
 
 string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(() => Ledger.StartAsync(NewSqlite()))).Message;
 
-foreach (string command in (string[])["Debit", "Reserve", "Ship", "Import", "Invite"])
+foreach (string command in (string[])["Debit", "Reserve", "Ship", "Import", "Invite", "Cancel"])
     Assert.Matches($@"CATGA7111: [^\n]*\b{command} \(", refusal);
 foreach (string command in (string[])["Charge", "Chat", "Scan", "Save", "Try"])
     Assert.DoesNotContain($"{command} (", refusal);
@@ -20,6 +20,10 @@ record Posted(string Message);
 record ScanReport(bool HasErrors, int Files);
 
 record Attempt(bool Succeeded, string Card);
+
+union Canceled(int, ValidationError);
+
+record Cancel : ICommand<Canceled>;
 
 record Debit : ICommand<ServiceResponse<int>>;
 
@@ -47,6 +51,8 @@ abstract class Unused<TCommand, TResponse> : IRequestHandler<TCommand, TResponse
 {
     public ValueTask<CatgaResult<TResponse>> HandleAsync(TCommand request, CancellationToken cancellationToken) => throw new NotSupportedException();
 }
+
+class CancelHandler : Unused<Cancel, Canceled>;
 
 class DebitHandler : Unused<Debit, ServiceResponse<int>>;
 
