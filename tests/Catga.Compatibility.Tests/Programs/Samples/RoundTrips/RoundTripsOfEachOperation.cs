@@ -73,12 +73,16 @@ string[] TakeRequests()
     return [.. requests.Where(request => request[0] != 'X' && !IsOfTimer(request))];
 }
 
-/// <summary>Timers run, but the date stands, so that no poll of a queue becomes due.</summary>
+/// <summary>The date stands, and workers do not wake to poll their queues. All other timers run.</summary>
 class HeldDate : TimeProvider
 {
     public DateTimeOffset Now { get; set; } = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds());
 
     public override DateTimeOffset GetUtcNow() => Now;
+
+    // A worker that wakes for its poll withdraws its free slot, and an enqueue in that moment needs a separate claim.
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        base.CreateTimer(callback, state, dueTime == TimeSpan.FromSeconds(1) ? Timeout.InfiniteTimeSpan : dueTime, period);
 }
 
 record Write : ICommand;
