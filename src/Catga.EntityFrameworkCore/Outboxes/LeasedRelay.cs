@@ -71,5 +71,8 @@ internal sealed class LeasedRelay(
         }
 
         _hasResigned = relay.HasResigned;
+
+        // The release is a write, for which SQLite can block the thread. That must not be the thread of a test's clock.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
     }
 }
