@@ -230,7 +230,7 @@ public sealed class SmallHeapTests(TestDatabaseFixture databases) : IDisposable
             await Poll.UntilAsync("the next is handled", () => _handled.Value >= next || _log.Lines.Any(IsError), TimeSpan.FromSeconds(30));
         await app.StopAsync(TestToken);
 
-        Assert.DoesNotContain(_log.Lines, IsError);
+        Assert.False(_log.Lines.Any(IsError), string.Join('\n', _log.Lines));
         Assert.Equal(count, _handled.Value);
 
         static bool IsError(string line) => line.StartsWith("Error", StringComparison.Ordinal);

@@ -30,6 +30,16 @@ internal sealed class ForeignJsonRewriter(
         if (json.ReferenceHandler is not null)
             return content;
 
+        // A rewrite needs three times the size of the content, but most large content is text that stays as it is.
+        if (ForeignDocument.WithoutLongText(content.Span) is { } outline && Rewrite(outline, contract).Equals(outline))
+            return content;
+
+        Problems.Clear();
+        return Rewrite(content, contract);
+    }
+
+    private ReadOnlyMemory<byte> Rewrite(ReadOnlyMemory<byte> content, JsonTypeInfo contract)
+    {
         try
         {
             using JsonDocument document = ForeignDocument.Parse(content, new()
