@@ -10,11 +10,10 @@ namespace Catga.EntityFrameworkCore.Dialects;
 /// <summary>Queues a statement in Npgsql, which reads its response together with that of the next one.</summary>
 /// <remarks>
 /// Npgsql does this for BEGIN and for its savepoints, but has no public method for it, and an interceptor would miss
-/// the statements of Dapper. These internals are therefore used only with the tested major version.
+/// the statements of Dapper. These internals are therefore used only with the tested major versions.
 /// </remarks>
 internal static class NpgsqlPipeline
 {
-    private const int TestedVersion = 10;
     private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
 
     // CommandComplete and ReadyForQuery. A query also has a RowDescription.
@@ -22,7 +21,7 @@ internal static class NpgsqlPipeline
     private const int QueryResponses = 3;
 
     private static readonly PropertyInfo? Connector =
-        typeof(NpgsqlConnection).Assembly.GetName().Version?.Major == TestedVersion
+        typeof(NpgsqlConnection).Assembly.GetName().Version?.Major is 10 or 11
             ? typeof(NpgsqlConnection).GetProperty("Connector", Hidden)
             : null;
 

@@ -26,6 +26,15 @@ public sealed class EntityFramework11Tests
         Assert.Equal(2, passed.Length);
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task Each_operation_needs_as_few_round_trips_on_version_11()
+    {
+        using EntityFramework11TestProgram copy = new();
+
+        Assert.Single(await copy.PassAsync(["-method", Program], programs: "RoundTripsOfEachOperation"));
+    }
+
     // A program is skipped when it asks for MariaDB or SQL Server. Several have run on other databases before that.
     // The test above is the short form.
     [Fact(Explicit = true)]
