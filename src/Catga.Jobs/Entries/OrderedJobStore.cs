@@ -95,6 +95,9 @@ internal abstract class OrderedJobStore : IRunStore, IHandlerDescriptorStore
         Func<IOrderedKeyValueView, IEnumerable<T>> query, CancellationToken cancellationToken) =>
         ReadAsync(query, cancellationToken);
 
+    /// <summary>Checks a condition in the caller's transaction, whose commit depends on it only if it holds.</summary>
+    internal virtual bool HoldsInTransaction(Func<IOrderedKeyValueView, bool> condition) => false;
+
     private static IEnumerable<JobRun> History(
         IOrderedKeyValueView entries, string job, DateTimeOffset? until, bool isQueued)
     {

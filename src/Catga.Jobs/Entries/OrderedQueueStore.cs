@@ -31,7 +31,7 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
             && await store.ReadCommittedAsync(entries => FindSuccessor(entries, ended), CancellationToken.None)
                 .ConfigureAwait(false) is [var next]
             && nextClaim.Messages.Contains(next.Message) && next.Content.Length < LargeCommand
-            && !await IsPausedByCallerAsync(ended.Queue!).ConfigureAwait(false))
+            && store.HoldsInTransaction(entries => CanStart(entries, next)))
         {
             next = next.Claim(ended.Worker!, ended.Node!, ended.EndedAt!.Value) with
             {
@@ -78,10 +78,9 @@ internal sealed class OrderedQueueStore(OrderedJobStore store) : IQueueStore
         }
     }
 
-    // The handler may have paused the queue in its own transaction.
-    private async ValueTask<bool> IsPausedByCallerAsync(string queue) =>
-        await store.ReadAsync<bool>(entries => [IsPaused(entries, queue)], CancellationToken.None).ConfigureAwait(false)
-            is [true];
+    // The run may have arrived after the handler's transaction began, or the handler may have paused the queue.
+    private static bool CanStart(IOrderedKeyValueView entries, JobRun next) =>
+        !IsPaused(entries, next.Queue!) && entries.FindRuns(next.Id).Any(run => run.Version == next.Version);
 
     internal static bool IsPaused(IOrderedKeyValueView entries, string queue) =>
         entries.Get<string>(JobKeys.CoordinationRecords + CoordinationRecord.PauseOf(queue)) is not null;

@@ -66,6 +66,11 @@ internal sealed class ReplicatedJobStore(
             : throw new StoreException(error);
     }
 
+    // The first check records no read, because an outdated one would make the handler run again.
+    internal override bool HoldsInTransaction(Func<IOrderedKeyValueView, bool> condition) =>
+        current.Transaction is { } transaction
+        && condition(new Entries(transaction.Peek())) && condition(new Entries(transaction));
+
     // A savepoint undoes a partial batch, because one run can be too large, and the handler can continue after that.
     private static bool TryApply(StoreTransaction transaction, JobChanges changes)
     {

@@ -81,6 +81,9 @@ internal sealed class StoreTransaction(
 
     internal void RunChecks() => _checks?.Invoke();
 
+    /// <summary>Returns a reader that sees what this transaction sees, but whose reads cause no conflict.</summary>
+    internal StoreReader Peek() => AddChangesTo(new(State, Serializer, Options));
+
     /// <summary>Returns a reader that also sees the changes of this transaction, unless it has ended.</summary>
     internal StoreReader AddChangesTo(StoreReader reader)
     {

@@ -48,6 +48,24 @@ public sealed class ClaimNextRunOnCommitTests(DatabaseServersFixture servers)
         Assert.Equal(["ship a 1", "ship a 2", "ship a 3"], await site.ReadEffectsAsync());
     }
 
+    [Theory]
+    [InlineData(StoreKind.Replicated)]
+    [InlineData(StoreKind.Postgres, Traits = ["Suite", "Full"])]
+    public async Task A_run_that_arrives_during_a_handler_with_its_key_does_not_repeat_that_handler(StoreKind store)
+    {
+        await using TwoReplicaTestApplication site = await StartAsync(new(servers, store));
+        await site.EnqueueAsync(new Ship("a", 0));
+        await site.WaitForCallsAsync(1);
+        await site.EnqueueAsync(new Ship("a", 1));
+        await site.UntilAsync("the blocked run", async () => (await site.ReadQueueAsync("default")).Blocked == 1);
+
+        site.Gate.SetResult();
+
+        Assert.Empty(await site.RunUntilIdleAsync());
+        Assert.Equal(["ship a 0", "ship a 1"], await site.ReadEffectsAsync());
+        Assert.Equal(2, site.Calls.Count);
+    }
+
     [Fact]
     public async Task Replacing_a_canceled_run_that_holds_a_key_gives_the_key_to_the_next_run()
     {

@@ -12,7 +12,8 @@ await UntilAsync("the second run waits", async () => (await jobs.FindRunAsync(se
 
 (await services.GetRequiredService<ISender>().SendAsync(new Rebook(first))).GetValueOrThrow();
 
-await UntilAsync("three bookings", () => BookHandler.Booked.Count == 3);
+await UntilAsync("three bookings", () => BookHandler.Booked.Count >= 3);
+Assert.Equal(3, BookHandler.Booked.Count);
 Assert.Equal([2, 3], BookHandler.Booked.Where(book => book.Account == "ann").Select(book => book.Number));
 
 record Book(string Account, int Number) : ICommand;
