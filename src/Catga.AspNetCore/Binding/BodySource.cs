@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Catga.AspNetCore.Binding;
@@ -17,7 +18,9 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
 
     internal override bool IsRequired =>
         Member.IsRequired && (needsValueTypes || Member.Parameter is null || !Member.Type.IsValueType
-            || (json.RefusesNull && !Member.IsJsonIgnored && !RequiredParameters.CanOmit(Member.Name, Member.Type)));
+            || (json.RefusesNull && !RequiredParameters.CanOmit(Member.Name, Member.Type)
+                && !RequiredParameters.IsOmittedOnPurpose(
+                    Member.Attributes.OfType<JsonIgnoreAttribute>().FirstOrDefault(), Member.Type, json.Options)));
 
     internal bool IsAlsoInQuery => query is not null;
 

@@ -136,6 +136,7 @@ internal static partial class JsonFormatDescriber
     private static string DescribeType(JsonTypeInfo type, bool describesItems) => type switch
     {
         { Kind: JsonTypeInfoKind.None } => DescribeValue(type),
+        { Kind: JsonTypeInfoKind.Union } => ValueFormat.DescribeUnknown(type.Type),
         { Kind: JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary } =>
             (type.KeyType is null ? "a JSON array" : AnyObject) + (describesItems
                 ? " in which each value is "

@@ -27,7 +27,7 @@ internal static class JsonValueReader
     /// <summary>Returns the path of the first rejected value inside the current one; null if there is none.</summary>
     private static string? FindMisread(ref Utf8JsonReader reader, JsonTypeInfo? type)
     {
-        if (type is null or { Kind: JsonTypeInfoKind.None }
+        if (type is null or { Kind: JsonTypeInfoKind.None or JsonTypeInfoKind.Union }
             || reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
         {
             reader.Skip();

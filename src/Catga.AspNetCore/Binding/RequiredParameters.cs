@@ -31,6 +31,17 @@ internal static class RequiredParameters
         member is { AssociatedParameter: { HasDefaultValue: false, IsNullable: false, IsMemberInitializer: false } }
         && !member.IsExtensionData
         && !CanOmit(member.AssociatedParameter.Name, member.PropertyType)
-        && (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
-            is not (JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenReading);
+        && !IsOmittedOnPurpose(
+            (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>(),
+            member.PropertyType,
+            member.Options);
+
+    /// <summary>Whether the serializer ignores a member, or omits its zero, so that a client does the same.</summary>
+    internal static bool IsOmittedOnPurpose(JsonIgnoreAttribute? ignore, Type type, JsonSerializerOptions options) =>
+        (ignore?.Condition ?? options.DefaultIgnoreCondition) switch
+        {
+            JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenReading => true,
+            JsonIgnoreCondition.WhenWritingDefault => type.IsValueType,
+            _ => false,
+        };
 }
