@@ -7,13 +7,14 @@ namespace Catga.SourceGen.Reading;
 
 /// <summary>Finds the places to which a handler copies an ID, such as its response or a member of an event.</summary>
 /// <remarks>
-/// A place counts only if every assignment to it copies that ID. If the place is empty at run time, while such an
-/// entity waits for its key, the handler has copied the key before the save.
+/// A place counts only if every assignment to it copies that ID, and the code after a save is ignored. If the place is
+/// empty at run time, while such an entity waits for its key, the handler has copied the key before the save.
 /// </remarks>
 internal sealed class KeyCopyReader(Compilation compilation, CancellationToken cancellationToken)
 {
     private readonly Dictionary<string, string?> _places = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<ISymbol, string?> _variables = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<ISymbol> _loadedRows = new(SymbolEqualityComparer.Default);
     private readonly HashSet<SyntaxNode> _visited = [];
 
     // Binding the body of every handler would slow the build.
@@ -36,8 +37,19 @@ internal sealed class KeyCopyReader(Compilation compilation, CancellationToken c
             .Select(place => $"{handle.Parameters[0].Type.MetadataName} {place.Value} {place.Key}").ToEquatableArray();
     }
 
-    private static bool IsAdd(MemberAccessExpressionSyntax member) => member.Name.Identifier.Text
-        is "Add" or "AddAsync" or "Insert" or "InsertAsync";
+    private static bool IsAdd(MemberAccessExpressionSyntax member) => IsAdd(member.Name.Identifier.Text);
+
+    private static bool IsAdd(string method) => method is "Add" or "AddAsync" or "Insert" or "InsertAsync";
+
+    private static bool IsSave(string method) => HasPrefix(method, "Save", "Commit");
+
+    private static bool IsQuery(IOperation value) =>
+        value.DescendantsAndSelf().OfType<IInvocationOperation>().Select(call => call.TargetMethod.Name).ToArray()
+            is var methods
+        && methods.Any(method => HasPrefix(method, "Find", "First", "Single", "Last")) && !methods.Any(IsAdd);
+
+    private static bool HasPrefix(string method, params string[] prefixes) =>
+        prefixes.Any(prefix => method.StartsWith(prefix, StringComparison.Ordinal));
 
     private static bool IsId(string name) => name.EndsWith("Id", StringComparison.OrdinalIgnoreCase);
 
@@ -51,11 +63,25 @@ internal sealed class KeyCopyReader(Compilation compilation, CancellationToken c
             return;
 
         SemanticModel model = compilation.GetSemanticModel(method.SyntaxTree);
+        BlockSyntax? saved = null;
         foreach (IOperation step in model.GetOperation(method, cancellationToken).Descendants())
         {
+            if (step is IInvocationOperation call && IsAdd(call.TargetMethod.Name))
+            {
+                saved = null;
+                _loadedRows.ExceptWith(call.Descendants().OfType<ILocalReferenceOperation>().Select(row => row.Local));
+            }
+
+            if (saved?.Contains(step.Syntax) == true)
+                continue;
+            if (step is IInvocationOperation save && IsSave(save.TargetMethod.Name))
+                saved = step.Syntax.FirstAncestorOrSelf<StatementSyntax>()?.Parent as BlockSyntax;
+
             switch (step)
             {
                 case IVariableDeclaratorOperation { Initializer.Value: var value } variable:
+                    if (IsQuery(value))
+                        _loadedRows.Add(variable.Symbol);
                     Assign(_variables, variable.Symbol, IdOf(value));
                     break;
                 case IAssignmentOperation { Target: ILocalReferenceOperation variable } assignment:
@@ -102,6 +128,8 @@ internal sealed class KeyCopyReader(Compilation compilation, CancellationToken c
     {
         IConversionOperation conversion => IdOf(conversion.Operand),
         ILocalReferenceOperation variable => _variables.TryGetValue(variable.Local, out string? id) ? id : null,
+        IPropertyReferenceOperation { Instance: ILocalReferenceOperation row } when _loadedRows.Contains(row.Local) =>
+            null,
         IPropertyReferenceOperation { Instance.Type: { } type, Property.Name: var name } when IsId(name) =>
             $"{type.MetadataName}.{name}",
         _ => null,

@@ -23,6 +23,8 @@ foreach (bool saves in (bool[])[false, true])
 }
 
 await CheckAsync(new BuyAtOnce(), isRefused: true);
+await CheckAsync(new Submit(NeedsReview: true), isRefused: false);
+await CheckAsync(new Renew(), isRefused: false);
 await CheckAsync(new PlaceOrder(), isRefused: false);
 await CheckAsync(new PlaceRootOrder(), isRefused: false);
 await CheckAsync(new PlaceAnonymousOrder(), isRefused: false);
@@ -51,6 +53,10 @@ record BuyAndMap(bool Saves) : ICommand<Summary>;
 
 record BuyAndAnnounce(bool Saves) : ICommand;
 
+record Submit(bool NeedsReview) : ICommand<Summary>;
+
+record Renew : ICommand<Summary>;
+
 record PlaceOrder : ICommand<int>;
 
 record PlaceRootOrder(Order? Parent = null) : ICommand<Receipt>;
@@ -69,6 +75,26 @@ class Summary
 static class Mapping
 {
     public static Summary ToSummary(this Order order) => new() { Id = order.Id };
+}
+
+class Desk(Ledger ledger) : IRequestHandler<Submit, Summary>, IRequestHandler<Renew, Summary>
+{
+    public async ValueTask<CatgaResult<Summary>> HandleAsync(Submit command, CancellationToken cancellationToken)
+    {
+        Order order = ledger.Add(new Order()).Entity;
+        if (command.NeedsReview)
+            return new Summary();
+
+        await ledger.SaveChangesAsync(cancellationToken);
+        return new Summary { Id = order.Id };
+    }
+
+    public async ValueTask<CatgaResult<Summary>> HandleAsync(Renew command, CancellationToken cancellationToken)
+    {
+        Order previous = await ledger.Set<Order>().FindAsync([-1], cancellationToken) ?? new();
+        ledger.Add(new Order());
+        return new Summary { Id = previous.Id };
+    }
 }
 
 class Shop(Ledger ledger, IOutbox outbox) :
