@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Catga.Behaviors;
 using Catga.Cluster;
 using Catga.Dispatch;
@@ -19,6 +20,7 @@ internal static class DefaultBehaviors
         Add(services, typeof(ValidatedStreamBehavior<,>), BehaviorOrder.Validation, ServiceLifetime.Singleton,
             static (_, handler) => !Has<NotValidatedAttribute>(handler));
         RegisteredValidators.AddTo(services);
+        AddForInvalidRepeats(services);
         Add(services, typeof(OneAtATimeBehavior<,>), BehaviorOrder.OneAtATime, ServiceLifetime.Singleton,
             static (_, handler) => Has<OneAtATimeAttribute>(handler));
         Add(services, typeof(TransactionalBehavior<,>), BehaviorOrder.Transaction, ServiceLifetime.Scoped,
@@ -45,6 +47,24 @@ internal static class DefaultBehaviors
         Add(services, typeof(UnsavedDbContextBehavior<,>), BehaviorOrder.Transaction + 1, ServiceLifetime.Scoped,
             (route, handler) => route.IsCommand && !Has<NotTransactionalAttribute>(handler)
                 && HandlerContextFinder.Find(services, handler).Length > 0);
+    }
+
+    // A behavior of the application between validation and the inbox can deny access, so a reply must not bypass it.
+    private static void AddForInvalidRepeats(IServiceCollection services)
+    {
+        RouteCatalog catalog = RouteCatalog.Of(services);
+        catalog.Add(new OpenBehavior(
+            typeof(InvalidRepeatBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.Validation - 1)
+        {
+            DependsOnChain = true,
+            Applies = route => route.MessageType.IsAssignableTo(typeof(IIdentified))
+                && (route.MessageType.IsAssignableTo(typeof(IValidatableObject))
+                    || RegisteredValidators.ExistFor(services, route.MessageType))
+                && catalog.BehaviorsOf(route, declaredOnly: true) is var chain
+                && Array.Exists(chain, part => part.Is(typeof(InboxBehavior<,>)))
+                && !Array.Exists(chain, part => part.Order is >= BehaviorOrder.Validation and <= BehaviorOrder.Inbox
+                    && !CatgaPackages.Contain(part.Type)),
+        });
     }
 
     private static void Add(

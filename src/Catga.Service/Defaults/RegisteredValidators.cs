@@ -22,12 +22,14 @@ internal sealed class RegisteredValidators(RouteCatalog catalog)
             catalog.Add(new OpenBehavior(behavior, ServiceLifetime.Scoped, BehaviorOrder.Validation)
             {
                 DependsOnChain = true,
-                Applies = route =>
-                    ListValidators(services).Any(service => service.GenericTypeArguments[0] == route.MessageType)
+                Applies = route => ExistFor(services, route.MessageType)
                     && new MissingValidationCheck(catalog).LacksValidators(route, declaredOnly: true),
             });
         }
     }
+
+    internal static bool ExistFor(IServiceCollection services, Type request) =>
+        ListValidators(services).Any(service => service.GenericTypeArguments[0] == request);
 
     private static IEnumerable<Type> ListValidators(IServiceCollection services) => services
         .Select(service => service.ServiceType)

@@ -54,9 +54,7 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         if (!request.MayBeRepeated)
             return await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 
-        InboxKey key = new(RecordedName, request.MessageId);
-        key = keys?.Complete(key, request) ?? (store as IIdentifiesCallers)?.Complete(key) ?? key;
-        key = tenant?.Separate(key) ?? key;
+        InboxKey key = KeyOf(request);
         InboxTurn<TResponse> turn = await store.BeginAsync<TResponse>(key, cancellationToken).ConfigureAwait(false);
         if (turn.IsFirst)
             return await HandleFirstAsync(key, request, next, cancellationToken).ConfigureAwait(false);
@@ -64,6 +62,17 @@ public sealed class InboxBehavior<TRequest, TResponse>(
         if (logger is not null)
             InboxLog.Repeated(logger, MessageName, request.MessageId);
         return turn.Reply;
+    }
+
+    /// <summary>Finds the reply to an earlier request with the same ID, without running this one.</summary>
+    internal ValueTask<InboxTurn<TResponse>> FindAsync(TRequest request, CancellationToken cancellationToken) =>
+        FindAsync(KeyOf(request), cancellationToken);
+
+    private InboxKey KeyOf(TRequest request)
+    {
+        InboxKey key = new(RecordedName, request.MessageId);
+        key = keys?.Complete(key, request) ?? (store as IIdentifiesCallers)?.Complete(key) ?? key;
+        return tenant?.Separate(key) ?? key;
     }
 
     private async ValueTask<InboxTurn<TResponse>> FindAsync(InboxKey key, CancellationToken cancellationToken)

@@ -1,0 +1,68 @@
+// A validator demands a new name. The repeat of a command that has taken its name still gets the reply.
+// Uses: Cases
+// Uses: Logins
+using FluentValidation;
+
+using Cases cases = new();
+await cases.RunAsync("A database", async () =>
+{
+    string database = NewSqlite();
+    Names names = [];
+    WebApplication leader = await StartAsync<Office>(Build(CreateNodeBuilder("Cluster:Lease=00:01:00").WithDatabase(database), names));
+    await leader.Services.GetRequiredService<IClusterCoordinator>().WaitForLeadershipAsync();
+    await CheckAsync(leader);
+    await CheckAsync(await StartAsync(Build(CreateNodeBuilder("Cluster:Lease=00:01:00").WithDatabase(database), names)));
+});
+await cases.RunAsync("The store", async () =>
+{
+    WebApplicationBuilder builder = CreateNodeBuilder($"Cluster:PersistentStatePath={NewFolder()}");
+    builder.Services.AddCatga().WithReplicatedStore();
+    await CheckAsync(await StartAsync(Build(builder, [])));
+});
+
+static WebApplication Build(WebApplicationBuilder builder, Names names)
+{
+    builder.Services.AddSingleton(names).AddScoped<IValidator<Register>, UniqueName>().AddTenantFromHeader("x-tenant-id");
+    WebApplication app = builder.BuildWithLogins();
+    app.MapPost<Register>("/register");
+    return app;
+}
+
+static async Task CheckAsync(WebApplication app)
+{
+    string name = $"{Guid.NewGuid()}";
+    Guid ticket = await app.TicketAsync("/register", "ann", key: name, new { name });
+
+    Assert.Equal(ticket, await app.TicketAsync("/register", "ann", key: name, new { name }));
+    Assert.Equal("400", await app.PostAsync("/register", "ann", key: "another", new { name }));
+    Assert.Equal("400", await app.PostAsync("/register", "bob", key: name, new { name }));
+
+    Register register = new(Guid.NewGuid(), $"{name} too");
+    Assert.Equal((await SendAsync("north")).GetValueOrThrow(), (await SendAsync("north")).GetValueOrThrow());
+    Assert.Equal(CatgaErrorCodes.Invalid, (await SendAsync("south")).Error?.Code);
+
+    Task<CatgaResult<Guid>> SendAsync(string tenant) => InScopeAsync(app, async (ISender sender) =>
+    {
+        using (app.Services.GetRequiredService<CurrentTenant>().Enter(tenant))
+            return await sender.SendAsync(register);
+    });
+}
+
+class Names : ConcurrentBag<string>;
+
+record Register(Guid MessageId, string Name) : ICommand<Guid>, IIdentified;
+
+class UniqueName : AbstractValidator<Register>
+{
+    public UniqueName(Names names) => RuleFor(register => register.Name).Must(name => !names.Contains(name));
+}
+
+[ForwardToLeader]
+class RegisterHandler(Names names) : IRequestHandler<Register, Guid>
+{
+    public ValueTask<CatgaResult<Guid>> HandleAsync(Register register, CancellationToken cancellationToken)
+    {
+        names.Add(register.Name);
+        return new(Guid.NewGuid());
+    }
+}
