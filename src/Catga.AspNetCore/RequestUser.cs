@@ -9,7 +9,7 @@ internal sealed class RequestUser(IHttpContextAccessor http, IOptions<Authentica
     : IRequestUser
 {
     // In an application with users, all anonymous clients count as one more user.
-    private readonly ulong _anonymous = authentication.Value.Schemes.Any() ? Requester.Hash("") : 0;
+    private readonly ulong _anonymous = authentication.Value.Schemes.Any() ? Requester.Anonymous : 0;
 
     // A request can send several commands concurrently, and HttpContext.User is not thread-safe.
     public ulong? Hash => http.HttpContext is not { } request ? null

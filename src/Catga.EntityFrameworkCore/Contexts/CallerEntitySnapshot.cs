@@ -14,6 +14,9 @@ internal sealed class CallerEntitySnapshot(Type requestType, ScopeContexts scope
     /// <summary>The command; null if it is never retried.</summary>
     internal object? Request { get; set; }
 
+    /// <summary>Called after the last rollback. <see cref="RestoreRequest"/> keeps all later changes.</summary>
+    internal Action? OnFailed { get; set; }
+
     internal bool IsEmpty => _contexts.TrueForAll(each => each.IsEmpty);
 
     private DetachedEntityMonitor DetachedEntities => scope.DetachedEntities ??= new();
@@ -49,10 +52,13 @@ internal sealed class CallerEntitySnapshot(Type requestType, ScopeContexts scope
                 conflicts.Where(each => snapshot.Context.Equals(each.Entry.Context)))
                 (scope.Conflicts ??= new(DetachedEntities)).Watch(conflict, requestType);
         }
-    }
 
-    /// <summary>Makes <see cref="RestoreRequest"/> keep the values that a behavior assigns from now on.</summary>
-    internal void RecordFailedRequest() => _contexts.ForEach(static each => each.RecordFailure());
+        if (isRetry || OnFailed is null)
+            return;
+
+        _contexts.ForEach(static each => each.RecordFailure());
+        OnFailed();
+    }
 
     /// <summary>Gives the untracked entities in the command their former keys, values and events.</summary>
     internal void RestoreRequest() => _contexts.ForEach(static each => each.RestoreCarried());

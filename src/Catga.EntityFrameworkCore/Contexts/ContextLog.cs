@@ -94,4 +94,9 @@ internal static partial class ContextLog
             + "contexts of a transaction share one connection. Read the rows with ToListAsync first, or give the "
             + "handler that reads them [NotTransactional] and send each command in a new service scope")]
     internal static partial void ConnectionIsBusy(ILogger logger, string request);
+
+    [LoggerMessage(EventId = 4844, Level = LogLevel.Error,
+        Message = "A failed login in {Request} may not count toward the lockout, because its count could not be "
+            + "checked after the commit. The command remains committed")]
+    internal static partial void LoginNotCounted(ILogger logger, Exception failure, string request);
 }

@@ -93,6 +93,9 @@ internal sealed class LostChangesPolicy(
 
     internal void ReportFailedAction(Exception failure) => ContextLog.ActionFailed(logger, failure);
 
+    internal void ReportUncountedLogin(Exception failure, Type request) =>
+        ContextLog.LoginNotCounted(logger, failure, request.Name);
+
     /// <summary>Explains errors in the caller's TransactionScope. Some occur only when that scope ends.</summary>
     internal void WatchScope(Type request) => Transaction.Current?.TransactionCompleted += (_, ended) =>
     {

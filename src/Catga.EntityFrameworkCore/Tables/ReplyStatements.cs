@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Text;
 using System.Text.Json;
+using Catga.Cluster;
 using Catga.Inbox;
 using Catga.Messaging;
 using Catga.Messaging.Values;
@@ -131,7 +132,7 @@ internal sealed class ReplyStatements(
         DbContext context, ReplyKey key, CancellationToken cancellationToken) =>
         key.Message.Alternate is { } alternate
         && await FindAsync(context, ReplyKey.OfCommand(alternate), cancellationToken).ConfigureAwait(false) is { } row
-        && CheckDigest(alternate, row) is null
+        && CheckDigest(alternate, row)?.Code != ClusterErrorCodes.IdReused
             ? row
             : null;
 
@@ -165,6 +166,24 @@ internal sealed class ReplyStatements(
         return new() { Id = id, MessageName = messageName, MessageId = id, ExpiresAt = Now + ProofWindow };
     }
 
+    // The context can be in the middle of a save, so this does not use its change tracker.
+    internal static Task InsertMarkerAsync(DbContext context, ReplyRow marker, CancellationToken cancellationToken) =>
+        new TableStatements(context, typeof(ReplyRow)).Insert(ValuesOf(marker)).RunAsync(cancellationToken);
+
+    /// <summary>Finds the markers of the current transaction that a rollback to a savepoint has removed.</summary>
+    internal static async Task<HashSet<Guid>> FindUndoneMarkersAsync(
+        DbContext context, IEnumerable<Guid> markers, CancellationToken cancellationToken)
+    {
+        HashSet<Guid> undone = [.. markers];
+        foreach (Guid[] some in undone.ToArray().Chunk(OutboxRow.MaxParameters))
+        {
+            undone.ExceptWith(await context.Set<ReplyRow>().Where(row => some.Contains(row.Id))
+                .Select(row => row.Id).ToListAsync(cancellationToken).ConfigureAwait(false));
+        }
+
+        return undone;
+    }
+
     /// <summary>Finds out whether a transaction committed its marker row. If not, it never will.</summary>
     internal static async Task<bool> IsCommittedAsync(
         DbContext context, ReplyRow proof, CancellationToken cancellationToken)
@@ -193,7 +212,7 @@ internal sealed class ReplyStatements(
     /// <summary>Reads the reply for a duplicate. Returns an error if the duplicate's content differs.</summary>
     internal CatgaResult<TResponse> Read<TResponse>(ReplyRow row, ReplyKey key)
     {
-        if (CheckDigest(key.Message, row) is { } reused)
+        if (CheckDigest(row.Id == key.Id ? key.Message : key.Message.Alternate ?? key.Message, row) is { } reused)
             return reused;
         return row.Response is not null
             ? _values.ReadReply<TResponse>(Encoding.UTF8.GetBytes(row.Response))

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Transactions;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
+using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 
@@ -26,7 +27,7 @@ internal sealed class AfterCommit(TransactionServices shared, IServiceProvider s
 }
 
 /// <summary>Runs the actions of successful commands, after the caller's transaction, if any, has committed.</summary>
-internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandScope commands)
+internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandScope commands, ReplyStatements replies)
 {
     private readonly ConditionalWeakTable<IDbContextTransaction, WaitingActions> _waitingActions = [];
 
@@ -36,12 +37,19 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
             return Task.CompletedTask;
 
         if (context?.Database.CurrentTransaction is { } ofCaller)
-            _waitingActions.GetOrCreateValue(ofCaller).Actions.AddRange(actions);
-        else if (Transaction.Current is { } ambient)
-            ambient.TransactionCompleted += (_, ended) => RunIfCommitted(ended, context, actions);
-        else
+            return _waitingActions.GetOrCreateValue(ofCaller).AddAsync(context, actions, replies);
+        if (Transaction.Current is not { } ambient)
             return RunAsync(context, actions);
+
+        ambient.TransactionCompleted += (_, ended) => RunIfCommitted(ended, context, actions);
         return Task.CompletedTask;
+    }
+
+    /// <summary>Counts a savepoint, which can precede the first action of its transaction.</summary>
+    internal void RecordSavepoint(DbContext? context)
+    {
+        if (context?.Database.CurrentTransaction is { } ofCaller)
+            _waitingActions.GetOrCreateValue(ofCaller).Savepoints++;
     }
 
     /// <summary>Returns the actions that wait for the current transaction; null if there are none.</summary>
@@ -68,6 +76,9 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
 
     private async Task RunAsync(DbContext? context, List<Func<Task>> actions)
     {
+        if (actions.Count == 0)
+            return;
+
         commands.Context = commands.Context with { IsAfterCommit = true };
         bool hadChanges = context is null || ContextInspection.HasChanges(context);
         foreach (Func<Task> action in actions)
@@ -85,25 +96,5 @@ internal sealed class AfterCommitActionRunner(LostChangesPolicy policy, CommandS
 
         if (!hadChanges && ContextInspection.HasChanges(context!))
             ContextLog.ActionLeftChanges(policy.Warnings, context!.GetType().Name);
-    }
-}
-
-/// <summary>The actions that wait for a transaction of the caller.</summary>
-/// <remarks>An interceptor is not told the name of a savepoint, so each rollback counts as one to the newest.</remarks>
-internal sealed class WaitingActions
-{
-    private readonly Stack<int> _countsAtSavepoints = [];
-
-    internal List<Func<Task>> Actions { get; } = [];
-
-    internal void CreateSavepoint() => _countsAtSavepoints.Push(Actions.Count);
-
-    internal void ReleaseSavepoint() => _countsAtSavepoints.TryPop(out _);
-
-    // A savepoint that is not recorded is older than all actions.
-    internal void RollBack()
-    {
-        int kept = _countsAtSavepoints.FirstOrDefault();
-        Actions.RemoveRange(kept, Actions.Count - kept);
     }
 }

@@ -94,7 +94,7 @@ internal sealed class CommandAttempt<TResponse>(
         {
             bool isCommitted = result.FindError(_request) is null;
             work.NotifyEnded(isCommitted);
-            await work.Logins.KeepAsync(isCommitted);
+            await KeepFailedLoginsAsync(isCommitted).ConfigureAwait(false);
         }
 
         if (result.FindError(_request) is not { } error)
@@ -122,6 +122,19 @@ internal sealed class CommandAttempt<TResponse>(
                 + $"{other.Name} outside the transaction. Use the context from the handler's scope, or add "
                 + "[NotTransactional] to the handler.",
                 _failure);
+        }
+    }
+
+    // A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
+    private async Task KeepFailedLoginsAsync(bool isCommitted)
+    {
+        try
+        {
+            await work.Logins.KeepAsync(isCommitted).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (isCommitted)
+        {
+            shared.LostChanges.ReportUncountedLogin(failure, _request);
         }
     }
 

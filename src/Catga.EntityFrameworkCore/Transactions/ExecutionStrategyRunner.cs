@@ -28,8 +28,6 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
 {
     private const int MaxRepeats = 2;
 
-    private readonly CallerEntitySnapshot _caller = new(requestType, contexts);
-
     // These are read before the first await, when a task that the sender starts next cannot have changed any.
     private readonly DbContext[] _changedBySender = contexts.All is [var only] && ReferenceEquals(only, context)
         ? []
@@ -38,7 +36,9 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
     private CommandAttempt<TResponse>? _attempt;
     private (AggregateException Failure, Exception Cause)? _wrappedFailure;
 
-    public void Dispose() => _caller.Dispose();
+    internal CallerEntitySnapshot Caller { get; } = new(requestType, contexts);
+
+    public void Dispose() => Caller.Dispose();
 
     internal async Task<CatgaResult<TResponse>> RunAsync(CancellationToken cancellationToken)
     {
@@ -47,9 +47,9 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         if (isEnlisted)
             shared.LostChanges.WatchScope(requestType);
         else if (context.Database.CreateExecutionStrategy().RetriesOnFailure)
-            _caller.Request = FindRequest();
+            Caller.Request = FindRequest();
 
-        _caller.Keep(context);
+        Caller.Keep(context);
         CatgaResult<TResponse> result;
         try
         {
@@ -60,7 +60,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         }
         catch (Exception failure)
         {
-            _caller.Restore(failure);
+            Caller.Restore(failure);
             await ReloadConflictsAsync(failure, cancellationToken).ConfigureAwait(false);
             throw;
         }
@@ -104,7 +104,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
                 // The strategy verifies only the failures that it retries, and it may fail to reach the database.
                 if (await IsCommittedAsync(cancellationToken).ConfigureAwait(false) is not { } isCommitted)
                 {
-                    _caller.Restore();
+                    Caller.Restore();
                     return _attempt.Commit.OutcomeUnknown(marker.Id, failure);
                 }
 
@@ -147,7 +147,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         bool isRepeat = _attempt is not null;
         _attempt?.RequireRepeatable();
         if (isRepeat)
-            _caller.Restore(isRetry: true);
+            Caller.Restore(isRetry: true);
 
         TransactionBoundary boundary = isEnlisted
             ? new EnlistedBoundary(context, shared.Current.Transaction)
@@ -158,14 +158,14 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
                 await shared.Primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };
         work.Secondaries.Track(shared.Inspector, _changedBySender);
-        _attempt = new(work, shared, command, _caller, canRepeat) { IsRepeat = isRepeat };
+        _attempt = new(work, shared, command, Caller, canRepeat) { IsRepeat = isRepeat };
         return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }
 
     // Without a reload, a caller that sends the command again would get the same conflict forever.
     private async Task ReloadConflictsAsync(Exception failure, CancellationToken cancellationToken)
     {
-        if (failure is not DbUpdateConcurrencyException { Entries: [var first, ..] conflicts } || _caller.IsEmpty
+        if (failure is not DbUpdateConcurrencyException { Entries: [var first, ..] conflicts } || Caller.IsEmpty
             || !ScopeContexts.IsAlive(first.Context))
         {
             return;

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
@@ -20,7 +19,12 @@ internal sealed class FailedLogins(IServiceProvider services)
     private static readonly MethodInfo Store = ((Delegate)StoreAsync<object>).Method.GetGenericMethodDefinition();
 
     private List<DbContext>? _contexts;
+    private HashSet<object>? _attachedUsers;
+    private (Login? Before, Login After)[] _saving = [];
     private Dictionary<(IEntityType Type, object? Id), Login>? _logins;
+
+    /// <summary>Whether a nested command or an attempt was rolled back, which a commit does not show.</summary>
+    internal bool HasRolledBack { get; set; }
 
     /// <summary>Records the saves of a context, if its model has users.</summary>
     internal void Watch(DbContext context)
@@ -32,22 +36,23 @@ internal sealed class FailedLogins(IServiceProvider services)
         }
 
         (_contexts ??= []).Add(context);
-        context.SavingChanges += Record;
+        context.ChangeTracker.Tracked += RecordAttached;
+        context.SavingChanges += RecordSaving;
+        context.SavedChanges += RecordSaved;
     }
 
     /// <summary>Writes each saved count again, if the user's row lacks that failure.</summary>
     /// <remarks>Only the row has the earlier count: Identity attaches an untracked user after it has counted.</remarks>
-    /// <param name="isCommitted">
-    /// A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
-    /// </param>
-    internal ConfiguredTaskAwaitable KeepAsync(bool isCommitted) =>
-        (_contexts is null ? Task.CompletedTask : StoreAllAsync(_contexts))
-        .ConfigureAwait(isCommitted ? ConfigureAwaitOptions.SuppressThrowing : default);
-
-    private async Task StoreAllAsync(List<DbContext> contexts)
+    internal async Task KeepAsync(bool isCommitted)
     {
-        contexts.ForEach(context => context.SavingChanges -= Record);
-        if (_logins is null)
+        foreach (DbContext context in _contexts?.Where(ScopeContexts.IsAlive) ?? [])
+        {
+            context.ChangeTracker.Tracked -= RecordAttached;
+            context.SavingChanges -= RecordSaving;
+            context.SavedChanges -= RecordSaved;
+        }
+
+        if (_logins is null || (isCommitted && !HasRolledBack))
             return;
 
         foreach (((IEntityType type, object? id), Login login) in _logins)
@@ -59,7 +64,11 @@ internal sealed class FailedLogins(IServiceProvider services)
             if (earlier is not var (from, to) || !ScopeContexts.IsAlive(login.Context))
                 continue;
 
-            await ((Task)Store.MakeGenericMethod(type.FindProperty(Count)!.DeclaringType.ClrType)
+            // An update can change only one table.
+            ITypeBase table = type.GetMappingStrategy() == RelationalAnnotationNames.TpcMappingStrategy
+                ? type
+                : type.FindProperty(Count)!.DeclaringType;
+            await ((Task)Store.MakeGenericMethod(table.ClrType)
                 .Invoke(null, [KeyOf(type).Name, id, login, from, to])!).ConfigureAwait(false);
         }
     }
@@ -88,17 +97,40 @@ internal sealed class FailedLogins(IServiceProvider services)
             .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), next)).ConfigureAwait(false);
     }
 
-    private void Record(object? sender, SavingChangesEventArgs saving)
+    private void RecordAttached(object? sender, EntityTrackedEventArgs tracked)
     {
-        var context = (DbContext)sender!;
-        foreach (EntityEntry user in new TrackedEntries(context).Unsaved
-            .Where(each => each.State == EntityState.Modified && IsUser(each.Metadata)))
-        {
-            PropertyValues values = user.CurrentValues;
-            (_logins ??= [])[(user.Metadata, values[KeyOf(user.Metadata)])] =
-                new(context, values.GetValue<int>(Count), values.GetValue<DateTimeOffset?>(End));
-        }
+        if (!tracked.FromQuery && IsUser(tracked.Entry.Metadata))
+            (_attachedUsers ??= new(ReferenceEqualityComparer.Instance)).Add(tracked.Entry.Entity);
     }
+
+    // The original values of a user that was just attached do not show what has changed.
+    private void RecordSaving(object? sender, SavingChangesEventArgs saving) => _saving =
+    [
+        .. from user in new TrackedEntries((DbContext)sender!).Unsaved
+           where user.State == EntityState.Modified && IsUser(user.Metadata)
+           let isAttached = _attachedUsers?.Remove(user.Entity) == true
+           select (isAttached ? null : Read(user, user.OriginalValues), Read(user, user.CurrentValues)),
+    ];
+
+    // A save that has failed can have an outdated count. A lockout resets the count and sets its end in one save.
+    private void RecordSaved(object? sender, SavedChangesEventArgs saved)
+    {
+        foreach ((Login? before, Login after) in _saving)
+        {
+            if (before is null || after.Count > before.Count || (after.Count == 0 && after.End != before.End))
+                (_logins ??= [])[after.User] = after;
+            else if (after.Count < before.Count)
+                _logins?.Remove(after.User);
+        }
+
+        _saving = [];
+    }
+
+    private static Login Read(EntityEntry user, PropertyValues values) => new(
+        user.Context,
+        (user.Metadata, values[KeyOf(user.Metadata)]),
+        values.GetValue<int>(Count),
+        values.GetValue<DateTimeOffset?>(End));
 
     // This package does not depend on Identity.
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The name is a constant.")]
@@ -109,5 +141,6 @@ internal sealed class FailedLogins(IServiceProvider services)
             ? lockout.GetType().GetProperty("MaxFailedAccessAttempts")?.GetValue(lockout) as int?
             : null;
 
-    private sealed record Login(DbContext Context, int Count, DateTimeOffset? End);
+    private sealed record Login(
+        DbContext Context, (IEntityType Type, object? Id) User, int Count, DateTimeOffset? End);
 }

@@ -82,11 +82,11 @@ internal sealed class TransactionMessages
     /// <remarks>A nested command adds its rows before its sender does.</remarks>
     internal async ValueTask<OutboxRow[]> TakeAsync(DbContext context, CancellationToken cancellationToken)
     {
-        foreach (Guid[] markers in _hasRolledBack ? _marked.Keys.Chunk(OutboxRow.MaxParameters) : [])
+        if (_hasRolledBack)
         {
-            List<Guid> left = await context.Set<ReplyRow>().Where(row => markers.Contains(row.Id))
-                .Select(row => row.Id).ToListAsync(cancellationToken).ConfigureAwait(false);
-            _discardedIds.UnionWith(markers.Except(left).SelectMany(marker => _marked[marker]));
+            HashSet<Guid> undone = await ReplyStatements
+                .FindUndoneMarkersAsync(context, _marked.Keys, cancellationToken).ConfigureAwait(false);
+            _discardedIds.UnionWith(undone.SelectMany(marker => _marked[marker]));
         }
 
         lock (_lock)

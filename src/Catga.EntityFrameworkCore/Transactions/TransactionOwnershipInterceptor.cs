@@ -14,7 +14,7 @@ internal sealed class TransactionOwnershipInterceptor(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
         if (Find(eventData) is null)
-            return fences.RequireAsync(eventData.Context, transaction, result).AsTask().GetAwaiter().GetResult();
+            return PrepareCallerCommitAsync(transaction, eventData, result, default).AsTask().GetAwaiter().GetResult();
         if (Find(eventData) is not { State: not UnitOfWorkState.Committing } work)
             return result;
 
@@ -31,7 +31,7 @@ internal sealed class TransactionOwnershipInterceptor(
         CancellationToken cancellationToken = default) =>
         Find(eventData) is { State: UnitOfWorkState.Committing, Batch: { } batch }
             ? batch.CommitAsync(transaction, cancellationToken)
-            : Find(eventData) is null ? fences.RequireAsync(eventData.Context, transaction, result)
+            : Find(eventData) is null ? PrepareCallerCommitAsync(transaction, eventData, result, cancellationToken)
             : new(TransactionCommitting(transaction, eventData, result));
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
@@ -72,7 +72,8 @@ internal sealed class TransactionOwnershipInterceptor(
         InterceptionResult result,
         CancellationToken cancellationToken = default)
     {
-        actions.FindWaiting(eventData.Context)?.CreateSavepoint();
+        if (Find(eventData) is not { IsEnlisted: false })
+            actions.RecordSavepoint(eventData.Context);
         if (Find(eventData) is { } work)
         {
             await work.PrepareSavepointAsync(cancellationToken).ConfigureAwait(false);
@@ -84,7 +85,7 @@ internal sealed class TransactionOwnershipInterceptor(
 
     public override void ReleasedSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
-        actions.FindWaiting(eventData.Context)?.ReleaseSavepoint();
+        actions.FindWaiting(eventData.Context)?.Savepoints -= 1;
         Find(eventData)?.Messages.Savepoints -= 1;
     }
 
@@ -97,7 +98,7 @@ internal sealed class TransactionOwnershipInterceptor(
 
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
-        actions.FindWaiting(eventData.Context)?.RollBack();
+        actions.FindWaiting(eventData.Context)?.HasRolledBack = true;
         Find(eventData)?.Secondaries.Saves.Forget();
         if (Find(eventData) is { Messages.MayLoseSome: true } work)
             work.Messages.RollBack();
@@ -108,6 +109,17 @@ internal sealed class TransactionOwnershipInterceptor(
     {
         RolledBackToSavepoint(transaction, eventData);
         return Task.CompletedTask;
+    }
+
+    private async ValueTask<InterceptionResult> PrepareCallerCommitAsync(
+        DbTransaction transaction,
+        TransactionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken)
+    {
+        if (actions.FindWaiting(eventData.Context) is { } waiting)
+            await waiting.DiscardUndoneAsync(eventData.Context!, cancellationToken).ConfigureAwait(false);
+        return await fences.RequireAsync(eventData.Context, transaction, result).ConfigureAwait(false);
     }
 
     private UnitOfWork? Find(DbContextEventData source) =>

@@ -25,6 +25,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
     private readonly AsyncLocal<SendSequence?> _sender = new();
     private readonly AsyncLocal<int> _joinedAround = new();
     private readonly ScopeContexts _contexts = services.GetRequiredService<ScopeContexts>();
+    private ConditionalWeakTable<object, CallerEntitySnapshot>? _failedRequests;
     private int _joinedCount;
 
     private bool HasSavepoints => Savepoint.IsSupported(context);
@@ -54,6 +55,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             await sender.Follow(own).WaitAsync(cancellationToken).ConfigureAwait(false);
             conflicts = _contexts.ConflictCount;
             _contexts.Conflicts?.RecordRetry(requestType, RequestOf(state));
+            if (_failedRequests is { } failed && RequestOf(state) is { } sent && failed.Remove(sent, out var undone))
+                undone.RestoreRequest();
             if (FindOuter() is { } outer)
             {
                 return HasSavepoints
@@ -65,6 +68,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
                 shared.Commands.FindOwn(requestType, isNested: shared.Current.Transaction is not null);
             using ExecutionStrategyRunner<TState, TResponse> runner =
                 new(context, shared, services, _contexts, requestType, command, handler, state);
+            KeepForRetry(runner.Caller, requestType, state);
             return await runner.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateConcurrencyException)
@@ -106,11 +110,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         command.Undone?.RestoreRequest();
         command.Undone = null;
         UnitOfWorkCheckpoint checkpoint = new(work, attempt.RequestType, attempt);
-        checkpoint.OnUndone = attempt.DiscardMessages + work.NestedSaver.CreateSavepoint(command.Unsaved) + (() =>
-        {
-            command.Undone = checkpoint.Entities;
-            command.Undone.RecordFailedRequest();
-        });
+        checkpoint.OnUndone = attempt.DiscardMessages + work.NestedSaver.CreateSavepoint(command.Unsaved);
+        checkpoint.Entities.OnFailed = () => command.Undone = checkpoint.Entities;
         return await checkpoint.RunAsync(handler, cancellationToken).ConfigureAwait(false);
     }
 
@@ -132,6 +133,16 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
 
     // The behavior passes the request together with the next step.
     private static object? RequestOf<TState>(TState state) => state is ITuple { Length: 2 } items ? items[0] : null;
+
+    // Each attempt of [Retry] is a separate command, whose save can take the events of the entities in its request.
+    private void KeepForRetry<TState>(CallerEntitySnapshot entities, Type requestType, TState state)
+    {
+        if (!shared.Inspector.MayBeRetried(requestType) || RequestOf(state) is not { } request)
+            return;
+
+        entities.Request = request;
+        entities.OnFailed = () => (_failedRequests ??= []).AddOrUpdate(request, entities);
+    }
 
     private UnitOfWork? FindOuter() =>
         shared.Current.Transaction is { } outer && ReferenceEquals(outer.Context, context) ? outer : null;
@@ -206,6 +217,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         int failures = outer.Secondaries.Saves.FailureCount;
         UnitOfWorkCheckpoint checkpoint =
             new(outer, requestType, attempt: null) { OnUndone = outer.NestedSaver.CreateSavepoint([]) };
+        KeepForRetry(checkpoint.Entities, requestType, state);
         CatgaResult<TResponse> result = await checkpoint.RunAsync(
             async token =>
             {

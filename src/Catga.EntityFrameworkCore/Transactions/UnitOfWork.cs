@@ -259,11 +259,7 @@ internal sealed class UnitOfWork(
     internal async Task PrepareSavepointAsync(CancellationToken cancellationToken)
     {
         if (Messages.Seal(() => shared.Replies.CreateMarker(Request.Name)) is { } marker)
-        {
-            // The savepoint can be that of a running save, so the context itself cannot be used.
-            await new TableStatements(Context, typeof(ReplyRow)).Insert(ReplyStatements.ValuesOf(marker))
-                .RunAsync(cancellationToken).ConfigureAwait(false);
-        }
+            await ReplyStatements.InsertMarkerAsync(Context, marker, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Saves the changes of the handlers and their messages.</summary>

@@ -105,6 +105,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
     {
         try
         {
+            work.Logins.HasRolledBack = true;
             Entities.Restore(failure);
             OnUndone?.Invoke();
             if (_savepoint is not null)

@@ -153,11 +153,10 @@ internal sealed class TransactionalHandlerRunner(
             return await HandleAsync().ConfigureAwait(false);
 
         byte[] key = ReplyFormat.KeyOf(deduplication.Key);
-        if ((ReplyTable.Commands.Find(key, transaction.State, log.Time)
-            ?? FindAlternate(deduplication.Key, transaction.State)) is { } reply)
+        if (FindReply(deduplication.Key, key, transaction.State) is var (recordedKey, reply))
         {
             command.Reach(CommandProgress.Answered);
-            return Read<TResponse>(command, deduplication, reply);
+            return Read<TResponse>(command, recordedKey, reply);
         }
 
         if (FindRefusal(command, deduplication, key, transaction.State) is { } refusal)
@@ -170,12 +169,14 @@ internal sealed class TransactionalHandlerRunner(
         return answer;
     }
 
-    private StoredReply? FindAlternate(InboxKey key, StoreState state) =>
-        key.Alternate is { } alternate
-        && ReplyTable.Commands.Find(ReplyFormat.KeyOf(alternate), state, log.Time) is { } reply
-        && ReplyFormat.CheckDigest(alternate, reply.Digest.Span, reply.Reply.Span, serializer) is null
-            ? reply
-            : null;
+    private (InboxKey Key, StoredReply Reply)? FindReply(InboxKey key, byte[] storedKey, StoreState state) =>
+        ReplyTable.Commands.Find(storedKey, state, log.Time) is { } own ? (key, own)
+        : key.Alternate is { } alternate
+            && ReplyTable.Commands.Find(ReplyFormat.KeyOf(alternate), state, log.Time) is { } reply
+            && ReplyFormat.CheckDigest(alternate, reply.Digest.Span, reply.Reply.Span, serializer)?.Code
+                != ClusterErrorCodes.IdReused
+            ? (alternate, reply)
+        : null;
 
     private static DeduplicationContext? GetDeduplication(RunningCommand command) =>
         command.FindRecording(endsRun: command.EndRun is not null);
@@ -201,10 +202,9 @@ internal sealed class TransactionalHandlerRunner(
             : command.Withdraw();
     }
 
-    private CatgaResult<TResponse> Read<TResponse>(
-        RunningCommand command, DeduplicationContext deduplication, StoredReply reply)
+    private CatgaResult<TResponse> Read<TResponse>(RunningCommand command, InboxKey key, StoredReply reply)
     {
-        if (ReplyFormat.CheckDigest(deduplication.Key, reply.Digest.Span, reply.Reply.Span, serializer) is { } reused)
+        if (ReplyFormat.CheckDigest(key, reply.Digest.Span, reply.Reply.Span, serializer) is { } reused)
             return reused;
         return reply.Reply.IsEmpty
             ? ClusterErrors.OutcomeUnknown(

@@ -12,6 +12,8 @@ internal abstract class IdempotencyKeyOwner
 {
     private const string Prefix = "idempotency-key:";
 
+    private static readonly string Anonymous = Hash("");
+
     /// <summary>The name of the caller; null if the request has no key, or if the application has no users.</summary>
     internal abstract string? Name { get; }
 
@@ -20,6 +22,11 @@ internal abstract class IdempotencyKeyOwner
     internal static bool Owns(string? caller, Guid id) =>
         IsOwner(caller) && caller!.StartsWith($"{Prefix}{id:N}:", StringComparison.Ordinal);
 
-    protected static string NameOf(Guid id, string user) =>
-        $"{Prefix}{id:N}:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)), 0, 16)}";
+    internal static bool IsAnonymous(string caller) =>
+        IsOwner(caller) && caller.EndsWith(Anonymous, StringComparison.Ordinal);
+
+    protected static string NameOf(Guid id, string user) => $"{Prefix}{id:N}:{Hash(user)}";
+
+    private static string Hash(string user) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)), 0, 16);
 }

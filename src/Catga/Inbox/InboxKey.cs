@@ -34,7 +34,18 @@ public readonly record struct InboxKey(string MessageName, Guid MessageId)
     /// The key that the message had before the application declared tenants. A reply under that key can belong to
     /// another tenant, so it counts only if its digest matches.
     /// </summary>
-    internal InboxKey? Alternate => AlternateId is { } id ? this with { MessageId = id, AlternateId = null } : null;
+    internal InboxKey? Alternate => AlternateId is { } id
+        ? this with
+        {
+            MessageId = id,
+            AlternateId = null,
+            Requester = Requester with
+            {
+                MayMeetOtherTenant = Requester.Headers != Requester.HeadersWithoutTenant
+                    && (Caller is null ? Requester.User is not null : IdempotencyKeyOwner.IsAnonymous(Caller)),
+            },
+        }
+        : null;
 
     /// <summary>What a store appends to the JSON of the reply. See <see cref="ReplySuffix"/>.</summary>
     internal byte[] Suffix => ReplySuffix.Of(Requester);

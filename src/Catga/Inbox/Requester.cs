@@ -21,8 +21,14 @@ internal readonly record struct Requester(ulong? Headers, ulong? User)
 
     private const int UserOffset = ContentLength + sizeof(ulong);
 
+    /// <summary>The user of all anonymous clients, in an application that has users.</summary>
+    internal static ulong Anonymous { get; } = Hash("");
+
     /// <summary>The hash that the headers had before the tenant was declared; null if it is not declared.</summary>
     internal ulong? HeadersWithoutTenant { get; init; }
+
+    /// <summary>Whether the recorded reply may be older than the declaration, and belong to another tenant.</summary>
+    internal bool MayMeetOtherTenant { get; init; }
 
     internal static ulong Hash(string text) =>
         BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
@@ -39,16 +45,28 @@ internal readonly record struct Requester(ulong? Headers, ulong? User)
     }
 
     /// <summary>Returns an error if a recorded digest of the same content has another requester.</summary>
-    internal CatgaError? Check(ReadOnlySpan<byte> recorded, ReadOnlySpan<byte> content, string message) =>
-        (Read(recorded, ContentLength) ^ Read(content, ContentLength)) is var headers
-        && !Matches(Headers, headers) && headers != HeadersWithoutTenant
-            ? new(
+    internal CatgaError? Check(ReadOnlySpan<byte> recorded, ReadOnlySpan<byte> content, string message)
+    {
+        ulong headers = Read(recorded, ContentLength) ^ Read(content, ContentLength);
+        ulong user = Read(recorded, UserOffset) ^ Read(content, UserOffset);
+        if (!Matches(Headers, headers) && headers != HeadersWithoutTenant)
+        {
+            return new(
                 ClusterErrorCodes.IdReused,
                 $"{message} was sent before with the same ID and other context headers. Use a new ID for a new "
-                + "message. If a header differs between attempts, pass its name to AllowHeadersToChange.")
-        : !Matches(User, Read(recorded, UserOffset) ^ Read(content, UserOffset))
-            ? new(ClusterErrorCodes.IdReused, $"Another user has sent {message} with the same ID. Use a new ID.")
-        : null;
+                + "message. If a header differs between attempts, pass its name to AllowHeadersToChange.");
+        }
+
+        if (!Matches(User, user))
+            return new(ClusterErrorCodes.IdReused, $"Another user has sent {message} with the same ID. Use a new ID.");
+
+        // Nothing in such a reply tells a retry from the request of another tenant.
+        return MayMeetOtherTenant && headers != Headers && (user == 0 || user == Anonymous)
+            ? CatgaError.Conflict(
+                $"{message} was handled with this ID before tenants were declared, so the tenant of its reply is "
+                + "unknown. Check whether your request has taken effect, and use a new ID only if it has not.")
+            : null;
+    }
 
     private static bool Matches(ulong? own, ulong recorded) => own is null || recorded == 0 || own == recorded;
 

@@ -38,7 +38,7 @@ static class TenantShop
 
     /// <summary>Makes a call in an HTTP request of a tenant, or in a request that lacks its tenant.</summary>
     public static async Task<TResult> AsAsync<TService, TResult>(
-        this WebApplication app, string? tenant, Func<TService, ValueTask<TResult>> call, string user = "ann")
+        this WebApplication app, string? tenant, Func<TService, ValueTask<TResult>> call, string? user = "ann")
         where TService : notnull
     {
         (Guid id, Task<TResult>? ended) = (Guid.NewGuid(), null);
@@ -54,7 +54,7 @@ static class TenantShop
         app.AsAsync(tenant, call);
 
     /// <summary>Buys with an idempotency key. Returns the ticket, or the status of a refusal.</summary>
-    public static async Task<string> BuyAsync(this WebApplication app, string? tenant, string key, string user = "ann")
+    public static async Task<string> BuyAsync(this WebApplication app, string? tenant, string key, string? user = "ann")
     {
         using HttpClient client = app.ClientOf(tenant, user);
         client.DefaultRequestHeaders.Add("Idempotency-Key", key);
@@ -62,17 +62,18 @@ static class TenantShop
         return answer.IsSuccessStatusCode ? await answer.Content.ReadAsStringAsync() : $"{(int)answer.StatusCode}";
     }
 
-    public static async Task<string> BookAsync(this WebApplication app, string? tenant, Guid id, string user = "ann") =>
+    public static async Task<string> BookAsync(this WebApplication app, string? tenant, Guid id, string? user = "ann") =>
         (await app.AsAsync(tenant, (ISender sender) => sender.SendAsync(new Book(id)), user)).Match(ticket => ticket, error => error.Code);
 
     public static Task SeeAsync(params string[] lines) => UntilAsync(string.Join(", ", lines), () => lines.All(Seen.Contains));
 
     private static string QueryOf(string? tenant) => tenant is null ? "" : $"?tenant={tenant}";
 
-    private static HttpClient ClientOf(this WebApplication app, string? tenant, string user)
+    private static HttpClient ClientOf(this WebApplication app, string? tenant, string? user)
     {
         HttpClient client = Catga.Compatibility.Tests.Programs.Stage.ClientOf(app);
-        client.DefaultRequestHeaders.Add("User", user);
+        if (user is not null)
+            client.DefaultRequestHeaders.Add("User", user);
         if ((app.Configuration["forgedHeader"] ?? tenant) is { } header)
             client.DefaultRequestHeaders.Add("X-Tenant-ID", header);
         return client;

@@ -46,8 +46,18 @@ async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
 
     if (attempts > 1)
     {
+        for (int attempt = 1; attempt < attempts; attempt++)
+            Assert.False(await SendAsync(new LogIn("banned", "wrong")));
         Assert.False(await SendAsync(new Ban("banned")));
         Assert.True(await SendAsync(new LogIn("banned", "Secret-4-all")));
+
+        // An edit that fails, because a login has reset the count in the meantime, does not bring that count back.
+        Assert.False(await SendAsync(new LogIn("banned", "wrong")));
+        await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
+        IdentityUser stale = (await scope.ServiceProvider.GetRequiredService<UserManager<IdentityUser>>().FindByNameAsync("banned"))!;
+        Assert.True(await SendAsync(new LogIn("banned", "Secret-4-all")));
+        Assert.False((await scope.ServiceProvider.GetRequiredService<ISender>().SendAsync(new Edit(stale))).IsSuccess);
+        Assert.Equal(0, await InScopeAsync(app, async (Members members) => (await members.Users.SingleAsync(user => user.Id == stale.Id)).AccessFailedCount));
     }
 
     Task<bool> SendAsync(ICommand command) => InScopeAsync(app, async (ISender sender) => (await sender.SendAsync(command)).IsSuccess);
@@ -63,6 +73,8 @@ record LogIn(string Name, string Password, Func<Task>? AfterRead = null) : IComm
 
 record Visit(string Name) : ICommand;
 
+record Edit(IdentityUser User) : ICommand;
+
 record Ban(string Name) : ICommand;
 
 class Members(DbContextOptions<Members> options) : IdentityDbContext(options)
@@ -75,8 +87,11 @@ class Members(DbContextOptions<Members> options) : IdentityDbContext(options)
 }
 
 class Handlers(SignInManager<IdentityUser> logins, Members members, ISender sender)
-    : IRequestHandler<LogIn>, IRequestHandler<Visit>, IRequestHandler<Ban>
+    : IRequestHandler<LogIn>, IRequestHandler<Visit>, IRequestHandler<Ban>, IRequestHandler<Edit>
 {
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Edit edit, CancellationToken cancellationToken) =>
+        (await logins.UserManager.SetPhoneNumberAsync(edit.User, "555-0100")).Succeeded ? Unit.Value : CatgaError.Conflict("Edit again.");
+
     public async ValueTask<CatgaResult<Unit>> HandleAsync(LogIn login, CancellationToken cancellationToken)
     {
         members.Add(new IdentityRole(login.Name));
@@ -98,6 +113,7 @@ class Handlers(SignInManager<IdentityUser> logins, Members members, ISender send
     {
         IdentityUser user = (await logins.UserManager.FindByNameAsync(ban.Name))!;
         Assert.True((await logins.UserManager.SetLockoutEndDateAsync(user, DateTimeOffset.MaxValue)).Succeeded);
+        Assert.True((await logins.UserManager.ResetAccessFailedCountAsync(user)).Succeeded);
         return CatgaError.Conflict("The user has open orders.");
     }
 }

@@ -55,6 +55,18 @@ await CheckAsync("A savepoint of the caller", (request, write) => request.Ledger
     await request.SendAsync(() => write("after"));
     await own.CommitAsync();
 }), "before", "after");
+await CheckAsync("Two savepoints of the caller", (request, write) => request.Ledger.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+{
+    await using IDbContextTransaction own = await request.Ledger.Database.BeginTransactionAsync();
+    await own.CreateSavepointAsync("first");
+    await request.SendAsync(() => write("kept"));
+    await own.CreateSavepointAsync("second");
+    await request.SendAsync(() => write("undone"));
+    await own.CreateSavepointAsync("third");
+    await own.RollbackToSavepointAsync("second");
+    await request.SendAsync(() => write("after"));
+    own.Commit();
+}), "kept", "after");
 int attempts = 0;
 await CheckAsync("A retry", (request, write) => request.SendAsync(async () =>
 {

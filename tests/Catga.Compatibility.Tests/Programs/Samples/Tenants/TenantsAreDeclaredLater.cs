@@ -9,15 +9,38 @@ foreach (bool hadHeader in (bool[])[true, false])
 {
     foreach (string store in (string[])[await NewPostgresAsync(), NewFolder()])
         await cases.RunAsync($"{store}, with a header: {hadHeader}", () => CheckAsync(store, hadHeader));
+    foreach (string store in (string[])[await NewPostgresAsync(), NewFolder()])
+        await cases.RunAsync($"{store}, without users, with a header: {hadHeader}", () => CheckAnonymousAsync(store, hadHeader));
+}
+
+static Task<WebApplication> OpenBeforeAsync(string store, bool hadHeader, string[] node) => hadHeader
+    ? OpenAsync(store, services => services.AddContextHeaders("x-tenant-id"), [.. node, "readsHeaders=1"])
+    : OpenAsync(store, _ => { }, node);
+
+// Without a header or a user, nothing shows whose reply it is.
+static async Task CheckAnonymousAsync(string store, bool hadHeader)
+{
+    string address = NewAddresses(1)[0];
+    string[] node = [$"urls={address}", $"Cluster:LocalNodeEndpoint={address}"];
+    Guid id = Guid.NewGuid();
+    async Task<string[]> SendAsync(WebApplication shop, string tenant) =>
+        [(await shop.BuyAsync(tenant, "1", user: null)).Trim('"'), await shop.BookAsync(tenant, id, user: null)];
+    WebApplication before = await OpenBeforeAsync(store, hadHeader, node);
+    string[] replies = await SendAsync(before, "north");
+    await before.StopAsync();
+
+    WebApplication app = await OpenAsync(store, services => services.AddTenantFromHeader("x-tenant-id"), node);
+    string[] refusals = ["409", CatgaErrorCodes.Conflict];
+    Assert.Equal(hadHeader ? ["south", "south"] : refusals, (await SendAsync(app, "south")).Select(reply => reply.Split(' ')[^1]));
+    Assert.Equal(hadHeader ? replies : refusals, await SendAsync(app, "north"));
+    Assert.EndsWith(" south", await app.BookAsync("south", Guid.NewGuid(), user: null));
 }
 
 static async Task CheckAsync(string store, bool hadHeader)
 {
     string address = NewAddresses(1)[0];
     string[] node = [$"urls={address}", $"Cluster:LocalNodeEndpoint={address}"];
-    WebApplication before = await (hadHeader
-        ? OpenAsync(store, services => services.AddContextHeaders("x-tenant-id"), [.. node, "readsHeaders=1"])
-        : OpenAsync(store, _ => { }, node));
+    WebApplication before = await OpenBeforeAsync(store, hadHeader, node);
     (Guid id, Guid batch) = (Guid.NewGuid(), Guid.NewGuid());
     (string bought, string booked) = (await before.BuyAsync("north", "1"), await before.BookAsync("north", id));
     (await before.JobsAsync("north", jobs => jobs.SendAtAsync(new Note("delayed"), Tomorrow, id))).GetValueOrThrow();

@@ -1,0 +1,61 @@
+// A command carries a new entity with an event. Its first attempt saves and then fails, and [Retry] runs it again.
+// Uses: Cases
+// Uses: Ledger
+using Catga.Behaviors;
+
+using Cases cases = new();
+WebApplication app = await Ledger.StartAsync(await NewPostgresAsync(), services => services
+    .Configure<ResilienceOptions>(options => (options.Retry.MaxRetryAttempts, options.Retry.Delay) = (1, TimeSpan.Zero))
+    .Configure<EntityFrameworkOptions>(options => options.PublishDomainEvents<Parcel>(parcel => parcel.Events, parcel => parcel.Events.Clear())));
+async Task CheckAsync(string name, Func<Request, Parcel, Task> send, params string[] notes) => await cases.RunAsync(name, async () =>
+{
+    await using Request request = new(app);
+    await request.Ledger.Notes.ExecuteDeleteAsync();
+    await send(request, new() { Events = { new Stamped("packed") } });
+    Assert.Equal(notes, await request.ReadNotesAsync());
+});
+
+await CheckAsync("A command", (request, parcel) => request.SendAsync(new Ship(parcel, Failures: 1)), "packed");
+await CheckAsync("A nested command", (request, parcel) => request.SendAsync(() => request.SendAsync(new Ship(parcel, Failures: 1))), "packed");
+await CheckAsync("The caller adds an event, and sends the command again", async (request, parcel) =>
+{
+    Ship ship = new(parcel, Failures: 2);
+    Assert.False(await request.SendAsync(ship));
+    parcel.Events.Add(new Stamped("rerouted"));
+    Assert.True(await request.SendAsync(ship));
+}, "packed", "rerouted");
+
+class Parcel
+{
+    public int Id { get; set; }
+
+    public List<INotification> Events { get; } = [];
+}
+
+partial class Ledger
+{
+    partial void AddEntities(ModelBuilder model) => model.Entity<Parcel>().Ignore(parcel => parcel.Events);
+}
+
+record Stamped(string Text) : INotification;
+
+record Ship(Parcel Parcel, int Failures) : ICommand
+{
+    public int Attempts { get; set; }
+}
+
+[Retry]
+class ShipHandler(Ledger ledger) : IRequestHandler<Ship>
+{
+    public async ValueTask<CatgaResult<Unit>> HandleAsync(Ship ship, CancellationToken cancellationToken)
+    {
+        ledger.Add(ship.Parcel);
+        await ledger.SaveChangesAsync(cancellationToken);
+        return ++ship.Attempts <= ship.Failures ? CatgaError.Unavailable("The carrier is busy.") : Unit.Value;
+    }
+}
+
+class StampedHandler(Ledger ledger) : INotificationHandler<Stamped>
+{
+    public async ValueTask HandleAsync(Stamped stamped, CancellationToken cancellationToken) => ledger.Add(new Note { Text = stamped.Text });
+}
