@@ -16,7 +16,7 @@ internal sealed class HttpResponseMapper<TResponse>
     internal HttpResponseMapper(Type? request)
     {
         _request = request;
-        _choice = _kind is null ? null : ResultType.FindAttribute(request);
+        _choice = ResultType.FindAttribute(request);
         _kind = WantsWholeObject(_choice) || _kind is HttpResult ? null : _kind;
     }
 
@@ -53,8 +53,12 @@ internal sealed class HttpResponseMapper<TResponse>
     {
         if (!result.TryGetValue(out TResponse? response, out CatgaError? error))
             return error.ToHttpResult();
+        if (_kind is null && response is IResultType derived and not IResult && !WantsWholeObject(_choice))
+            return derived.ToError()?.ToHttpResult() ?? Answer(response);
         if (_kind is null || response is null)
             return Answer(response);
+        if (_kind is OneOfResult { IsDeclared: false } && BodyOf(response) is IResult own and not IResultType)
+            return own;
         if (_kind.FindError(response) is { } failure)
             return RespondToFailure(response, failure);
 

@@ -13,7 +13,7 @@ public static class ResultTypeExtensions
     /// </param>
     /// <returns>The error; null if the request succeeded.</returns>
     public static CatgaError? FindError<TResponse>(this CatgaResult<TResponse> result, Type? requestType = null) =>
-        result.Error ?? (ResultType.For<TResponse>.Type?.FindError(result.Value) is { } error
+        result.Error ?? (ResultType.For<TResponse>.FindError(result.Value) is { } error
             && ResultType.FindChoice(requestType) != false ? error : null);
 
     /// <summary>Returns the response, and throws if the request has failed or the response is a failure.</summary>

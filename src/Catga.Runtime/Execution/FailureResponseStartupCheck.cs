@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Catga.Dispatch;
 using Catga.ResultTypes;
 using Catga.Startup;
@@ -17,14 +18,9 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
                 continue;
 
             Type response = route.HandlerService.GenericTypeArguments[1];
-            var kind = ResultType.Of(response);
-            if ((kind is null ? !LooksLikeOne(response) : kind.IsDeclared) || !Saves(route))
-                continue;
-
-            if (ResultType.FindChoice(route.MessageType) != false
-                && (kind?.UnknownCases ?? [response]) is [_, ..] unknown)
+            if (FindUnknown(response) is ([_, ..] unknown, bool isEvident)
+                && Saves(route) && ResultType.FindChoice(route.MessageType) != false)
             {
-                bool isEvident = kind is null ? ResultType.DescribesErrors(response) : unknown.Any(ResultType.IsError);
                 (isEvident ? refused : saved)
                     .Add($"{TypeNames.Of(route.MessageType)} ({string.Join(", ", unknown.Select(TypeNames.Of))})");
             }
@@ -35,6 +31,20 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
         if (refused.Count > 0)
             report.Refuse(WarningFilter.Format(WarningCode.UnknownResultType, Describe(refused)));
         return default;
+    }
+
+    /// <summary>Finds the types in a response that may be failures, and whether one of them evidently is.</summary>
+    private static (Type[] Unknown, bool IsEvident) FindUnknown(Type response)
+    {
+        if (ResultType.OfResponse(response) is { } kind)
+            return kind.IsDeclared ? ([], false) : (kind.UnknownCases, kind.UnknownCases.Any(ResultType.IsError));
+        if (LooksLikeOne(response))
+            return ([response], ResultType.DescribesErrors(response));
+
+        // A closed hierarchy is usually plain data, so only the cases that are named like errors count.
+        Type[] cases =
+            response.IsAbstract ? AttributeReader.Find<IsClosedTypeAttribute>(response)?.DerivedTypes ?? [] : [];
+        return ([.. cases.Where(each => ResultType.IsError(each) && !each.IsAssignableTo(typeof(IResultType)))], true);
     }
 
     // The list is complete, because each command needs its own decision.

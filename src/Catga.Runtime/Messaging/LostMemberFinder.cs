@@ -151,7 +151,7 @@ internal sealed class LostMemberFinder(JsonSerializerOptions json)
         // Generated JSON metadata may lack the actual type of a collection.
         if (IsInMemory(type))
             return new([], [], HasItems: ContractOf(type)?.ElementType is not { } item || CanHaveMembers(item));
-        if (type.IsAssignableTo(typeof(IUnion)))
+        if (type.IsDefined(typeof(UnionAttribute), inherit: false))
             return new([], type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic), HasItems: false);
         if (ContractOf(type) is not { Kind: JsonTypeInfoKind.Object } contract)
             return new([], [], HasItems: false);

@@ -1,5 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -15,18 +15,28 @@ namespace Catga.Messaging;
 /// </remarks>
 internal sealed class UnionConverter : JsonConverter<object>
 {
-    private readonly Type _union;
+    /// <summary>The member of a union without a value. An empty object may have been another type's value.</summary>
+    internal const string Empty = "$empty";
 
+    private readonly Type _union;
+    private readonly UnionResult _reader;
+    private readonly MemberInfo? _otherMember;
+
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = ResultType.IsPreserved)]
     private UnionConverter(Type union)
     {
-        _union = union;
+        (_union, _reader) = (union, new(union));
+        _otherMember = Array.Find(
+            union.GetMembers(BindingFlags.Public | BindingFlags.Instance),
+            member => member is FieldInfo { IsInitOnly: false } or PropertyInfo { SetMethod.IsPublic: true }
+                && member.Name is not "Value" && !member.IsDefined(typeof(JsonIgnoreAttribute)));
         Cases =
         [
-            .. from constructor in UnionResult.FindConstructors(union)
-               group constructor by TypeNames.Of(UnionResult.CaseOf(constructor)) into named
-               from constructor in named
-               let type = UnionResult.CaseOf(constructor)
-               select new UnionCase(named.Count() == 1 ? named.Key : type.ToString(), type, constructor),
+            .. from factory in UnionResult.FindFactories(union)
+               group factory by TypeNames.Of(UnionResult.CaseOf(factory)) into named
+               from factory in named
+               let type = UnionResult.CaseOf(factory)
+               select new UnionCase(named.Count() == 1 ? named.Key : type.ToString(), type, factory),
         ];
     }
 
@@ -36,35 +46,49 @@ internal sealed class UnionConverter : JsonConverter<object>
 
     public override object? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        object? union = null;
+        (object? union, int count) = (null, 0);
         if (reader.TokenType != JsonTokenType.StartObject)
             throw new JsonException($"A {_union} must be an object.");
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            UnionCase? found = Find(reader.GetString()!);
+            string name = reader.GetString()!;
             reader.Read();
 
             // The notes of a stored value are in a null member.
             if (reader.TokenType == JsonTokenType.Null)
                 continue;
-            if (found is null || union is not null)
-                throw new JsonException($"A {_union} must have one member, with the name of one of its cases.");
-            union = found.Constructor.Invoke([JsonSerializer.Deserialize(ref reader, options.GetTypeInfo(found.Type))]);
+
+            count++;
+            union = (name, reader.TokenType) is (Empty, JsonTokenType.True) ? ResultTypeJsonContracts.DefaultOf(_union)
+                : Find(name) is { } found
+                    ? found.Create(JsonSerializer.Deserialize(ref reader, options.GetTypeInfo(found.Type)))
+                : throw DescribeWrongMembers();
         }
 
-        // An empty object is a union without a value.
-        return union ?? ResultTypeJsonContracts.DefaultOf(_union);
+        return count == 1 ? union : throw DescribeWrongMembers();
     }
 
     public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options)
     {
+        if (_otherMember is not null)
+        {
+            throw new NotSupportedException(
+                $"The union {TypeNames.Of(_union)} would lose its member {_otherMember.Name}, because only the value "
+                + "of its case is stored. Move the member into the cases, or add a converter to "
+                + "MessageSerializerOptions.Json.");
+        }
+
         writer.WriteStartObject();
-        if (((IUnion)value).Value is { } content)
+        if (_reader.CaseValueOf(value) is { } content)
         {
             UnionCase found = Array.Find(Cases, each => each.Type == content.GetType())
                 ?? Cases.First(each => each.Type.IsInstanceOfType(content));
             writer.WritePropertyName(found.Name);
             JsonSerializer.Serialize(writer, content, options.GetTypeInfo(found.Type));
+        }
+        else
+        {
+            writer.WriteBoolean(Empty, value: true);
         }
 
         writer.WriteEndObject();
@@ -75,16 +99,23 @@ internal sealed class UnionConverter : JsonConverter<object>
 
     internal UnionCase? Find(string name) => Array.Find(Cases, each => each.Name == name);
 
+    private JsonException DescribeWrongMembers() =>
+        new($"A {_union} must have one member, with the name of one of its cases.");
+
     /// <summary>A case of the union.</summary>
     /// <param name="Name">The name of its type, with the namespace and type arguments if two cases share it.</param>
     /// <param name="Type">Its type.</param>
-    /// <param name="Constructor">Creates the union from a value of that type.</param>
-    internal sealed record UnionCase(string Name, Type Type, ConstructorInfo Constructor);
+    /// <param name="Factory">Creates the union from a value of that type.</param>
+    internal sealed record UnionCase(string Name, Type Type, MethodBase Factory)
+    {
+        internal object? Create(object? value) =>
+            Factory is ConstructorInfo constructor ? constructor.Invoke([value]) : Factory.Invoke(obj: null, [value]);
+    }
 
     /// <summary>Creates the converter for each union that has none of the application.</summary>
     internal sealed class Factory : JsonConverterFactory
     {
-        public override bool CanConvert(Type typeToConvert) => UnionResult.FindConstructors(typeToConvert).Length > 0
+        public override bool CanConvert(Type typeToConvert) => UnionResult.FindFactories(typeToConvert).Length > 0
             && AttributeReader.Find<JsonConverterAttribute>(typeToConvert) is null;
 
         public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>

@@ -42,6 +42,9 @@ internal static class PreservedTypeReader
         IEnumerable<ITypeSymbol> results = requests
             .SelectMany(request => request.ImplementationsOf(KnownTypeNames.Request))
             .Select(request => request.TypeArguments[0])
+            .Select(type => type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T
+                ? ((INamedTypeSymbol)type).TypeArguments[0]
+                : type)
             .Where(IsResultType);
         IEnumerable<ITypeSymbol> serialized = declared.Concat(FindPublicJsonContexts(compilation))
             .SelectMany(type => type.GetAttributes())

@@ -105,7 +105,7 @@ internal sealed class TypeGraph
 
         return parts
             .Concat(named.GetMembers().Select(ValueTypeOf).OfType<ITypeSymbol>())
-            .Concat(named.UnionCases())
+            .Concat(named.UnionCases().Concat(named.UnionProviders()))
             .Concat(named.SelfAndBases().Skip(1).Take(1).Where(parent => parent.BaseType is not null))
             .Concat(_derivedTypes[named.OriginalDefinition]);
     }

@@ -4,6 +4,8 @@ namespace Catga.SourceGen.Reading;
 
 internal static class TypeSymbolExtensions
 {
+    private const string CompilerServices = "System.Runtime.CompilerServices.";
+
     /// <summary>Shows full type names, keywords for special types, and question marks of type arguments.</summary>
     private static readonly SymbolDisplayFormat FullFormat = SymbolDisplayFormat.FullyQualifiedFormat
         .AddMiscellaneousOptions(SymbolDisplayMiscellaneousOptions.IncludeNullableReferenceTypeModifier);
@@ -24,11 +26,16 @@ internal static class TypeSymbolExtensions
 
     /// <summary>Returns the cases of a union of C#; none for another type.</summary>
     internal static IEnumerable<ITypeSymbol> UnionCases(this ITypeSymbol type) =>
-        type is INamedTypeSymbol union
-        && type.AllInterfaces.Any(each => each.Is("System.Runtime.CompilerServices.IUnion"))
-            ? union.InstanceConstructors.Where(each => each.Parameters.Length == 1)
-                .Select(each => each.Parameters[0].Type)
+        type is INamedTypeSymbol union && (union.AllInterfaces.Any(each => each.Is(CompilerServices + "IUnion"))
+            || union.GetAttributes().Any(each => each.AttributeClass.Is(CompilerServices + "UnionAttribute")))
+            ? union.UnionProviders().SelectMany(each => each.GetMembers("Create")).OfType<IMethodSymbol>()
+                .Concat(union.InstanceConstructors)
+                .Where(each => each.Parameters.Length == 1).Select(each => each.Parameters[0].Type)
             : [];
+
+    /// <summary>Returns the interface in which a handwritten union declares its members, if it has one.</summary>
+    internal static IEnumerable<INamedTypeSymbol> UnionProviders(this ITypeSymbol type) =>
+        type.Interfaces.Where(each => each.Name == "IUnionMembers");
 
     /// <summary>True when the type has this metadata name, such as <c>Catga.IRequestHandler`2</c>.</summary>
     internal static bool Is(this ITypeSymbol? type, string metadataName) =>

@@ -36,7 +36,6 @@ internal class ResultType(Type type)
                 "Ardalis.Result.IResult" => (new ArdalisResult(type), "Status"),
                 "FluentResults.IResultBase" => (new FluentResult(type), "Errors"),
                 "OneOf.IOneOf" => (new OneOfResult(type), "Value"),
-                "System.Runtime.CompilerServices.IUnion" => (new UnionResult(type), "Value"),
                 "CSharpFunctionalExtensions.IResult" => (new FunctionalResult(type), "IsFailure"),
                 "Microsoft.AspNetCore.Http.IResult" when !type.IsAssignableTo(typeof(IResultType)) =>
                     (new HttpResult(type), ""),
@@ -46,8 +45,12 @@ internal class ResultType(Type type)
                 return known;
         }
 
-        return type.IsAssignableTo(typeof(IResultType)) ? new(type) : null;
+        return UnionResult.FindFactories(type).Length > 0 ? new UnionResult(type)
+            : type.IsAssignableTo(typeof(IResultType)) ? new(type) : null;
     }
+
+    /// <summary>Returns the reader for a response, which can be a nullable result type.</summary>
+    internal static ResultType? OfResponse(Type type) => Of(Nullable.GetUnderlyingType(type) ?? type);
 
     /// <summary>Returns what <see cref="RecognizeResultTypeAttribute"/> says; null if there is none.</summary>
     internal static bool? FindChoice(Type? request) => FindAttribute(request)?.IsRecognized;
@@ -134,6 +137,10 @@ internal class ResultType(Type type)
     /// <summary>Caches the lookup for each response type.</summary>
     internal static class For<TResponse>
     {
-        internal static readonly ResultType? Type = Of(typeof(TResponse));
+        internal static readonly ResultType? Type = OfResponse(typeof(TResponse));
+
+        /// <summary>Finds the failure in a response. A type that derives from its declared type can be one.</summary>
+        internal static CatgaError? FindError(TResponse response) => Type is not null ? Type.FindError(response)
+            : !typeof(TResponse).IsValueType && response is IResultType derived ? derived.ToError() : null;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -277,8 +278,33 @@ public sealed partial class WholeValueTests
         Assert.Equal(new Box<NewLevel>(NewLevel.FinalNotice), Send<Box<Either<Gone, Box<NewLevel>>>>(notice).Value.Value);
         Assert.Equal(new Box<NewLevel>(NewLevel.FinalNotice), Reply<Either<Gone, Box<NewLevel>>>(notice.Value).GetValueOrThrow().Value);
         Assert.Contains("'amount'", Refusal<Either<Box<Amounted>, Gone>>(new Either<Box<Totaled>, Gone>(new Box<Totaled>(new(70)))));
-        Assert.Contains("another type or format", Refusal<Box<Either<Totaled, Gone>>>(notice));
+        Assert.Contains("none of the union's cases", Refusal<Box<Either<Totaled, Gone>>>(notice));
+        Assert.Contains("none of the union's cases", Refusal<Box<Either<Totaled, Gone>>>(new Box<Gone>(new())));
         Assert.Throws<UnreadableValueException>(() => Read<Box<Either<Totaled, Gone>>>("""{"value":null}"""));
+    }
+
+    [Fact]
+    public void A_renamed_case_is_read_with_a_conversion()
+    {
+        Either<Totaled, int> union = new Totaled(70);
+        Box<OldShape> derived = new(new OldCircle(2));
+        Assert.Contains("AddConversion<WholeValueTests.Either", Refusal<Either<WithOptions, int>>(union));
+
+        _options = Configure(services => services
+            .AddConversion<Either<WithOptions, int>>(json => json["WholeValueTests.WithOptions"] = json.Remove("WholeValueTests.Totaled", out JsonNode? value) ? value : null)
+            .AddConversion<NewShape>(json => json["$type"] = "round"));
+
+        Assert.Equal(new WithOptions(70), Send<Either<WithOptions, int>>(union).Value);
+        Assert.Equal(new NewCircle(2), Send<Box<NewShape>>(derived).Value);
+    }
+
+    [Fact]
+    public void A_handwritten_union_arrives_unless_it_has_another_member()
+    {
+        AssertArrives<Box<Handwritten>>(new(new(5m)));
+        AssertArrives<Box<Provided>>(new(Provided.IUnionMembers.Create(new Gone())));
+
+        Assert.Contains("its member Note", Assert.ThrowsAny<Exception>(() => Send<Annotated>(new Annotated(5) { Note = "urgent" })).Message);
     }
 
     [Fact]
@@ -332,6 +358,51 @@ public sealed partial class WholeValueTests
     private CatgaResult<T> Reply<T>(object response) => _options.Values.ReadReply<T>(_options.Values.WriteResponse(response, response.GetType()));
 
     private union Either<TFirst, TSecond>(TFirst, TSecond);
+
+    [Union]
+    private sealed record Handwritten
+    {
+        public Handwritten(in decimal amount) => Value = amount;
+
+        public Handwritten(string text) => Value = text;
+
+        public object? Value { get; }
+    }
+
+    [Union]
+    private sealed record Provided : Provided.IUnionMembers
+    {
+        private object? _value;
+
+        public interface IUnionMembers
+        {
+            object? Value { get; }
+
+            static Provided Create(Gone gone) => new() { _value = gone };
+
+            static Provided Create(int number) => new() { _value = number };
+        }
+
+        object? IUnionMembers.Value => _value;
+    }
+
+    [Union]
+    private sealed class Annotated(int number)
+    {
+        public object? Value => number;
+
+        public string? Note { get; init; }
+    }
+
+    [JsonDerivedType(typeof(OldCircle), "circle")]
+    private abstract record OldShape;
+
+    private sealed record OldCircle(int Radius) : OldShape;
+
+    [JsonDerivedType(typeof(NewCircle), "round")]
+    private abstract record NewShape;
+
+    private sealed record NewCircle(int Radius) : NewShape;
 
     private sealed record Gone;
 

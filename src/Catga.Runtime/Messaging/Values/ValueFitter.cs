@@ -72,9 +72,9 @@ internal sealed class ValueFitter(
     private JsonNode? Fit(JsonNode? node, JsonShape? shape, Place place) => (node, shape?.Kind) switch
     {
         (JsonObject members, JsonTypeInfoKind.Object) => FitObject(members, shape!, place),
+        (JsonObject cases, JsonTypeInfoKind.Dictionary) when shape!.Union is not null => FitUnion(cases, shape, place),
         (JsonObject entries, JsonTypeInfoKind.Dictionary) => new JsonObject(entries.Select(entry =>
-            KeyValuePair.Create(entry.Key, Fit(entry.Value, shape!.FindEntry(entry.Key), place.Append(
-                shape.Union is null ? ValueNotes.AnyKey : ValueNotes.Segment(entry.Key)))))),
+            KeyValuePair.Create(entry.Key, Fit(entry.Value, shape!.Items, place.Append(ValueNotes.AnyKey))))),
         (JsonArray items, JsonTypeInfoKind.Enumerable) =>
             new JsonArray([.. items.Select(item => Fit(item, shape!.Items, place))]),
         (JsonValue value, JsonTypeInfoKind.None) =>
@@ -83,6 +83,22 @@ internal sealed class ValueFitter(
             : FitNumber(value, shape.Contract.Type, place),
         _ => node?.DeepClone(),
     };
+
+    private JsonObject FitUnion(JsonObject written, JsonShape shape, Place place)
+    {
+        bool HasCase(JsonObject union) =>
+            union.Any(each => each.Key is UnionConverter.Empty || shape.Union!.Find(each.Key) is not null);
+        Type type = shape.Contract.Type;
+        if (!HasCase(written) && conversions.TryGetValue(type, out Action<JsonObject>? convert))
+            written = Convert(written, convert, type);
+
+        // The name is not shown, because the value may have been a dictionary, whose keys are content.
+        if (!HasCase(written))
+            throw new UnreadableValueException(type, "The value names none of the union's cases.");
+
+        return new(written.Select(entry => KeyValuePair.Create(
+            entry.Key, Fit(entry.Value, shape.FindEntry(entry.Key), place.Append(ValueNotes.Segment(entry.Key))))));
+    }
 
     private JsonObject FitObject(JsonObject written, JsonShape declared, Place place)
     {
@@ -105,7 +121,11 @@ internal sealed class ValueFitter(
         }
         catch (JsonException)
         {
-            return FitMembers(Convert(written, convert, shape.Contract.Type), shape, declared, place, role);
+            // The conversion can name another derived type.
+            JsonObject converted = Convert(written, convert, shape.Contract.Type);
+            if (declared.Discriminator is { } member && converted[member]?.ToString() is { } derived)
+                shape = declared.FindDerived(derived) ?? declared;
+            return FitMembers(converted, shape, declared, place, role);
         }
     }
 

@@ -4,9 +4,9 @@ using OneOf;
 
 string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(() => Ledger.StartAsync(NewSqlite()))).Message;
 
-foreach (string command in (string[])["Debit", "Reserve", "Ship", "Import", "Invite", "Cancel"])
+foreach (string command in (string[])["Debit", "Reserve", "Ship", "Import", "Invite", "Cancel", "Refund", "Return", "Reorder"])
     Assert.Matches($@"CATGA7111: [^\n]*\b{command} \(", refusal);
-foreach (string command in (string[])["Charge", "Chat", "Scan", "Save", "Try"])
+foreach (string command in (string[])["Charge", "Chat", "Scan", "Save", "Try", "Draw"])
     Assert.DoesNotContain($"{command} (", refusal);
 
 record ServiceResponse<T>(bool Success, string Message, T Data);
@@ -24,6 +24,26 @@ record Attempt(bool Succeeded, string Card);
 union Canceled(int, ValidationError);
 
 record Cancel : ICommand<Canceled>;
+
+union Returned(string, Canceled);
+
+closed record Stock;
+
+sealed record Reordered : Stock;
+
+sealed record OutOfStockError : Stock;
+
+closed record Shape;
+
+sealed record Circle : Shape;
+
+record Refund : ICommand<Canceled?>;
+
+record Return : ICommand<Returned>;
+
+record Reorder : ICommand<Stock>;
+
+record Draw : ICommand<Shape>;
 
 record Debit : ICommand<ServiceResponse<int>>;
 
@@ -53,6 +73,14 @@ abstract class Unused<TCommand, TResponse> : IRequestHandler<TCommand, TResponse
 }
 
 class CancelHandler : Unused<Cancel, Canceled>;
+
+class RefundHandler : Unused<Refund, Canceled?>;
+
+class ReturnHandler : Unused<Return, Returned>;
+
+class ReorderHandler : Unused<Reorder, Stock>;
+
+class DrawHandler : Unused<Draw, Shape>;
 
 class DebitHandler : Unused<Debit, ServiceResponse<int>>;
 
