@@ -74,9 +74,10 @@ internal sealed class ObjectSnapshot
     {
         foreach ((int index, (IEnumerable collection, object?[] kept)) in _collections.Index())
         {
-            object?[] items = _itemsAfterFailure is null || ItemsOf(collection) is not { } now
-                ? kept
-                : [.. Without(kept, Without(_itemsAfterFailure[index], now)), .. Without(now, _itemsAfterFailure[index])];
+            object?[] items = _itemsAfterFailure?[index] is { } failed && ItemsOf(collection) is { } now
+                && !now.SequenceEqual(failed)
+                    ? [.. Without(kept, Without(failed, now)), .. Without(now, failed)]
+                    : kept;
 
             // The caller may be enumerating a collection that has not changed, so leave it alone.
             if (collection.Cast<object?>().SequenceEqual(items))
