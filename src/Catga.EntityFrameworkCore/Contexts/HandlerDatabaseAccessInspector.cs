@@ -13,7 +13,6 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, MediatorRoot mediator)
 {
     private readonly ConcurrentDictionary<Type, bool> _usesContext = new();
-    private readonly ConcurrentDictionary<Type, bool> _mayBeRetried = new();
     private readonly ConcurrentDictionary<Type, Type[]?> _injected = new();
     private readonly ConcurrentDictionary<(Type Message, Type Context), bool> _getsEntity = new();
 
@@ -46,14 +45,6 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
         static (key, self) => self.Reach(key).Any(each => each == ServiceGraph.Any
             || each.IsAssignableTo(typeof(DbContext)) || each.Name is "IHttpContextAccessor"),
         this);
-
-    /// <summary>Whether a behavior outside the transaction of a request can run that transaction again.</summary>
-    internal bool MayBeRetried(Type message) => _mayBeRetried.GetOrAdd(
-        message,
-        static (key, state) => state.catalog.Find(key) is HandlerRoute
-            && state.mediator.FindRequest(key).Behaviors.Any(part => part.Order == BehaviorOrder.Retry
-                || (part.Order < BehaviorOrder.Transaction && !CatgaPackages.Contain(part.Type))),
-        (catalog, mediator));
 
     /// <summary>Whether the handlers of a message inject a context, or a service that can resolve any.</summary>
     internal bool MayInject(Type message, DbContext context) =>

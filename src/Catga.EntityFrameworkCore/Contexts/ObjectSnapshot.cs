@@ -17,7 +17,6 @@ internal sealed class ObjectSnapshot
     private readonly (IEnumerable Collection, object?[] Items)[] _collections;
     private readonly ObjectSnapshot[] _parts;
     private object? _copyAfterFailure;
-    private object?[][]? _itemsAfterFailure;
 
     internal ObjectSnapshot(object target, ITypeBase type)
     {
@@ -50,13 +49,8 @@ internal sealed class ObjectSnapshot
                 && now.Zip(each.Items, RuntimeHelpers.Equals).All(isSame => isSame))
         && Array.TrueForAll(_parts, static part => part.IsCurrent());
 
-    /// <summary>Makes <see cref="Restore"/> keep the changes to fields and collections from now on.</summary>
-    internal void RecordFailure()
-    {
-        _copyAfterFailure = Copy(_target);
-        _itemsAfterFailure = Array.ConvertAll(_collections, static each => ItemsOf(each.Collection) ?? each.Items);
-        Array.ForEach(_parts, static part => part.RecordFailure());
-    }
+    /// <summary>Makes <see cref="Restore"/> skip the fields that change from now on.</summary>
+    internal void RecordFailure() => _copyAfterFailure = Copy(_target);
 
     internal void Restore()
     {
@@ -72,13 +66,8 @@ internal sealed class ObjectSnapshot
 
     internal void RestoreCollections()
     {
-        foreach ((int index, (IEnumerable collection, object?[] kept)) in _collections.Index())
+        foreach ((IEnumerable collection, object?[] items) in _collections)
         {
-            object?[] items = _itemsAfterFailure?[index] is { } failed && ItemsOf(collection) is { } now
-                && !now.SequenceEqual(failed)
-                    ? [.. Without(kept, Without(failed, now)), .. Without(now, failed)]
-                    : kept;
-
             // The caller may be enumerating a collection that has not changed, so leave it alone.
             if (collection.Cast<object?>().SequenceEqual(items))
                 continue;
@@ -91,15 +80,6 @@ internal sealed class ObjectSnapshot
             foreach (object? item in items)
                 contract.GetMethod(nameof(IList.Add))!.Invoke(collection, [item]);
         }
-    }
-
-    // Unlike Except, this keeps equal items, and removes only one for each that is listed.
-    private static List<object?> Without(IEnumerable<object?> items, IEnumerable<object?> removed)
-    {
-        List<object?> rest = [.. items];
-        foreach (object? item in removed)
-            rest.Remove(item);
-        return rest;
     }
 
     [SuppressMessage("Usage", "CA1816", Justification = "The finalizer of a copy would release what the entity uses.")]

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Contexts;
@@ -11,6 +12,7 @@ internal sealed class ScopeContexts
     private readonly Lock _lock = new();
     private volatile DbContext[] _all = [];
     private HashSet<SnapshotCache>? _snapshots;
+    private ConcurrentDictionary<object, CallerEntitySnapshot?>? _retried;
 
     /// <summary>The contexts. The application may have disposed some of them.</summary>
     internal IReadOnlyList<DbContext> All => _all;
@@ -23,6 +25,13 @@ internal sealed class ScopeContexts
 
     /// <summary>Called for each event that the scope publishes during the saves of a commit.</summary>
     internal Action<object>? OnPublished { get; set; }
+
+    /// <summary>The requests that <c>[Retry]</c> is running, with the entities of their last failed attempt.</summary>
+    internal ConcurrentDictionary<object, CallerEntitySnapshot?> Retried =>
+        LazyInitializer.EnsureInitialized(ref _retried, static () => new(ReferenceEqualityComparer.Instance));
+
+    /// <summary>Whether <see cref="Retried"/> may have entries. Most scopes never need it.</summary>
+    internal bool HasRetried => _retried is not null;
 
     /// <summary>The entities that rollbacks have detached; null before the first one.</summary>
     internal DetachedEntityMonitor? DetachedEntities { get; set; }

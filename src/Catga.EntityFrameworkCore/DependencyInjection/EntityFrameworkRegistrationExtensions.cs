@@ -143,6 +143,7 @@ public static class EntityFrameworkRegistrationExtensions
         services.AddSingleton<IKeyFences>(static provider => provider.GetRequiredService<KeyedTaskCommitFence>());
         ContextCreationObserver.AddTo(services);
         UnsavedChangesBehavior.AddTo(services);
+        RetriedRequestBehavior.AddTo(services);
     }
 
     private static void AddOptions(IServiceCollection services, Action<EntityFrameworkOptions>? configure)

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.Extensions.Options;
 
@@ -19,8 +18,7 @@ internal sealed class FailedLogins(IServiceProvider services)
     private static readonly MethodInfo Store = ((Delegate)StoreAsync<object>).Method.GetGenericMethodDefinition();
 
     private List<DbContext>? _contexts;
-    private HashSet<object>? _attachedUsers;
-    private (Login? Before, Login After)[] _saving = [];
+    private Stack<KeyValuePair<(IEntityType, object?), Login>[]>? _saves;
     private Dictionary<(IEntityType Type, object? Id), Login>? _logins;
 
     /// <summary>Whether a nested command or an attempt was rolled back, which a commit does not show.</summary>
@@ -36,7 +34,7 @@ internal sealed class FailedLogins(IServiceProvider services)
         }
 
         (_contexts ??= []).Add(context);
-        context.ChangeTracker.Tracked += RecordAttached;
+        context.SaveChangesFailed += RecordFailed;
         context.SavingChanges += RecordSaving;
         context.SavedChanges += RecordSaved;
     }
@@ -45,9 +43,9 @@ internal sealed class FailedLogins(IServiceProvider services)
     /// <remarks>Only the row has the earlier count: Identity attaches an untracked user after it has counted.</remarks>
     internal async Task KeepAsync(bool isCommitted)
     {
-        foreach (DbContext context in _contexts?.Where(ScopeContexts.IsAlive) ?? [])
+        foreach (DbContext context in _contexts ?? [])
         {
-            context.ChangeTracker.Tracked -= RecordAttached;
+            context.SaveChangesFailed -= RecordFailed;
             context.SavingChanges -= RecordSaving;
             context.SavedChanges -= RecordSaved;
         }
@@ -55,7 +53,7 @@ internal sealed class FailedLogins(IServiceProvider services)
         if (_logins is null || (isCommitted && !HasRolledBack))
             return;
 
-        foreach (((IEntityType type, object? id), Login login) in _logins)
+        foreach (((IEntityType type, object? id), Login login) in _logins.Where(each => each.Value.IsCounted))
         {
             // The last allowed failure resets the count. A lockout that an administrator sets rolls back.
             (int From, int To)? earlier = login.Count > 0 ? (0, login.Count - 1)
@@ -97,40 +95,34 @@ internal sealed class FailedLogins(IServiceProvider services)
             .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), next)).ConfigureAwait(false);
     }
 
-    private void RecordAttached(object? sender, EntityTrackedEventArgs tracked)
-    {
-        if (!tracked.FromQuery && IsUser(tracked.Entry.Metadata))
-            (_attachedUsers ??= new(ReferenceEqualityComparer.Instance)).Add(tracked.Entry.Entity);
-    }
-
-    // The original values of a user that was just attached do not show what has changed.
-    private void RecordSaving(object? sender, SavingChangesEventArgs saving) => _saving =
+    // An interceptor can save again before the outer save has ended.
+    private void RecordSaving(object? sender, SavingChangesEventArgs saving) => (_saves ??= []).Push(
     [
         .. from user in new TrackedEntries((DbContext)sender!).Unsaved
            where user.State == EntityState.Modified && IsUser(user.Metadata)
-           let isAttached = _attachedUsers?.Remove(user.Entity) == true
-           select (isAttached ? null : Read(user, user.OriginalValues), Read(user, user.CurrentValues)),
-    ];
+           let values = user.CurrentValues
+           select KeyValuePair.Create(
+               (user.Metadata, values[KeyOf(user.Metadata)]),
+               new Login(user.Context, values.GetValue<int>(Count), values.GetValue<DateTimeOffset?>(End))),
+    ]);
 
-    // A save that has failed can have an outdated count. A lockout resets the count and sets its end in one save.
+    // A save that has failed can have an outdated count.
+    private void RecordFailed(object? sender, SaveChangesFailedEventArgs failed) => _saves?.TryPop(out _);
+
+    // A lockout resets the count and sets its end in one save. An administrator's reset and ban are separate saves.
     private void RecordSaved(object? sender, SavedChangesEventArgs saved)
     {
-        foreach ((Login? before, Login after) in _saving)
+        foreach (((IEntityType, object?) user, Login login) in _saves?.TryPop(out var users) == true ? users : [])
         {
-            if (before is null || after.Count > before.Count || (after.Count == 0 && after.End != before.End))
-                (_logins ??= [])[after.User] = after;
-            else if (after.Count < before.Count)
-                _logins?.Remove(after.User);
+            Login? before = (_logins ??= []).GetValueOrDefault(user);
+            _logins[user] = login with
+            {
+                IsCounted = before is null || login.Count > before.Count
+                    || (login.Count == 0 && login.End != before.End && before.Count + 1 >= FindMaxAttempts())
+                    || (before.IsCounted && (login.Count, login.End) == (before.Count, before.End)),
+            };
         }
-
-        _saving = [];
     }
-
-    private static Login Read(EntityEntry user, PropertyValues values) => new(
-        user.Context,
-        (user.Metadata, values[KeyOf(user.Metadata)]),
-        values.GetValue<int>(Count),
-        values.GetValue<DateTimeOffset?>(End));
 
     // This package does not depend on Identity.
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The name is a constant.")]
@@ -141,6 +133,6 @@ internal sealed class FailedLogins(IServiceProvider services)
             ? lockout.GetType().GetProperty("MaxFailedAccessAttempts")?.GetValue(lockout) as int?
             : null;
 
-    private sealed record Login(
-        DbContext Context, (IEntityType Type, object? Id) User, int Count, DateTimeOffset? End);
+    /// <summary>The last saved values of a user, and whether they can stem from a failed login.</summary>
+    private sealed record Login(DbContext Context, int Count, DateTimeOffset? End, bool IsCounted = false);
 }

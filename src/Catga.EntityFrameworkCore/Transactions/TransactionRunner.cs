@@ -25,7 +25,6 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
     private readonly AsyncLocal<SendSequence?> _sender = new();
     private readonly AsyncLocal<int> _joinedAround = new();
     private readonly ScopeContexts _contexts = services.GetRequiredService<ScopeContexts>();
-    private ConditionalWeakTable<object, CallerEntitySnapshot>? _failedRequests;
     private int _joinedCount;
 
     private bool HasSavepoints => Savepoint.IsSupported(context);
@@ -55,8 +54,6 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             await sender.Follow(own).WaitAsync(cancellationToken).ConfigureAwait(false);
             conflicts = _contexts.ConflictCount;
             _contexts.Conflicts?.RecordRetry(requestType, RequestOf(state));
-            if (_failedRequests is { } failed && RequestOf(state) is { } sent && failed.Remove(sent, out var undone))
-                undone.RestoreRequest();
             if (FindOuter() is { } outer)
             {
                 return HasSavepoints
@@ -68,7 +65,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
                 shared.Commands.FindOwn(requestType, isNested: shared.Current.Transaction is not null);
             using ExecutionStrategyRunner<TState, TResponse> runner =
                 new(context, shared, services, _contexts, requestType, command, handler, state);
-            KeepForRetry(runner.Caller, requestType, state);
+            PrepareRetry(runner.Caller, state);
             return await runner.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateConcurrencyException)
@@ -135,13 +132,17 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
     private static object? RequestOf<TState>(TState state) => state is ITuple { Length: 2 } items ? items[0] : null;
 
     // Each attempt of [Retry] is a separate command, whose save can take the events of the entities in its request.
-    private void KeepForRetry<TState>(CallerEntitySnapshot entities, Type requestType, TState state)
+    private void PrepareRetry<TState>(CallerEntitySnapshot entities, TState state)
     {
-        if (!shared.Inspector.MayBeRetried(requestType) || RequestOf(state) is not { } request)
+        if (!_contexts.HasRetried || RequestOf(state) is not { } request
+            || !_contexts.Retried.TryGetValue(request, out CallerEntitySnapshot? failed))
+        {
             return;
+        }
 
+        failed?.RestoreRequest();
         entities.Request = request;
-        entities.OnFailed = () => (_failedRequests ??= []).AddOrUpdate(request, entities);
+        entities.OnFailed = () => _contexts.Retried.TryUpdate(request, entities, failed);
     }
 
     private UnitOfWork? FindOuter() =>
@@ -217,7 +218,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         int failures = outer.Secondaries.Saves.FailureCount;
         UnitOfWorkCheckpoint checkpoint =
             new(outer, requestType, attempt: null) { OnUndone = outer.NestedSaver.CreateSavepoint([]) };
-        KeepForRetry(checkpoint.Entities, requestType, state);
+        PrepareRetry(checkpoint.Entities, state);
         CatgaResult<TResponse> result = await checkpoint.RunAsync(
             async token =>
             {

@@ -1,10 +1,11 @@
+using Catga.Cluster;
 using Catga.Inbox;
 
 namespace Catga.Service.Defaults;
 
 /// <summary>Gives a repeated command its recorded reply, although a validator rejects it by now.</summary>
 /// <remarks>A rule can depend on the time, or on the data that the first command has stored.</remarks>
-internal sealed class InvalidRepeatBehavior<TRequest, TResponse>(IServiceProvider services)
+internal sealed class InvalidRepeatBehavior<TRequest, TResponse>(IServiceProvider services, CommandScope commands)
     : IPipelineBehavior<TRequest, TResponse>
     where TRequest : IRequest<TResponse>, IIdentified
 {
@@ -14,6 +15,10 @@ internal sealed class InvalidRepeatBehavior<TRequest, TResponse>(IServiceProvide
     {
         CatgaResult<TResponse> result = await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
         if (result.Error?.Code != CatgaErrorCodes.Invalid || !request.MayBeRepeated)
+            return result;
+
+        // Other nested commands can be using the transaction's connection. Their sender has its own reply.
+        if (commands.Context.Transaction is not null)
             return result;
 
         InboxTurn<TResponse> earlier = await ActivatorUtilities

@@ -41,7 +41,9 @@ internal sealed class KeyCopyReader(Compilation compilation, CancellationToken c
 
     private static bool IsAdd(string method) => method is "Add" or "AddAsync" or "Insert" or "InsertAsync";
 
-    private static bool IsSave(string method) => HasPrefix(method, "Save", "Commit");
+    // A method that gets the thing to save, such as a file, does not save the context.
+    private static bool IsSave(IMethodSymbol method) => HasPrefix(method.Name, "Save", "Commit")
+        && method.Parameters.All(each => each.Type.Name is nameof(CancellationToken) or nameof(Boolean));
 
     private static bool IsQuery(IOperation value) =>
         value.DescendantsAndSelf().OfType<IInvocationOperation>().Select(call => call.TargetMethod.Name).ToArray()
@@ -74,7 +76,7 @@ internal sealed class KeyCopyReader(Compilation compilation, CancellationToken c
 
             if (saved?.Contains(step.Syntax) == true)
                 continue;
-            if (step is IInvocationOperation save && IsSave(save.TargetMethod.Name))
+            if (step is IInvocationOperation save && IsSave(save.TargetMethod))
                 saved = step.Syntax.FirstAncestorOrSelf<StatementSyntax>()?.Parent as BlockSyntax;
 
             switch (step)

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Redelivery;
@@ -65,8 +66,22 @@ public sealed class InboxBehavior<TRequest, TResponse>(
     }
 
     /// <summary>Finds the reply to an earlier request with the same ID, without running this one.</summary>
-    internal ValueTask<InboxTurn<TResponse>> FindAsync(TRequest request, CancellationToken cancellationToken) =>
-        FindAsync(KeyOf(request), cancellationToken);
+    [SuppressMessage("Design", "CA1031", Justification = "A getter of an invalid request can throw anything.")]
+    internal ValueTask<InboxTurn<TResponse>> FindAsync(TRequest request, CancellationToken cancellationToken)
+    {
+        InboxKey key;
+        try
+        {
+            key = KeyOf(request);
+        }
+        catch (Exception)
+        {
+            // A request that cannot be serialized has never had a reply.
+            return new(InboxTurn<TResponse>.First);
+        }
+
+        return FindAsync(key, cancellationToken);
+    }
 
     private InboxKey KeyOf(TRequest request)
     {

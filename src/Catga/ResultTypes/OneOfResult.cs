@@ -10,14 +10,12 @@ internal class OneOfResult(Type type, Type[]? cases = null) : ResultType(type)
     /// <summary>The types of the cases, in their order.</summary>
     internal Type[] Cases { get; } = cases ?? FindCases(type);
 
-    internal override bool HasFailures => Array.Exists(Leaves, MayFail);
-
     // A single case that cannot fail is the success. IOneOf itself can have any case.
     internal override Type[] UnknownCases => Leaves.Length == 0 ? [typeof(object)]
-        : Leaves.Count(each => !MayFail(each)) > 1 ? Array.FindAll(Leaves, IsUnknown) : [];
+        : Leaves.Count(MaySucceed) > 1 ? Array.FindAll(Leaves, IsUnknown) : [];
 
     internal override Type ValueType =>
-        Array.FindAll(Leaves, each => !MayFail(each)) is not [var only] ? typeof(object)
+        Array.FindAll(Leaves, MaySucceed) is not [var only] || MayFail(only) ? typeof(object)
         : IsEmpty(only) ? typeof(Unit) : only;
 
     /// <summary>The cases, in which each nested union is replaced by its own cases.</summary>
@@ -53,6 +51,9 @@ internal class OneOfResult(Type type, Type[]? cases = null) : ResultType(type)
     private ResultType? KindOf(Type each) => _kinds.GetOrAdd(each, OfResponse);
 
     private bool IsUnknown(Type each) => !MayFail(each) && !IsEmpty(each);
+
+    // The result type of a library can be either.
+    private bool MaySucceed(Type each) => !MayFail(each) || KindOf(each) is { IsDeclared: false };
 
     private bool MayFail(Type each) =>
         each == typeof(CatgaError) || IsOwn(each, "NotFound") || IsOwnError(each) || KindOf(each) is not null;

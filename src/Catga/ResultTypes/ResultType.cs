@@ -14,9 +14,6 @@ internal class ResultType(Type type)
     /// <summary>Whether the application has implemented <see cref="IResultType"/>.</summary>
     internal bool IsDeclared => type.IsAssignableTo(typeof(IResultType));
 
-    /// <summary>Whether any value of the type is recognized as a failure.</summary>
-    internal virtual bool HasFailures => true;
-
     /// <summary>The cases that count as successes, although one of them may be meant as a failure.</summary>
     internal virtual Type[] UnknownCases => [];
 

@@ -3,9 +3,11 @@ using Catga.EntityFrameworkCore;
 using Catga.Service;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Identity.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 
 await CheckAsync(options => options.UseSqlite(NewSqlite()), attempts: 3);
 await CheckAsync(options => options.UseSqlite(NewSqlite()), attempts: 1);
+await CheckAsync(options => options.UseSqlite(NewSqlite()).AddInterceptors(new SavesAgain()), attempts: 3);
 string postgres = await NewPostgresAsync();
 await CheckAsync(options => options.UseNpgsql(postgres).UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking), attempts: 3);
 
@@ -16,13 +18,14 @@ async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
     builder.Services.AddIdentity<IdentityUser, IdentityRole>(identity => identity.Lockout.MaxFailedAccessAttempts = attempts)
         .AddEntityFrameworkStores<Members>();
     WebApplication app = await StartAsync<Members>(builder.Build());
-    foreach (string name in (string[])["returns", "throws", "nested", "ignored", "banned", "late"])
+    foreach (string name in (string[])["returns", "throws", "nested", "ignored", "edited", "banned", "late"])
         Assert.True((await InScopeAsync(app, (UserManager<IdentityUser> users) => users.CreateAsync(new(name), "Secret-4-all"))).Succeeded);
 
     for (int attempt = 1; attempt <= attempts; attempt++)
     {
         Assert.False(await SendAsync(new LogIn("returns", "wrong")));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => SendAsync(new LogIn("throws", "wrong")));
+        Assert.False(await SendAsync(new LogIn("edited", "wrong")));
         Assert.False(await SendAsync(new Visit("nested")));
         Assert.True(await SendAsync(new Visit("ignored")));
 
@@ -86,6 +89,12 @@ class Members(DbContextOptions<Members> options) : IdentityDbContext(options)
     }
 }
 
+class SavesAgain : SaveChangesInterceptor
+{
+    public override async ValueTask<int> SavedChangesAsync(SaveChangesCompletedEventData saved, int result, CancellationToken cancellationToken = default) =>
+        result == 0 ? result : result + await saved.Context!.SaveChangesAsync(cancellationToken);
+}
+
 class Handlers(SignInManager<IdentityUser> logins, Members members, ISender sender)
     : IRequestHandler<LogIn>, IRequestHandler<Visit>, IRequestHandler<Ban>, IRequestHandler<Edit>
 {
@@ -96,6 +105,8 @@ class Handlers(SignInManager<IdentityUser> logins, Members members, ISender send
     {
         members.Add(new IdentityRole(login.Name));
         IdentityUser user = (await logins.UserManager.FindByNameAsync(login.Name))!;
+        if (login.Name == "edited")
+            members.Update(user);
         await (login.AfterRead?.Invoke() ?? Task.CompletedTask);
         if ((await logins.CheckPasswordSignInAsync(user, login.Password, lockoutOnFailure: true)).Succeeded)
             return Unit.Value;

@@ -24,6 +24,7 @@ foreach (bool saves in (bool[])[false, true])
 
 await CheckAsync(new BuyAtOnce(), isRefused: true);
 await CheckAsync(new Submit(NeedsReview: true), isRefused: false);
+await CheckAsync(new Upload(), isRefused: true);
 await CheckAsync(new Renew(), isRefused: false);
 await CheckAsync(new PlaceOrder(), isRefused: false);
 await CheckAsync(new PlaceRootOrder(), isRefused: false);
@@ -55,6 +56,8 @@ record BuyAndAnnounce(bool Saves) : ICommand;
 
 record Submit(bool NeedsReview) : ICommand<Summary>;
 
+record Upload : ICommand<int>;
+
 record Renew : ICommand<Summary>;
 
 record PlaceOrder : ICommand<int>;
@@ -77,8 +80,15 @@ static class Mapping
     public static Summary ToSummary(this Order order) => new() { Id = order.Id };
 }
 
-class Desk(Ledger ledger) : IRequestHandler<Submit, Summary>, IRequestHandler<Renew, Summary>
+class Desk(Ledger ledger) : IRequestHandler<Submit, Summary>, IRequestHandler<Renew, Summary>, IRequestHandler<Upload, int>
 {
+    public async ValueTask<CatgaResult<int>> HandleAsync(Upload command, CancellationToken cancellationToken)
+    {
+        Order order = ledger.Add(new Order()).Entity;
+        await new System.Xml.Linq.XElement("order").SaveAsync(Stream.Null, default, cancellationToken);
+        return order.Id;
+    }
+
     public async ValueTask<CatgaResult<Summary>> HandleAsync(Submit command, CancellationToken cancellationToken)
     {
         Order order = ledger.Add(new Order()).Entity;

@@ -17,17 +17,19 @@ async Task CheckAsync(string name, Func<Request, Parcel, Task> send, params stri
 
 await CheckAsync("A command", (request, parcel) => request.SendAsync(new Ship(parcel, Failures: 1)), "packed");
 await CheckAsync("A nested command", (request, parcel) => request.SendAsync(() => request.SendAsync(new Ship(parcel, Failures: 1))), "packed");
-await CheckAsync("The caller adds an event, and sends the command again", async (request, parcel) =>
+await CheckAsync("The caller sends a failed command again, as its handler has left it", async (request, parcel) =>
 {
     Ship ship = new(parcel, Failures: 2);
     Assert.False(await request.SendAsync(ship));
-    parcel.Events.Add(new Stamped("rerouted"));
     Assert.True(await request.SendAsync(ship));
-}, "packed", "rerouted");
+    Assert.Equal(2, parcel.Labels);
+});
 
 class Parcel
 {
     public int Id { get; set; }
+
+    public int Labels { get; set; }
 
     public List<INotification> Events { get; } = [];
 }
@@ -49,6 +51,7 @@ class ShipHandler(Ledger ledger) : IRequestHandler<Ship>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Ship ship, CancellationToken cancellationToken)
     {
+        ship.Parcel.Labels++;
         ledger.Add(ship.Parcel);
         await ledger.SaveChangesAsync(cancellationToken);
         return ++ship.Attempts <= ship.Failures ? CatgaError.Unavailable("The carrier is busy.") : Unit.Value;

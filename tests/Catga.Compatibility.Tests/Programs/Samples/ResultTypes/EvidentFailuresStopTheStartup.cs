@@ -4,7 +4,7 @@ using OneOf;
 
 string refusal = (await Assert.ThrowsAsync<InvalidOperationException>(() => Ledger.StartAsync(NewSqlite()))).Message;
 
-foreach (string command in (string[])["Debit", "Reserve", "Ship", "Import", "Invite", "Cancel", "Refund", "Return", "Reorder"])
+foreach (string command in (string[])["Debit", "Reserve", "Ship", "Import", "Invite", "Cancel", "Refund", "Return", "Reorder", "Answer"])
     Assert.Matches($@"CATGA7111: [^\n]*\b{command} \(", refusal);
 foreach (string command in (string[])["Charge", "Chat", "Scan", "Save", "Try", "Draw"])
     Assert.DoesNotContain($"{command} (", refusal);
@@ -43,6 +43,8 @@ record Return : ICommand<Returned>;
 
 record Reorder : ICommand<Stock>;
 
+record Answer : ICommand<OneOf<Microsoft.AspNetCore.Http.HttpResults.Ok<string>, ValidationError>>;
+
 record Draw : ICommand<Shape>;
 
 record Debit : ICommand<ServiceResponse<int>>;
@@ -79,6 +81,8 @@ class RefundHandler : Unused<Refund, Canceled?>;
 class ReturnHandler : Unused<Return, Returned>;
 
 class ReorderHandler : Unused<Reorder, Stock>;
+
+class AnswerHandler : Unused<Answer, OneOf<Microsoft.AspNetCore.Http.HttpResults.Ok<string>, ValidationError>>;
 
 class DrawHandler : Unused<Draw, Shape>;
 

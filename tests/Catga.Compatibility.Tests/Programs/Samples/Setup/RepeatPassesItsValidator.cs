@@ -37,6 +37,8 @@ static async Task CheckAsync(WebApplication app)
     Assert.Equal("400", await app.PostAsync("/register", "ann", key: "another", new { name }));
     Assert.Equal("400", await app.PostAsync("/register", "bob", key: name, new { name }));
 
+    Assert.Equal("400", await app.PostAsync("/register", "ann", key: "empty", new { name = "" }));
+
     Register register = new(Guid.NewGuid(), $"{name} too");
     Assert.Equal((await SendAsync("north")).GetValueOrThrow(), (await SendAsync("north")).GetValueOrThrow());
     Assert.Equal(CatgaErrorCodes.Invalid, (await SendAsync("south")).Error?.Code);
@@ -50,11 +52,14 @@ static async Task CheckAsync(WebApplication app)
 
 class Names : ConcurrentBag<string>;
 
-record Register(Guid MessageId, string Name) : ICommand<Guid>, IIdentified;
+record Register(Guid MessageId, string Name) : ICommand<Guid>, IIdentified
+{
+    public char Initial => Name[0];
+}
 
 class UniqueName : AbstractValidator<Register>
 {
-    public UniqueName(Names names) => RuleFor(register => register.Name).Must(name => !names.Contains(name));
+    public UniqueName(Names names) => RuleFor(register => register.Name).NotEmpty().Must(name => !names.Contains(name));
 }
 
 [ForwardToLeader]
