@@ -7,6 +7,7 @@ namespace LedgerNode;
 public sealed record WriteRun(string Job) : ICommand;
 
 /// <summary>Writes the name of the job and the id of the run. A run that takes effect twice leaves two entries.</summary>
+[ForwardToLeader]
 [Transactional]
 internal sealed class WriteRunHandler(ILedger ledger, CommandScope command) : IRequestHandler<WriteRun>
 {
