@@ -235,6 +235,9 @@ public sealed class ForwardingTests
             builder.Configuration["Cluster:Forwarding:Timeout"] = "00:00:00.500";
             builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.500";
         });
+
+        // A new process can use up the time before it sends its first command, whose outcome is then certain.
+        await Poll.UntilAsync("a first command", async () => (await nodes.Follower.Mediator.SendAsync(new PlaceOrder("milk"))).IsSuccess);
         nodes.Leader.Parking.Close();
 
         CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
