@@ -23,7 +23,7 @@ Dictionary<string, Func<Request, Task<bool>>> situations = new()
         Do command = new(() => Task.WhenAll(SaveAsync(request), caller.CancelAsync()), Refuses: false);
         return (await request.Get<ISender>().SendAsync(command, caller.Token)).IsSuccess;
     },
-    ["An interceptor or its event handler makes the change after the save"] = request => request.SendAsync(async () =>
+    ["An interceptor or its event handler adds a row, or changes another row, after the save"] = request => request.SendAsync(async () =>
         request.Get<AfterSave>().Action = async () =>
         {
             request.Get<AfterSave>().Action = null;
