@@ -27,6 +27,9 @@ internal sealed class DeliveryEnqueuer(
     IHostEnvironment? environment = null,
     IBusQueueIdentity? bus = null) : IDeliveryQueue
 {
+    // Direct handlers keep the order of a key across classes, so the runs that replace their calls share one line.
+    private const string AllDirectHandlers = "*";
+
     public async ValueTask<RecordedHandler[]> FindAbsentAsync(
         MessageEnvelope envelope, string origin, Type? content, CancellationToken cancellationToken)
     {
@@ -84,8 +87,9 @@ internal sealed class DeliveryEnqueuer(
         if (handlers.Find(target.Name) is not { } handler)
             return false;
 
-        string? usual = handler.IsMarked || MayBePoison(arrived) ? handler.Settings.Queue : null;
-        Line? line = await FindLineAsync(arrived, target.Name, usual, cancellationToken).ConfigureAwait(false);
+        string? usual = handler.IsMarked ? handler.Settings.Queue : null;
+        Line? line = await FindLineAsync(arrived, target.Name, usual, cancellationToken).ConfigureAwait(false)
+            ?? (usual is null && MayBePoison(arrived) ? new(handler.Settings.Queue, AllDirectHandlers) : null);
         if ((line?.Queue ?? usual) is not { } queue)
             return false;
 
@@ -126,7 +130,10 @@ internal sealed class DeliveryEnqueuer(
     }
 
     /// <summary>Finds another line than the usual one, in which an earlier message with the same key waits.</summary>
-    /// <remarks>A handler class has one line per key. Runs that Preview 9 has stored have one per event type.</remarks>
+    /// <remarks>
+    /// A handler class has one line per key. Runs that Preview 9 has stored have one per event type. A handler without
+    /// a usual queue is a direct one. An absent handler counts as direct if it has been in the shared line before.
+    /// </remarks>
     private async ValueTask<Line?> FindLineAsync(
         ArrivedEvent arrived, string handler, string? usual, CancellationToken cancellationToken)
     {
@@ -134,7 +141,11 @@ internal sealed class DeliveryEnqueuer(
             return null;
 
         HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
-        foreach (Line line in LinesOf(handler).Concat(LinesOf(ClassOf(handler)).Where(each => each.Queue != usual)))
+        Line[] shared = usual is null || LinesOf(AllDirectHandlers + ClassOf(handler)).Any()
+            ? [.. LinesOf(AllDirectHandlers)]
+            : [];
+        IEnumerable<Line> own = LinesOf(ClassOf(handler)).Where(each => each.Queue != usual || shared is not []);
+        foreach (Line line in LinesOf(handler).Concat(own).Concat(shared))
         {
             RunQuery query = new(line.Queue, RunStage.Ready, Max: 1) { IsOfOpen = true, Keys = [line.KeyOf(key)] };
             if (await store.Queues.FindAsync(query, cancellationToken).ConfigureAwait(false) is not [])
@@ -152,10 +163,12 @@ internal sealed class DeliveryEnqueuer(
         {
             line ??= new(run.Queue!, ClassOf(run.Message));
             run = run with { Key = line.KeyOf(key) };
-            string flag = HandlerList.OrderFlag(line.Owner, line.Queue);
+            string[] owners =
+                line.Owner == AllDirectHandlers ? [line.Owner, line.Owner + ClassOf(run.Message)] : [line.Owner];
+            string[] flags = Array.ConvertAll(owners, owner => HandlerList.OrderFlag(owner, line.Queue));
             HandlerList list = await ReadAsync(cancellationToken).ConfigureAwait(false);
-            if (directory.IsUsed && !list.Has(flag))
-                await directory.ChangeAsync([flag], [], cancellationToken).ConfigureAwait(false);
+            if (directory.IsUsed && !flags.All(list.Has))
+                await directory.ChangeAsync(flags, [], cancellationToken).ConfigureAwait(false);
         }
 
         if (access.NeedsLeader)

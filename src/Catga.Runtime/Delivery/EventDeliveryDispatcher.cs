@@ -68,7 +68,7 @@ internal sealed class EventDeliveryDispatcher(
             ? TakeOverAsync(arrived, inherited, targets, cancellationToken)
             : DispatchAsync(arrived, targets, cancellationToken);
 
-    // Runs keep the order of a key only for each handler class, so they are the last resort for a poison event.
+    // A run makes the later events with its key runs too, so it is the last resort for a poison event.
     private async ValueTask<CatgaResult<Unit>> TakeOverAsync(
         ArrivedEvent arrived, OutboxMessage inherited, EventTarget[] targets, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using Catga.EntityFrameworkCore;
+using Catga.Inbox;
 using Catga.Jobs;
 using Catga.Messaging;
 using Catga.Service.Tests.Events.Shop;
@@ -51,6 +52,51 @@ public sealed class EventOrderTests(TestDatabaseFixture databases)
         await shop.WaitForEmptyOutboxAsync();
 
         Assert.Equal("Slow Second", string.Join(' ', shop.CallLog));
+
+        void Register(IServiceCollection services) => services
+            .AddNotificationHandler<Placed, Slow>().AddNotificationHandler<Billed, Second<Billed>>()
+            .AddDbContext<QueuedShopContext>(database).WithDatabase<QueuedShopContext>();
+    }
+
+    [Fact]
+    public async Task No_event_overtakes_one_that_two_relays_have_left()
+    {
+        Action<DbContextOptionsBuilder> database = await CreateDatabaseAsync();
+        await using (EventTestApplication stopped = new()
+        {
+            Settings = ["shutdownTimeoutSeconds=3"],
+            Script = static call => Task.Delay(Timeout.Infinite, call.Cancelled),
+        })
+        {
+            await stopped.StartAsync(Register);
+            MessageEnvelope placed = stopped.Get<MessageWriter>().Write(new Placed(7), "order 7");
+            (await stopped.Get<IOutboxStore>().AppendAsync([new(placed)], EventTestApplication.TestToken)).GetValueOrThrow();
+            await stopped.WaitForCallLogAsync(1);
+
+            // A relay that crashes while it takes over the event leaves this record.
+            await using AsyncServiceScope scope = stopped.Get<IServiceScopeFactory>().CreateAsyncScope();
+            IInboxStore inbox = scope.ServiceProvider.GetRequiredService<IInboxStore>();
+            InboxKey takeover = new("takeover 1", placed.Id);
+            await inbox.BeginAsync<Unit>(takeover, EventTestApplication.TestToken);
+            await inbox.RecordAsync(takeover, CatgaResult.Success(), EventTestApplication.TestToken);
+        }
+
+        TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using EventTestApplication shop = await new EventTestApplication
+        {
+            Script = async call =>
+            {
+                if (call.Message is Placed)
+                    await release.Task.WaitAsync(call.Cancelled);
+                call.Get<EventTestApplication>().CallLog.Enqueue("ended");
+            },
+        }.StartAsync(Register);
+        await EnqueueAsync(shop, "order 7", new Billed(7));
+        await shop.WaitForEmptyOutboxAsync();
+        release.SetResult();
+
+        await shop.WaitForCallLogAsync(4);
+        Assert.Equal("Slow ended Second ended", string.Join(' ', shop.CallLog));
 
         void Register(IServiceCollection services) => services
             .AddNotificationHandler<Placed, Slow>().AddNotificationHandler<Billed, Second<Billed>>()
