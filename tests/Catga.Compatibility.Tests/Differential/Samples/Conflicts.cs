@@ -18,10 +18,11 @@ static class Conflicts
     {
         for (int saves = 1; ; saves++)
         {
+            Action? noteRefused = null;
             foreach (EntityEntry entry in resolution == Resolution.Retry ? [] : conflict.Entries)
             {
                 if (resolution == Resolution.ClientWins)
-                    journal.Expected.NoteClientWins(entry.Entity, conflict);
+                    noteRefused += journal.Expected.NoteClientWins(entry.Entity, conflict);
                 else
                     journal.Expected.NoteDiscarded(entry.Entity);
                 await ApplyAsync(resolution, entry, cancellationToken);
@@ -38,6 +39,11 @@ static class Conflicts
             catch (DbUpdateConcurrencyException next) when (saves < MaxAttempts)
             {
                 conflict = next;
+            }
+            catch (InvalidOperationException)
+            {
+                noteRefused?.Invoke();
+                throw;
             }
         }
     }

@@ -65,12 +65,14 @@ class ExpectedChanges
     }
 
     /// <summary>Expects the edits that a conflict has refused. They overwrite those of other copies.</summary>
-    public void NoteClientWins(object entity, Exception conflict)
+    /// <returns>The action to call if the save that repeats these edits throws an exception too.</returns>
+    public Action NoteClientWins(object entity, Exception conflict)
     {
         string? place = entity is StockItem item ? $"stock {item.Id}" : null;
         Drop(_changes.Where(change => change.Place == place && change.Entity != entity));
-        foreach (Change change in _changes.Where(change => change.Entity == entity && change.Failure == conflict))
-            (change.IsExpected, change.Failure) = (true, null);
+        List<Change> repeated = _changes.FindAll(change => change.Entity == entity && change.Failure == conflict);
+        repeated.ForEach(change => (change.IsExpected, change.Failure) = (true, null));
+        return () => Drop(repeated);
     }
 
     /// <summary>Makes a failure final, so that <see cref="NoteClientWins"/> doesn't expect its edits.</summary>
