@@ -10,6 +10,8 @@ await CheckAsync(options => options.UseSqlite(NewSqlite()), attempts: 1);
 await CheckAsync(options => options.UseSqlite(NewSqlite()).AddInterceptors(new SavesAgain()), attempts: 3);
 string postgres = await NewPostgresAsync();
 await CheckAsync(options => options.UseNpgsql(postgres).UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking), attempts: 3);
+string tracking = await NewPostgresAsync();
+await CheckAsync(options => options.UseNpgsql(tracking), attempts: 3);
 
 async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
 {
@@ -45,6 +47,17 @@ async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
                 await RunBesideAsync(() => SendAsync(new LogIn("late", "wrong")));
         })));
         Assert.False(await SendAsync(new LogIn("late", "Secret-4-all")));
+    }
+
+    // All of these logins read the user before the first one fails.
+    if (await InScopeAsync(app, async (Members members) => members.Database.IsNpgsql() && members.ChangeTracker.QueryTrackingBehavior == QueryTrackingBehavior.TrackAll))
+    {
+        Assert.True((await InScopeAsync(app, (UserManager<IdentityUser> users) => users.CreateAsync(new("parallel"), "Secret-4-all"))).Succeeded);
+        await FailAsync(attempts);
+        Assert.False(await SendAsync(new LogIn("parallel", "Secret-4-all")));
+
+        Task FailAsync(int count) =>
+            count == 0 ? Task.CompletedTask : RunBesideAsync(() => SendAsync(new LogIn("parallel", "wrong", () => FailAsync(count - 1))));
     }
 
     if (attempts > 1)
