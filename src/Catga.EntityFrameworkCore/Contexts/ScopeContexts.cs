@@ -26,6 +26,9 @@ internal sealed class ScopeContexts
     /// <summary>Called for each event that the scope publishes during the saves of a commit.</summary>
     internal Action<object>? OnPublished { get; set; }
 
+    /// <summary>Monitors the saves of the scope's transaction; null outside a transaction.</summary>
+    internal RewriteDetector? Rewrites { get; set; }
+
     /// <summary>The requests that <c>[Retry]</c> is running, with the entities of their last failed attempt.</summary>
     internal ConcurrentDictionary<object, CallerEntitySnapshot?> Retried =>
         LazyInitializer.EnsureInitialized(ref _retried, static () => new(ReferenceEqualityComparer.Instance));

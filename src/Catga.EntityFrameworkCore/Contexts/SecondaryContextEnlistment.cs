@@ -85,6 +85,7 @@ internal sealed class SecondaryContextEnlistment(
     internal void Begin()
     {
         Saves.Watch(own);
+        scope.Rewrites = Saves.Rewrites;
         _hasBegun = true;
         _used.ForEach(Add);
     }
@@ -145,7 +146,7 @@ internal sealed class SecondaryContextEnlistment(
 
     public void Dispose()
     {
-        (scope.OnContextCreated, scope.OnHandling) = (null, null);
+        (scope.OnContextCreated, scope.OnHandling, scope.Rewrites) = (null, null, null);
         Saves.Dispose();
         foreach (CollectionEntry items in _unloadedCollections)
             items.IsLoaded = true;
