@@ -27,7 +27,10 @@ internal static class JsonValueReader
     /// <summary>Returns the path of the first rejected value inside the current one; null if there is none.</summary>
     private static string? FindMisread(ref Utf8JsonReader reader, JsonTypeInfo? type)
     {
-        if (type is null or { Kind: JsonTypeInfoKind.None or JsonTypeInfoKind.Union }
+        while (type is { Kind: JsonTypeInfoKind.Union })
+            type = FindCase(reader, type);
+
+        if (type is null or { Kind: JsonTypeInfoKind.None }
             || reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
         {
             reader.Skip();
@@ -52,6 +55,22 @@ internal static class JsonValueReader
         }
 
         return null;
+    }
+
+    private static JsonTypeInfo? FindCase(Utf8JsonReader reader, JsonTypeInfo union)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(ref reader, union) is { } value
+                && union.UnionDeconstructor?.Invoke(value) is ({ } type, not null)
+                ? JsonFormatDescriber.Unwrap(union.Options.GetTypeInfo(type))
+                : null;
+        }
+        catch (JsonException)
+        {
+            // The member belongs to another derived type.
+            return null;
+        }
     }
 
     private static bool IsMisread(Utf8JsonReader reader, JsonTypeInfo contract)

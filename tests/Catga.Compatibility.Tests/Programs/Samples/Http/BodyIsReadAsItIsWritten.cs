@@ -27,14 +27,19 @@ await CheckAsync("/price", """{"item":{"cents":30}}""", expected: null);
 await CheckAsync("/pay", """{"order":1,"means":{"number":"4111"}}""", "4111");
 await CheckAsync("/pay", """{"order":1,"means":["a","b"]}""", "a b");
 await CheckAsync("/pay", """{"order":1,"means":true}""", expected: null);
+await CheckAsync("/pay", """{"order":1,"means":1}""", "Transfer");
+await CheckAsync("/pay", """{"order":1,"means":7}""", expected: null);
+await CheckAsync("/pay", """{"order":1,"means":{"number":"4111","fallback":7}}""", expected: null);
 
 record Item(int Cents, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Discount);
 
 record Price(int Count, Item Item, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Fee) : ICommand<string>;
 
-record Card(string Number);
+enum Method { Cash, Transfer }
 
-union Means(Card, string[]);
+record Card(string Number, Method Fallback = Method.Cash);
+
+union Means(Card, string[], Method);
 
 record Pay(int Order, Means Means) : ICommand<string>;
 
@@ -47,5 +52,6 @@ class Handlers : IRequestHandler<Price, string>, IRequestHandler<Pay, string>
     {
         Card card => card.Number,
         string[] vouchers => string.Join(' ', vouchers),
+        Method method => $"{method}",
     });
 }
