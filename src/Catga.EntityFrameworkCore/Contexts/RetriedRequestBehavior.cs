@@ -8,7 +8,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <remarks>A caller that sends a failed request again sees what the handler has set, but a retry must not.</remarks>
 internal sealed class RetriedRequestBehavior<TRequest, TResponse>(ScopeContexts scope)
     : IPipelineBehavior<TRequest, TResponse>
-    where TRequest : class
+    where TRequest : notnull
 {
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)

@@ -9,6 +9,11 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// </remarks>
 internal sealed class ScopeContexts
 {
+    // Each attempt has its own copy of a struct. The hash code ignores the content, which a handler can change.
+    private static readonly EqualityComparer<object> RequestComparer = EqualityComparer<object>.Create(
+        static (first, second) => first is ValueType ? first.Equals(second) : ReferenceEquals(first, second),
+        static request => request.GetType().GetHashCode());
+
     private readonly Lock _lock = new();
     private volatile DbContext[] _all = [];
     private HashSet<SnapshotCache>? _snapshots;
@@ -31,7 +36,7 @@ internal sealed class ScopeContexts
 
     /// <summary>The requests that <c>[Retry]</c> is running, with the entities of their last failed attempt.</summary>
     internal ConcurrentDictionary<object, CallerEntitySnapshot?> Retried =>
-        LazyInitializer.EnsureInitialized(ref _retried, static () => new(ReferenceEqualityComparer.Instance));
+        LazyInitializer.EnsureInitialized(ref _retried, static () => new(RequestComparer));
 
     /// <summary>Whether <see cref="Retried"/> may have entries. Most scopes never need it.</summary>
     internal bool HasRetried => _retried is not null;

@@ -16,6 +16,10 @@ async Task CheckAsync(string name, Func<Request, Parcel, Task> send, params stri
 });
 
 await CheckAsync("A command", (request, parcel) => request.SendAsync(new Ship(parcel, Failures: 1)), "packed");
+await CheckAsync(
+    "A struct",
+    async (request, parcel) => await request.Get<ISender>().SendAsync(new ShipAgain(new(parcel, Failures: 1))),
+    "packed");
 await CheckAsync("A nested command", (request, parcel) => request.SendAsync(() => request.SendAsync(new Ship(parcel, Failures: 1))), "packed");
 await CheckAsync("The caller sends a failed command again, as its handler has left it", async (request, parcel) =>
 {
@@ -46,9 +50,14 @@ record Ship(Parcel Parcel, int Failures) : ICommand
     public int Attempts { get; set; }
 }
 
+record struct ShipAgain(Ship Ship) : ICommand;
+
 [Retry]
-class ShipHandler(Ledger ledger) : IRequestHandler<Ship>
+class ShipHandler(Ledger ledger) : IRequestHandler<Ship>, IRequestHandler<ShipAgain>
 {
+    public ValueTask<CatgaResult<Unit>> HandleAsync(ShipAgain again, CancellationToken cancellationToken) =>
+        HandleAsync(again.Ship, cancellationToken);
+
     public async ValueTask<CatgaResult<Unit>> HandleAsync(Ship ship, CancellationToken cancellationToken)
     {
         ship.Parcel.Labels++;
