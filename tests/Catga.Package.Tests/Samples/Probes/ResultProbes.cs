@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Catga;
 using Catga.Cluster;
 using Catga.Store;
@@ -33,6 +34,9 @@ internal static class ResultProbes
         await FindErrorAsync(runner, "FluentResults", new GetFluent());
         await FindErrorAsync(runner, "OneOf", new GetOneOf());
         await FindErrorAsync(runner, "CSharpFunctionalExtensions", new GetFunctional());
+        await FindErrorAsync(runner, "a nested union", new GetNested());
+        await FindErrorAsync(runner, "a nullable union", new GetNullable());
+        await FindErrorAsync(runner, "a handwritten union", new GetHandwritten());
     }
 
     private static Task FindErrorAsync<T>(ProbeRunner runner, string library, IRequest<T> request) => runner.RunAsync(
@@ -131,4 +135,41 @@ internal sealed class FailingHandler
     public ValueTask<CatgaResult<CSharpFunctionalExtensions.Result<int, Shortage>>> HandleAsync(
         GetFunctional request, CancellationToken cancellationToken) =>
         new(CSharpFunctionalExtensions.Result.Failure<int, Shortage>(new Shortage("No tea.")));
+}
+
+internal union Problem(Shortage, CatgaError);
+
+internal union Outcome(int, Problem);
+
+internal union Answer(Guid, CatgaError);
+
+[Union]
+internal readonly struct Handwritten
+{
+    public Handwritten(int number) => Value = number;
+
+    public Handwritten(CatgaError error) => Value = error;
+
+    public object? Value { get; }
+}
+
+internal sealed record GetNested : IQuery<Outcome>;
+
+internal sealed record GetNullable : IQuery<Answer?>;
+
+internal sealed record GetHandwritten : IQuery<Handwritten>;
+
+internal sealed class UnionHandler
+    : IRequestHandler<GetNested, Outcome>, IRequestHandler<GetNullable, Answer?>, IRequestHandler<GetHandwritten, Handwritten>
+{
+    private static readonly CatgaError Taken = CatgaError.Conflict("Taken.");
+
+    public ValueTask<CatgaResult<Outcome>> HandleAsync(GetNested request, CancellationToken cancellationToken) =>
+        new(CatgaResult.Success(new Outcome(new Problem(Taken))));
+
+    public ValueTask<CatgaResult<Answer?>> HandleAsync(GetNullable request, CancellationToken cancellationToken) =>
+        new(CatgaResult.Success<Answer?>(new Answer(Taken)));
+
+    public ValueTask<CatgaResult<Handwritten>> HandleAsync(GetHandwritten request, CancellationToken cancellationToken) =>
+        new(CatgaResult.Success(new Handwritten(Taken)));
 }
