@@ -51,13 +51,13 @@ internal sealed class MoveFix : CodeFixProvider
 
             foreach (TextDocument document in project)
             {
-                if (files[document.FilePath].FirstOrDefault() is { } file)
-                {
-                    FileConversion conversion =
-                        ConversionPlanner.Plan(compilation.GetSemanticModel(file), facts, cancellationToken);
-                    solution =
-                        await ApplyAsync(solution, document, conversion, cancellationToken).ConfigureAwait(false);
-                }
+                FileConversion[] parts =
+                [
+                    .. from file in files[document.FilePath]
+                       select ConversionPlanner.Plan(compilation.GetSemanticModel(file), facts, cancellationToken),
+                ];
+                if (parts.Length > 0)
+                    solution = await ApplyAsync(solution, document, parts, cancellationToken).ConfigureAwait(false);
             }
         }
 
@@ -65,12 +65,12 @@ internal sealed class MoveFix : CodeFixProvider
     }
 
     private static async Task<Solution> ApplyAsync(
-        Solution solution, TextDocument document, FileConversion file, CancellationToken cancellationToken)
+        Solution solution, TextDocument document, FileConversion[] parts, CancellationToken cancellationToken)
     {
         SourceText before = await document.GetTextAsync(cancellationToken).ConfigureAwait(false);
         SourceText after = document is Document
-            ? before.WithChanges(file.Edits.ToChanges())
-            : RazorFileConverter.Convert(file, before);
+            ? before.WithChanges(parts[0].Edits.ToChanges())
+            : RazorFileConverter.Convert(parts, before);
         return after.ContentEquals(before) ? solution
             : document is Document ? solution.WithDocumentText(document.Id, after)
             : solution.WithAdditionalDocumentText(document.Id, after);

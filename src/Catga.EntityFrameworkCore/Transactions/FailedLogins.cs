@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -14,6 +14,8 @@ internal sealed class FailedLogins(IServiceProvider services)
 {
     private const string Count = "AccessFailedCount";
     private const string End = "LockoutEnd";
+
+    private static readonly MethodInfo Store = ((Delegate)StoreAsync<object>).Method.GetGenericMethodDefinition();
 
     private List<DbContext>? _contexts;
     private Stack<KeyValuePair<(IEntityType, object?), Login>[]>? _saves;
@@ -38,10 +40,7 @@ internal sealed class FailedLogins(IServiceProvider services)
     }
 
     /// <summary>Writes each saved count again, if the user's row lacks that failure.</summary>
-    /// <remarks>
-    /// Concurrent logins save the same count, so a failure that is certainly rolled back is added instead. That needs a
-    /// tracked user, because Identity attaches any other after it has counted.
-    /// </remarks>
+    /// <remarks>Only the row has the earlier count: Identity attaches an untracked user after it has counted.</remarks>
     internal async Task KeepAsync(bool isCommitted)
     {
         foreach (DbContext context in _contexts ?? [])
@@ -57,8 +56,7 @@ internal sealed class FailedLogins(IServiceProvider services)
         foreach (((IEntityType type, object? id), Login login) in _logins.Where(each => each.Value.IsCounted))
         {
             // The last allowed failure resets the count. A lockout that an administrator sets rolls back.
-            int added = isCommitted ? 0 : int.Max(0, login.Count - login.Original);
-            (int From, int To)? earlier = login.Count > 0 ? (0, added > 0 ? int.MaxValue : login.Count - 1)
+            (int From, int To)? earlier = login.Count > 0 ? (0, login.Count - 1)
                 : login.End is not null && FindMaxAttempts() is { } max ? (max - 1, int.MaxValue)
                 : null;
             if (earlier is not var (from, to) || !ScopeContexts.IsAlive(login.Context))
@@ -68,9 +66,8 @@ internal sealed class FailedLogins(IServiceProvider services)
             ITypeBase table = type.GetMappingStrategy() == RelationalAnnotationNames.TpcMappingStrategy
                 ? type
                 : type.FindProperty(Count)!.DeclaringType;
-            await ((Task)((Delegate)StoreAsync<object>).Method.GetGenericMethodDefinition()
-                .MakeGenericMethod(table.ClrType)
-                .Invoke(this, [KeyOf(type).Name, id, login, from, to, added])!).ConfigureAwait(false);
+            await ((Task)Store.MakeGenericMethod(table.ClrType)
+                .Invoke(null, [KeyOf(type).Name, id, login, from, to])!).ConfigureAwait(false);
         }
     }
 
@@ -79,7 +76,7 @@ internal sealed class FailedLogins(IServiceProvider services)
     private static bool IsUser(IEntityType type) => type.FindProperty(Count)?.ClrType == typeof(int)
         && type.FindProperty(End)?.ClrType == typeof(DateTimeOffset?) && type.FindPrimaryKey() is { Properties: [_] };
 
-    private async Task StoreAsync<TUser>(string key, object id, Login login, int from, int to, int added)
+    private static async Task StoreAsync<TUser>(string key, object id, Login login, int from, int to)
         where TUser : class
     {
         IQueryable<TUser> row = login.Context.Set<TUser>().IgnoreQueryFilters()
@@ -93,28 +90,10 @@ internal sealed class FailedLogins(IServiceProvider services)
             return;
 
         DateTimeOffset? next = login.Count > 0 ? end : login.End;
-        row = row.Where(user => EF.Property<DateTimeOffset?>(user, End) == end);
-        if (added == 0)
-        {
-            await SetAsync(row, login.Count, next).ConfigureAwait(false);
-            return;
-        }
-
-        await row.ExecuteUpdateAsync(changes => changes
-            .SetProperty(user => EF.Property<int>(user, Count), user => EF.Property<int>(user, Count) + added))
-            .ConfigureAwait(false);
-        if (FindMaxAttempts() is { } max && FindLockoutSetting("DefaultLockoutTimeSpan") is TimeSpan duration)
-        {
-            DateTimeOffset now = (services.GetService<TimeProvider>() ?? TimeProvider.System).GetUtcNow();
-            await SetAsync(row.Where(user => EF.Property<int>(user, Count) >= max), count: 0, now + duration)
-                .ConfigureAwait(false);
-        }
+        await row.Where(user => EF.Property<DateTimeOffset?>(user, End) == end).ExecuteUpdateAsync(changes => changes
+            .SetProperty(user => EF.Property<int>(user, Count), login.Count)
+            .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), next)).ConfigureAwait(false);
     }
-
-    private static Task<int> SetAsync<TUser>(IQueryable<TUser> row, int count, DateTimeOffset? end)
-        where TUser : class => row.ExecuteUpdateAsync(changes => changes
-            .SetProperty(user => EF.Property<int>(user, Count), count)
-            .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), end));
 
     // An interceptor can save again before the outer save has ended.
     private void RecordSaving(object? sender, SavingChangesEventArgs saving) => (_saves ??= []).Push(
@@ -124,8 +103,7 @@ internal sealed class FailedLogins(IServiceProvider services)
            let values = user.CurrentValues
            select KeyValuePair.Create(
                (user.Metadata, values[KeyOf(user.Metadata)]),
-               new Login(user.Context, values.GetValue<int>(Count), values.GetValue<DateTimeOffset?>(End))
-               { Original = user.OriginalValues.GetValue<int>(Count) }),
+               new Login(user.Context, values.GetValue<int>(Count), values.GetValue<DateTimeOffset?>(End))),
     ]);
 
     // A save that has failed can have an outdated count.
@@ -139,7 +117,6 @@ internal sealed class FailedLogins(IServiceProvider services)
             Login? before = (_logins ??= []).GetValueOrDefault(user);
             _logins[user] = login with
             {
-                Original = before?.Original ?? login.Original,
                 IsCounted = before is null || login.Count > before.Count
                     || (login.Count == 0 && login.End != before.End && before.Count + 1 >= FindMaxAttempts())
                     || (before.IsCounted && (login.Count, login.End) == (before.Count, before.End)),
@@ -147,21 +124,15 @@ internal sealed class FailedLogins(IServiceProvider services)
         }
     }
 
-    private int? FindMaxAttempts() => FindLockoutSetting("MaxFailedAccessAttempts") as int?;
-
     // This package does not depend on Identity.
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The name is a constant.")]
-    private object? FindLockoutSetting(string name) =>
+    private int? FindMaxAttempts() =>
         Type.GetType("Microsoft.AspNetCore.Identity.IdentityOptions, Microsoft.Extensions.Identity.Core") is { } type
         && services.GetService(typeof(IOptions<>).MakeGenericType(type)) is IOptions<object> options
         && type.GetProperty("Lockout")?.GetValue(options.Value) is { } lockout
-            ? lockout.GetType().GetProperty(name)?.GetValue(lockout)
+            ? lockout.GetType().GetProperty("MaxFailedAccessAttempts")?.GetValue(lockout) as int?
             : null;
 
     /// <summary>The last saved values of a user, and whether they can stem from a failed login.</summary>
-    private sealed record Login(DbContext Context, int Count, DateTimeOffset? End, bool IsCounted = false)
-    {
-        /// <summary>The count before the transaction, or the first saved one if the user was not tracked.</summary>
-        internal int Original { get; init; }
-    }
+    private sealed record Login(DbContext Context, int Count, DateTimeOffset? End, bool IsCounted = false);
 }

@@ -12,24 +12,31 @@ internal static class RazorFileConverter
         TimeSpan.FromSeconds(10));
 
     /// <summary>Returns the path of the Razor file from which a file was generated; null for any other file.</summary>
-    internal static string? SourceOf(SyntaxTree file) =>
-        file.GetRoot().GetFirstDirective() is PragmaChecksumDirectiveTriviaSyntax { File.ValueText: var path }
-        && Path.GetExtension(path) is ".razor" or ".cshtml"
-            ? path
-            : null;
+    /// <remarks>
+    /// A component has a second file for its declarations, without a checksum. Its own code follows the imports.
+    /// </remarks>
+    internal static string? SourceOf(SyntaxTree file)
+    {
+        string? path = file.FilePath.EndsWith("_razor.decl.g.cs", StringComparison.Ordinal)
+            ? file.GetLineMappings().LastOrDefault(each => each.MappedSpan.HasMappedPath).MappedSpan.Path
+            : (file.GetRoot().GetFirstDirective() as PragmaChecksumDirectiveTriviaSyntax)?.File.ValueText;
+        return Path.GetExtension(path) is ".razor" or ".cshtml" ? path : null;
+    }
 
-    internal static SourceText Convert(FileConversion file, SourceText source)
+    internal static SourceText Convert(FileConversion[] files, SourceText source)
     {
         TextEdits edits = new();
         List<(int Position, string Advice)> warnings =
         [
-            .. from each in file.ManualSteps
+            .. from file in files
+               from each in file.ManualSteps
                let position = FindToken(file, source, each.Place.GetFirstToken(includeDirectives: true))
                where position is not null
                select (position.Value, each.Advice),
         ];
         HashSet<TextChange> done = [];
-        foreach (TextChange change in file.Edits.ToChanges())
+        foreach ((FileConversion file, TextChange change) in
+            files.SelectMany(each => each.Edits.ToChanges(), static (file, change) => (file, change)))
         {
             SyntaxToken token = file.Model.SyntaxTree.GetRoot().FindToken(change.Span.Start);
             if (FindToken(file, source, token) is not { } position)
@@ -50,9 +57,9 @@ internal static class RazorFileConverter
         int top = source.Lines[0].ToString().StartsWith("@page", StringComparison.Ordinal)
             ? source.Lines[0].EndIncludingLineBreak
             : 0;
-        foreach (string space in file.Imports)
+        foreach (string space in files.SelectMany(file => file.Imports).Distinct(StringComparer.Ordinal))
             edits.InsertBefore(top, $"@using {space}{newLine}");
-        return AppendWarnings(source, edits.ToChanges(), warnings, newLine);
+        return AppendWarnings(source, edits.ToChanges(), [.. warnings.Distinct()], newLine);
     }
 
     // Markup cannot contain a #warning, so a code block at the end of the file lists the lines.
