@@ -40,7 +40,10 @@ internal sealed class FailedLogins(IServiceProvider services)
     }
 
     /// <summary>Writes each saved count again, if the user's row lacks that failure.</summary>
-    /// <remarks>Only the row has the earlier count: Identity attaches an untracked user after it has counted.</remarks>
+    /// <remarks>
+    /// Concurrent logins save the same count, so a failure that was rolled back is added to the row's count. That needs
+    /// a tracked user, because Identity attaches any other after it has counted.
+    /// </remarks>
     internal async Task KeepAsync(bool isCommitted)
     {
         foreach (DbContext context in _contexts ?? [])
@@ -56,7 +59,8 @@ internal sealed class FailedLogins(IServiceProvider services)
         foreach (((IEntityType type, object? id), Login login) in _logins.Where(each => each.Value.IsCounted))
         {
             // The last allowed failure resets the count. A lockout that an administrator sets rolls back.
-            (int From, int To)? earlier = login.Count > 0 ? (0, login.Count - 1)
+            int added = isCommitted ? 0 : int.Max(0, login.Count - login.Original);
+            (int From, int To)? earlier = login.Count > 0 ? (0, added > 0 ? int.MaxValue : login.Count - 1)
                 : login.End is not null && FindMaxAttempts() is { } max ? (max - 1, int.MaxValue)
                 : null;
             if (earlier is not var (from, to) || !ScopeContexts.IsAlive(login.Context))
@@ -67,7 +71,7 @@ internal sealed class FailedLogins(IServiceProvider services)
                 ? type
                 : type.FindProperty(Count)!.DeclaringType;
             await ((Task)Store.MakeGenericMethod(table.ClrType)
-                .Invoke(null, [KeyOf(type).Name, id, login, from, to])!).ConfigureAwait(false);
+                .Invoke(null, [KeyOf(type).Name, id, login, from, to, added])!).ConfigureAwait(false);
         }
     }
 
@@ -76,7 +80,7 @@ internal sealed class FailedLogins(IServiceProvider services)
     private static bool IsUser(IEntityType type) => type.FindProperty(Count)?.ClrType == typeof(int)
         && type.FindProperty(End)?.ClrType == typeof(DateTimeOffset?) && type.FindPrimaryKey() is { Properties: [_] };
 
-    private static async Task StoreAsync<TUser>(string key, object id, Login login, int from, int to)
+    private static async Task StoreAsync<TUser>(string key, object id, Login login, int from, int to, int added)
         where TUser : class
     {
         IQueryable<TUser> row = login.Context.Set<TUser>().IgnoreQueryFilters()
@@ -91,7 +95,9 @@ internal sealed class FailedLogins(IServiceProvider services)
 
         DateTimeOffset? next = login.Count > 0 ? end : login.End;
         await row.Where(user => EF.Property<DateTimeOffset?>(user, End) == end).ExecuteUpdateAsync(changes => changes
-            .SetProperty(user => EF.Property<int>(user, Count), login.Count)
+            .SetProperty(
+                user => EF.Property<int>(user, Count),
+                user => added > 0 ? EF.Property<int>(user, Count) + added : login.Count)
             .SetProperty(user => EF.Property<DateTimeOffset?>(user, End), next)).ConfigureAwait(false);
     }
 
@@ -103,7 +109,8 @@ internal sealed class FailedLogins(IServiceProvider services)
            let values = user.CurrentValues
            select KeyValuePair.Create(
                (user.Metadata, values[KeyOf(user.Metadata)]),
-               new Login(user.Context, values.GetValue<int>(Count), values.GetValue<DateTimeOffset?>(End))),
+               new Login(user.Context, values.GetValue<int>(Count), values.GetValue<DateTimeOffset?>(End))
+               { Original = user.OriginalValues.GetValue<int>(Count) }),
     ]);
 
     // A save that has failed can have an outdated count.
@@ -117,6 +124,7 @@ internal sealed class FailedLogins(IServiceProvider services)
             Login? before = (_logins ??= []).GetValueOrDefault(user);
             _logins[user] = login with
             {
+                Original = before?.Original ?? login.Original,
                 IsCounted = before is null || login.Count > before.Count
                     || (login.Count == 0 && login.End != before.End && before.Count + 1 >= FindMaxAttempts())
                     || (before.IsCounted && (login.Count, login.End) == (before.Count, before.End)),
@@ -134,5 +142,9 @@ internal sealed class FailedLogins(IServiceProvider services)
             : null;
 
     /// <summary>The last saved values of a user, and whether they can stem from a failed login.</summary>
-    private sealed record Login(DbContext Context, int Count, DateTimeOffset? End, bool IsCounted = false);
+    private sealed record Login(DbContext Context, int Count, DateTimeOffset? End, bool IsCounted = false)
+    {
+        /// <summary>The count before the transaction, or the first saved one if the user was not tracked.</summary>
+        internal int Original { get; init; }
+    }
 }

@@ -53,7 +53,8 @@ async Task CheckAsync(Action<DbContextOptionsBuilder> connect, int attempts)
     if (await InScopeAsync(app, async (Members members) => members.Database.IsNpgsql() && members.ChangeTracker.QueryTrackingBehavior == QueryTrackingBehavior.TrackAll))
     {
         Assert.True((await InScopeAsync(app, (UserManager<IdentityUser> users) => users.CreateAsync(new("parallel"), "Secret-4-all"))).Succeeded);
-        await FailAsync(attempts);
+        await FailAsync(attempts - 1);
+        Assert.False(await SendAsync(new LogIn("parallel", "wrong")));
         Assert.False(await SendAsync(new LogIn("parallel", "Secret-4-all")));
 
         Task FailAsync(int count) =>
