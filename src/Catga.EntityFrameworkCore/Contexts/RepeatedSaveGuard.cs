@@ -126,7 +126,11 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
             Rewrites.RecordWritten(change.Entry);
     }
 
-    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) => _runningCount++;
+    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving)
+    {
+        _runningCount++;
+        Rewrites.RecordStart();
+    }
 
     private void RecordSuccess(object? sender, SavedChangesEventArgs saved)
     {

@@ -16,9 +16,12 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
     private readonly List<LaterValue> _laterValues = [];
     private LaterValues? _setByHandlers;
     private int _eventCount;
+    private int _saveCount;
 
     /// <summary>How many entries the running saves have written.</summary>
     internal int WrittenCount => _written.Count;
+
+    internal void RecordStart() => _saveCount++;
 
     internal void RecordWritten(EntityEntry entry)
     {
@@ -41,7 +44,7 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
     /// <returns>The action to call after the handlers, or null if no save is being monitored.</returns>
     internal Action? BeginHandling() =>
         _written.Count > 0 && policy.Options.SavesFollowUpChanges && Interlocked.Increment(ref _eventCount) <= MaxEvents
-            ? CompareWith(FindChanged(first: 0))
+            ? CompareWith(FindChanged(first: 0), _saveCount)
             : null;
 
     /// <summary>Called when a save has ended.</summary>
@@ -79,8 +82,12 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
             policy.ReportRewrite(request, [.. pending.Select(NameOf)]);
     }
 
-    private Action CompareWith(LaterValues? before) => () =>
+    private Action CompareWith(LaterValues? before, int saveCount) => () =>
     {
+        // If a handler has saved, the interceptors have run again, and the values can be theirs.
+        if (saveCount != _saveCount)
+            return;
+
         lock (_written)
         {
             foreach (LaterValue value in FindChanged(first: 0)?.Values.Where(each => !each.IsIn(before)) ?? [])

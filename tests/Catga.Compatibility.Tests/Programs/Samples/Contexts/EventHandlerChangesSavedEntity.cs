@@ -1,5 +1,5 @@
 // An interceptor publishes an event after the save, and the handler changes the saved entity. That value is stored, but
-// one that the interceptor itself sets before or after the event is not.
+// one that the interceptor itself sets before, during or after the event is not.
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
@@ -12,6 +12,7 @@ foreach ((string steps, string? stored) in new[]
     ("decrypt idle", null),
     ("publish decrypt", null),
     ("idle decrypt idle", null),
+    ("save", null),
     (string.Concat(Enumerable.Repeat("idle ", 99)) + "publish", "confirmed"),
     (string.Concat(Enumerable.Repeat("idle ", 100)) + "publish", null),
 })
@@ -22,13 +23,13 @@ foreach ((string steps, string? stored) in new[]
         Note note = new() { Text = "new" };
         request.Get<AfterSave>().Action = async () =>
         {
-            request.Get<AfterSave>().Action = null;
+            request.Get<AfterSave>().Action = steps == "save" ? async () => note.Text = "top secret" : null;
             foreach (string step in steps.Split(' '))
             {
                 if (step == "decrypt")
                     note.Text = "top secret";
                 else
-                    await request.Get<IMediator>().PublishAsync(new Created(step == "publish"));
+                    await request.Get<IMediator>().PublishAsync(new Created(step));
             }
         };
 
@@ -43,14 +44,16 @@ foreach ((string steps, string? stored) in new[]
     await CheckAsync("A nested command", (request, note) => request.SendAsync(async () => request.Ledger.Add(note)));
 }
 
-record Created(bool Confirms) : INotification;
+record Created(string Step) : INotification;
 
 class CreatedHandler(Ledger ledger) : INotificationHandler<Created>
 {
     public async ValueTask HandleAsync(Created created, CancellationToken cancellationToken)
     {
         await Task.Yield();
-        if (created.Confirms)
+        if (created.Step == "publish")
             ledger.Notes.Local.Single().Text = "confirmed";
+        else if (created.Step == "save")
+            await ledger.SaveChangesAsync(cancellationToken);
     }
 }
