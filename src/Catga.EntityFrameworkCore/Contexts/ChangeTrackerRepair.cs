@@ -14,6 +14,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class ChangeTrackerRepair(ScopeContexts scope)
 {
     private readonly ConditionalWeakTable<IUpdateEntry, DbContext> _stale = [];
+    private readonly HashSet<object> _detached = new(ReferenceEqualityComparer.Instance);
     private Func<EntityEntry[]>? _restore;
 
     /// <summary>Monitors the unsaved entries of a context that is about to be cleared.</summary>
@@ -32,6 +33,9 @@ internal sealed class ChangeTrackerRepair(ScopeContexts scope)
 
     /// <summary>Whether a rollback has removed an entry.</summary>
     internal bool IsStale(EntityEntry entry) => _stale.TryGetValue(entry.AsUpdateEntry(), out _);
+
+    /// <summary>Whether the application has detached the entity of a removed entry, through any of them.</summary>
+    internal bool IsDiscarded(EntityEntry entry) => IsStale(entry) && _detached.Contains(entry.Entity);
 
     private void TakeSnapshot(object? sender, EntityStateChangingEventArgs change)
     {
@@ -70,6 +74,9 @@ internal sealed class ChangeTrackerRepair(ScopeContexts scope)
 
         // A detached entry can be attached again like any other.
         if (change.NewState == EntityState.Detached)
+        {
             _stale.Remove(stale.AsUpdateEntry());
+            _detached.Add(stale.Entity);
+        }
     }
 }

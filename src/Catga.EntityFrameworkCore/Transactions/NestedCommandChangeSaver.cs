@@ -130,8 +130,8 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
             return false;
 
         Func<EntityEntry, EntityEntry?> findNewest = CreateNewestFinder();
-        _clearedEntity ??= _leftovers
-            .Find(entry => TrackedEntries.IsUnsaved(entry) && findNewest(entry) is null)?.Metadata.ClrType;
+        _clearedEntity ??= _leftovers.Find(entry => TrackedEntries.IsUnsaved(entry) && findNewest(entry) is null
+            && transaction.Scope.TrackerRepair?.IsDiscarded(entry) != true)?.Metadata.ClrType;
         _leftovers.RemoveAll(entry => !TrackedEntries.IsUnsaved(findNewest(entry)));
         return _leftovers.Count > 0;
     }
