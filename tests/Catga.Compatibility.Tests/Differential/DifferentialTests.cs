@@ -26,12 +26,23 @@ public sealed class DifferentialTests(SharedServersFixture servers) : IClassFixt
         Outcome actual = await today.RunAsync(scenario, placement);
         if (actual.Warnings.Contains("CATGA7910", StringComparer.Ordinal))
             return new("A forwarded command with a tracked entity is refused");
-        if (actual.Warnings.Contains("ClearedByNested", StringComparer.Ordinal))
-            return new("A nested command that clears its sender's changes is refused");
+        if (actual.Warnings.Contains("Cleared", StringComparer.Ordinal))
+            return new("A handler that clears the changes of another is refused");
 
         Outcome predicted = await release.RunAsync(scenario with { EmulatesChanges = true }, placement);
         if (predicted.Matches(actual))
             return new($"Equal to the release, with these changes: {predicted.EmulatedChanges}");
+
+        if (!predicted.LostChanges.IsEmpty && actual.LostChanges.IsEmpty && actual.Warnings.Contains("CATGA4807", StringComparer.Ordinal))
+            return new("A success that lost changes is refused");
+
+        // The release took an entity in a failed command for a changed one, and refused the caller's next command.
+        if (actual.LostChanges.IsEmpty
+            && predicted.Observations.Zip(actual.Observations).FirstOrDefault(pair => pair.First != pair.Second) is ({ Attempt: "" } refused, _)
+            && refused.Value.EndsWith("CATGA4807", StringComparison.Ordinal))
+        {
+            return new("A command that loses nothing is no longer refused");
+        }
 
         Outcome released = await release.RunAsync(scenario, placement);
         return new("Unintended difference", string.Join(

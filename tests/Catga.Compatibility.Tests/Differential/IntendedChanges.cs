@@ -16,6 +16,9 @@ public enum IntendedChanges
     /// </summary>
     CallerKeepsItsEntities = 1,
 
-    /// <summary>A success after cancellation throws, even if the handler never reads its token.</summary>
+    /// <summary>A success after cancellation throws, even if it comes from a behavior, or nothing reads the token.</summary>
     CanceledSuccessThrows = 2,
+
+    /// <summary>Messages are stored in the order of the <c>Enqueue</c> calls, also across nested commands.</summary>
+    MessagesKeepTheirOrder = 4,
 }

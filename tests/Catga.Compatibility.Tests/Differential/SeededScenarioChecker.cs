@@ -6,6 +6,9 @@ namespace Catga.Compatibility.Tests.Differential;
 
 internal static class SeededScenarioChecker
 {
+    // These seeds resolve a conflict of a nested command in ways that the first ones don't reach.
+    private static readonly int[] RareSeeds = [335, 372];
+
     /// <summary>How many failed seeds a test reduces and prints. <c>CATGA_REPORTS</c> changes the default.</summary>
     private static int MaxReports { get; } =
         int.Parse(Environment.GetEnvironmentVariable("CATGA_REPORTS") ?? "3", CultureInfo.InvariantCulture);
@@ -14,7 +17,7 @@ internal static class SeededScenarioChecker
     private static IEnumerable<int> Select() =>
         Environment.GetEnvironmentVariable("CATGA_SEEDS") is { Length: > 0 } selected
             ? selected.Split(',').SelectMany(ParseRange)
-            : Enumerable.Range(1, IterationCount.Of(80, 2000));
+            : Enumerable.Range(1, IterationCount.Of(80, 2000)).Union(RareSeeds);
 
     private static IEnumerable<int> ParseRange(string text)
     {

@@ -13,6 +13,16 @@ abstract class PlannedBehavior<TRequest, TResponse>(StepRunner steps, Journal jo
         where TNext : struct, INext<TRequest, TResponse>
     {
         RunningSend send = journal.Sends.Peek();
+        CatgaResult<TResponse> result = await RunAsync(send, request, next, cancellationToken);
+        return index > 0 || send.Command.Pipeline == Pipeline.BeforeTransaction
+            ? result
+            : journal.Emulation.RejectCanceledSuccess(result, cancellationToken);
+    }
+
+    private async ValueTask<CatgaResult<TResponse>> RunAsync<TNext>(
+        RunningSend send, TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse>
+    {
         BehaviorPlan plan = send.Command.Behaviors[index];
         string name = $"{send.Number} {plan.Kind}";
         Receipt? own = await steps.RunAsync(plan.Before, cancellationToken);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Reflection;
 
 /// <summary>Produces the <see cref="IntendedChanges"/> on the previous release. Otherwise, it does nothing.</summary>
@@ -20,6 +21,18 @@ class Emulation(Journal journal)
 
         Applied |= IntendedChanges.CanceledSuccessThrows;
         throw new OperationCanceledException(cancellationToken);
+    }
+
+    /// <summary>Sorts the stored messages by the last <c>Enqueue</c> calls with their texts.</summary>
+    public ImmutableArray<string> SortMessages(ImmutableArray<string> messages, Func<string, string> findText)
+    {
+        if (!IsEnabled)
+            return messages;
+
+        ImmutableArray<string> sorted = [.. messages.OrderBy(message => journal.Announcements.LastIndexOf(findText(message)))];
+        if (!sorted.SequenceEqual(messages))
+            Applied |= IntendedChanges.MessagesKeepTheirOrder;
+        return sorted;
     }
 
     /// <summary>Makes the release stop watching the entities that a rollback has tracked again.</summary>

@@ -53,7 +53,7 @@ class HistoryHandler(Books books, IOutbox outbox, Journal journal) : INotificati
         // Outside a command, there is no outbox.
         if (journal.Expected.IsInCommand)
         {
-            outbox.Enqueue(new Announced(name));
+            journal.Announce(outbox, name);
             journal.Expected.Add("message", name);
         }
 

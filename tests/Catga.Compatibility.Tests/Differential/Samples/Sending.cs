@@ -21,8 +21,8 @@ static class Sending
                     journal.Observe($"{step.Number}", Results.Describe(failure));
                     if (WarningLog.FindCode(failure.Message) is { } refusal)
                         journal.Warnings.Enqueue(refusal);
-                    if (failure.Message.Contains("contained its sender's unsaved change", StringComparison.Ordinal))
-                        journal.Warnings.Enqueue("ClearedByNested");
+                    if (journal.Expected.HasCleared && failure.Message.Contains("has cleared the change tracker", StringComparison.Ordinal))
+                        journal.Warnings.Enqueue("Cleared");
                     if (!continues)
                         throw;
                 }

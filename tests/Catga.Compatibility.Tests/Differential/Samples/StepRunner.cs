@@ -110,7 +110,7 @@ class StepRunner(Books books, ISender sender, IOutbox outbox, IJobScheduler jobs
     private async Task EnqueueAsync(StepKind kind, string text, CancellationToken cancellationToken)
     {
         if (kind == StepKind.EnqueueEvent)
-            outbox.Enqueue(new Announced(text));
+            journal.Announce(outbox, text);
         else if (kind == StepKind.EnqueueJob)
             (await jobs.EnqueueAsync(new Remind(text), id: null, cancellationToken)).GetValueOrThrow();
         else
