@@ -6,7 +6,7 @@ public sealed class MediatRMigrationGuideTests(NuGetPackagesFixture package)
 {
     // Catga.Migration.Tests.Moving has the fast counterparts.
     [Fact(Explicit = true)]
-    public async Task A_Blazor_application_is_converted_and_its_handler_list_shows_the_lost_handler()
+    public async Task A_Blazor_application_is_converted_and_keeps_its_handlers()
     {
         string samples = Path.Combine(package.Repository, "tests", "Catga.Package.Tests", "Samples");
         using TemporaryProjectFolder folder = new TemporaryProjectFolder().With(Path.Combine(samples, "MediatRBlazor"));
@@ -34,9 +34,8 @@ public sealed class MediatRMigrationGuideTests(NuGetPackagesFixture package)
         Assert.Contains("Counts: 1 1", after, StringComparison.Ordinal);
         Assert.Matches(@"Listener\.razor\(1,\d+\): warning CATGA021", after);
         Assert.Matches(@"Listener\.razor.*CATGA202: Line 6: ", after);
-        Assert.Equal(
-            ["MediatRBlazor.Counted", "  MediatRBlazor.Listener"],
-            handlers.Except(File.ReadAllLines(Path.Combine(folder.Path, "handlers.txt")), StringComparer.Ordinal));
+        Assert.Contains("  MediatRBlazor.Listener", handlers, StringComparer.Ordinal);
+        Assert.Equal(handlers, File.ReadAllLines(Path.Combine(folder.Path, "handlers.txt")));
 
         void Edit(string file, string old, string replacement)
         {

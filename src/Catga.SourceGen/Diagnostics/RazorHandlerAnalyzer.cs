@@ -56,8 +56,7 @@ internal sealed class RazorHandlerAnalyzer() : CatgaAnalyzer(Rule)
         context.ReportDiagnostic(Diagnostic.Create(Rule, place, type.Name, problem));
     }
 
-    // The file with the declarations of a component has no checksum.
-    private static bool IsRazor(SyntaxTree file) => file.FilePath.EndsWith("_razor.decl.g.cs", StringComparison.Ordinal)
-        || (file.GetRoot().GetFirstDirective() is PragmaChecksumDirectiveTriviaSyntax checksum
-            && Path.GetExtension(checksum.File.ValueText) is ".razor" or ".cshtml");
+    private static bool IsRazor(SyntaxTree file) =>
+        file.GetRoot().GetFirstDirective() is PragmaChecksumDirectiveTriviaSyntax checksum
+        && Path.GetExtension(checksum.File.ValueText) is ".razor" or ".cshtml";
 }
