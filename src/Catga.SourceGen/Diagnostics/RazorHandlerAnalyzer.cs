@@ -17,7 +17,7 @@ internal sealed class RazorHandlerAnalyzer() : CatgaAnalyzer(Rule)
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "The generator cannot read Razor files, and the container does not hold rendered components.",
+        description: "The generator cannot read Razor pages, and the container does not hold rendered components.",
         helpLinkUri: DiagnosticIds.Pages + DiagnosticIds.RazorHandler + ".md");
 
     protected override GeneratedCodeAnalysisFlags GeneratedCode =>
