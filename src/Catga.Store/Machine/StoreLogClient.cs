@@ -121,8 +121,10 @@ internal sealed class StoreLogClient(
         return decision.IsCompleted ? await decision.ConfigureAwait(false) : new ProposalOutcome.Unknown();
     }
 
+    // A node that has just started is still forming or joining its cluster, and will have a leader soon.
     private CatgaError CreateError(Refusal refusal) =>
         refusal.Reason is RefusalReason.NotLeader or RefusalReason.HandingOver
+        || (refusal.Reason == RefusalReason.NoCluster && host.Status.Phase != ClusterPhase.Removed)
             ? CreateLeaderError()
             : StoreErrors.Refused(refusal);
 

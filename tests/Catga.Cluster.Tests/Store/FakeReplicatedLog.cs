@@ -29,6 +29,9 @@ internal sealed class FakeReplicatedLog(params IReplicatedState[] machines) : IR
     /// <summary>Whether the node knows the leader while it is a follower.</summary>
     internal bool KnowsLeader { get; set; } = true;
 
+    /// <summary>Why the node refuses a read while it doesn't lead.</summary>
+    internal RefusalReason ReadRefusal { get; set; } = RefusalReason.NotLeader;
+
     /// <summary>How many committed entries are not applied yet.</summary>
     internal long NotApplied { get; set; }
 
@@ -80,7 +83,7 @@ internal sealed class FakeReplicatedLog(params IReplicatedState[] machines) : IR
     {
         cancellationToken.ThrowIfCancellationRequested();
         ReadIndexes++;
-        return ValueTask.FromResult(_leads ? null : new Refusal(RefusalReason.NotLeader, new NodeId("other"), new Term(Term)));
+        return ValueTask.FromResult(_leads ? null : new Refusal(ReadRefusal, new NodeId("other"), new Term(Term)));
     }
 
     public IDisposable OnLeadershipChanged(Action<RaftLeadership?> changed) => throw new NotSupportedException();

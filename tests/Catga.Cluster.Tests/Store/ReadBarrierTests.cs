@@ -1,3 +1,4 @@
+using Catga.Raft;
 using Catga.Store;
 
 namespace Catga.Cluster.Tests.Store;
@@ -9,10 +10,12 @@ public sealed class ReadBarrierTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_read_during_a_change_of_leader_waits_for_the_next_one(bool knowsFormerLeader)
+    [InlineData(RefusalReason.NotLeader, true)]
+    [InlineData(RefusalReason.NotLeader, false)]
+    [InlineData(RefusalReason.NoCluster, false)]
+    public async Task A_read_without_a_leader_waits_for_the_next_one(RefusalReason reason, bool knowsFormerLeader)
     {
+        _store.Log.ReadRefusal = reason;
         _store.Log.KnowsLeader = knowsFormerLeader;
         _store.Log.StepDown();
 
