@@ -29,7 +29,15 @@ class Emulation(Journal journal)
         if (!IsEnabled)
             return messages;
 
-        ImmutableArray<string> sorted = [.. messages.OrderBy(message => journal.Announcements.LastIndexOf(findText(message)))];
+        List<string> unmatched = [.. messages];
+        ImmutableArray<string> sorted = [];
+        foreach (string text in Enumerable.Reverse(journal.Announcements))
+        {
+            if (unmatched.Find(message => findText(message) == text) is { } stored && unmatched.Remove(stored))
+                sorted = [stored, .. sorted];
+        }
+
+        sorted = [.. unmatched, .. sorted];
         if (!sorted.SequenceEqual(messages))
             Applied |= IntendedChanges.MessagesKeepTheirOrder;
         return sorted;
