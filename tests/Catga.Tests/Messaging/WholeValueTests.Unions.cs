@@ -2,9 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Catga.Messaging;
 using Catga.Messaging.Values;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Catga.Tests.Messaging;
 
