@@ -31,8 +31,8 @@ internal sealed class RunFactory(
     ILogger<RunFactory> logger,
     TenantDeclaration? tenants = null)
 {
-    // The memory that a run needs until it is stored, excluding its content.
-    private const long BytesPerRun = 800;
+    // A run needs twice this until it is stored, excluding its content. The other half of the memory has the rest.
+    private const long BytesPerRun = 400;
 
     // Start times are backdated, because a replica whose clock is behind would not claim the run when it is woken.
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
