@@ -12,13 +12,12 @@ internal static class RazorFileConverter
         TimeSpan.FromSeconds(10));
 
     /// <summary>Returns the path of the Razor file from which a file was generated; null for any other file.</summary>
-    /// <remarks>
-    /// A component has a second file for its declarations, without a checksum. Its own code follows the imports.
-    /// </remarks>
+    /// <remarks>A component has a second file for its declarations, without a checksum.</remarks>
     internal static string? SourceOf(SyntaxTree file)
     {
         string? path = file.FilePath.EndsWith("_razor.decl.g.cs", StringComparison.Ordinal)
-            ? file.GetLineMappings().LastOrDefault(each => each.MappedSpan.HasMappedPath).MappedSpan.Path
+            ? file.GetLineMappings().Select(each => each.MappedSpan).FirstOrDefault(each => each.HasMappedPath
+                && !Path.GetFileName(each.Path).Equals("_Imports.razor", StringComparison.OrdinalIgnoreCase)).Path
             : (file.GetRoot().GetFirstDirective() as PragmaChecksumDirectiveTriviaSyntax)?.File.ValueText;
         return Path.GetExtension(path) is ".razor" or ".cshtml" ? path : null;
     }
