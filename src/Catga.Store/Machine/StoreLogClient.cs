@@ -1,3 +1,4 @@
+using Catga.Background;
 using Catga.Cluster;
 using Catga.Execution;
 using Catga.Raft;
@@ -109,7 +110,7 @@ internal sealed class StoreLogClient(
             if (clock.GetElapsedTime(start) >= cluster.Value.Forwarding.Timeout)
                 return ClusterErrors.NoLeader(
                     "No leader confirmed before the timeout that this node's data is current.");
-            await Task.Delay(RetryInterval, clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(RetryInterval, clock.Real(), cancellationToken).ConfigureAwait(false);
         }
     }
 

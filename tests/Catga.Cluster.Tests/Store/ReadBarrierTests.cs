@@ -9,6 +9,7 @@ public sealed class ReadBarrierTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
+    // The clock stands still, as in an application's test with a fake clock.
     [Theory]
     [InlineData(RefusalReason.NotLeader, true)]
     [InlineData(RefusalReason.NotLeader, false)]
@@ -24,6 +25,6 @@ public sealed class ReadBarrierTests : IDisposable
         Assert.False(reading.IsCompleted);
         _store.Log.LeadAgain();
 
-        Assert.True((await _store.PassAsync(reading)).IsSuccess);
+        Assert.True((await reading.AsTask().WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken)).IsSuccess);
     }
 }
