@@ -172,6 +172,7 @@ internal sealed class CommitPipeline(
 
     private async Task<CatgaError?> CommitAsync()
     {
+        work.Logins.MayBeCommitted = true;
         try
         {
             await work.CommitAsync().ConfigureAwait(false);

@@ -24,6 +24,9 @@ internal sealed class FailedLogins(IServiceProvider services)
     /// <summary>Whether a nested command or an attempt was rolled back, which a commit does not show.</summary>
     internal bool HasRolledBack { get; set; }
 
+    /// <summary>Whether the commit has begun. Even if it seems to fail, the row can then contain the count.</summary>
+    internal bool MayBeCommitted { get; set; }
+
     /// <summary>Records the saves of a context, if its model has users.</summary>
     internal void Watch(DbContext context)
     {
@@ -59,7 +62,7 @@ internal sealed class FailedLogins(IServiceProvider services)
         foreach (((IEntityType type, object? id), Login login) in _logins.Where(each => each.Value.IsCounted))
         {
             // The last allowed failure resets the count. A lockout that an administrator sets rolls back.
-            int added = isCommitted ? 0 : int.Max(0, login.Count - login.Original);
+            int added = isCommitted || MayBeCommitted ? 0 : int.Max(0, login.Count - login.Original);
             (int From, int To)? earlier = login.Count > 0 ? (0, added > 0 ? int.MaxValue : login.Count - 1)
                 : login.End is not null && FindMaxAttempts() is { } max ? (max - 1, int.MaxValue)
                 : null;
