@@ -138,8 +138,14 @@ internal sealed class TrackedEntityRowReader(IEntityType type, IProperty[] colum
                     0, (hash, part) => HashCode.Combine(hash, part.Item.GetHashCode(key[part.Index]!)))));
     }
 
-    private async Task<object?[]?> ReadOneAsync(EntityEntry entry, CancellationToken cancellationToken) =>
-        await entry.GetDatabaseValuesAsync(cancellationToken).ConfigureAwait(false) is { } row
+    private async Task<object?[]?> ReadOneAsync(EntityEntry entry, CancellationToken cancellationToken)
+    {
+        // Entity Framework's own query fails for a key in a complex type.
+        if (_key.Any(part => part.DeclaringType is IComplexType))
+            return await CreateQuery([entry]).SingleOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+
+        return await entry.GetDatabaseValuesAsync(cancellationToken).ConfigureAwait(false) is { } row
             ? Array.ConvertAll(columns, column => row[column])
             : null;
+    }
 }

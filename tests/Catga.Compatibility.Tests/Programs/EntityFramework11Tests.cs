@@ -35,6 +35,15 @@ public sealed class EntityFramework11Tests
         Assert.Single(await copy.PassAsync(["-method", Program], programs: "RoundTripsOfEachOperation"));
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_row_with_a_complex_key_is_reloaded_on_version_11()
+    {
+        using EntityFramework11TestProgram copy = new();
+
+        Assert.Single(await copy.PassAsync(["-method", Program], programs: "KeyReloadsARowWithAComplexKey"));
+    }
+
     // A program is skipped when it asks for MariaDB or SQL Server. Several have run on other databases before that.
     // The test above is the short form.
     [Fact(Explicit = true)]
