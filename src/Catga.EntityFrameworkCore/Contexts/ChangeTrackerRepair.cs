@@ -14,7 +14,7 @@ namespace Catga.EntityFrameworkCore.Contexts;
 internal sealed class ChangeTrackerRepair(ScopeContexts scope)
 {
     private readonly ConditionalWeakTable<IUpdateEntry, DbContext> _stale = [];
-    private readonly HashSet<object> _detached = new(ReferenceEqualityComparer.Instance);
+    private readonly ConditionalWeakTable<object, object?> _detached = [];
     private Func<EntityEntry[]>? _restore;
 
     /// <summary>Monitors the unsaved entries of a context that is about to be cleared.</summary>
@@ -35,7 +35,7 @@ internal sealed class ChangeTrackerRepair(ScopeContexts scope)
     internal bool IsStale(EntityEntry entry) => _stale.TryGetValue(entry.AsUpdateEntry(), out _);
 
     /// <summary>Whether the application has detached the entity of a removed entry, through any of them.</summary>
-    internal bool IsDiscarded(EntityEntry entry) => IsStale(entry) && _detached.Contains(entry.Entity);
+    internal bool IsDiscarded(EntityEntry entry) => IsStale(entry) && _detached.TryGetValue(entry.Entity, out _);
 
     private void TakeSnapshot(object? sender, EntityStateChangingEventArgs change)
     {
@@ -76,7 +76,7 @@ internal sealed class ChangeTrackerRepair(ScopeContexts scope)
         if (change.NewState == EntityState.Detached)
         {
             _stale.Remove(stale.AsUpdateEntry());
-            _detached.Add(stale.Entity);
+            _detached.TryAdd(stale.Entity, null);
         }
     }
 }
