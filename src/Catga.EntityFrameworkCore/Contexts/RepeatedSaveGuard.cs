@@ -8,6 +8,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 {
     private readonly List<(DbContext, ChangeTracker)> _watchedContexts = [];
     private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _leftovers = [];
+    private readonly RewriteDetector _rewrites = new(policy, request);
     private int _runningCount;
     private bool _watchesKeys;
 
@@ -22,8 +23,6 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
 
     /// <summary>The keys that were generated only after code could have copied them.</summary>
     internal PrematureKeyCopyDetector Keys { get; } = new(policy);
-
-    internal RewriteDetector Rewrites { get; } = new(policy, request);
 
     /// <summary>Whether the transaction has events, which may announce the changes of a failed save.</summary>
     internal bool HasEvents { get; set; }
@@ -82,8 +81,8 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
                 ContextLog.SavesAgain(policy.Warnings, request.Name, repeated.Type.ClrType.Name);
         }
 
-        Rewrites.Check(context);
-        (int before, int written) = (_runningCount++, Rewrites.WrittenCount);
+        _rewrites.Check(context);
+        (int before, int written) = (_runningCount++, _rewrites.WrittenCount);
 
         // An interceptor can suppress the save, and an override can leave its changes unaccepted.
         bool isAccepted = !TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
@@ -96,7 +95,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         try
         {
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-            Rewrites.RecordEnd(written);
+            _rewrites.RecordEnd(written);
             return isAccepted;
         }
         finally
@@ -123,20 +122,16 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     private void RecordWritten(object? sender, EntityStateChangedEventArgs change)
     {
         if (IsRunning && change.NewState == EntityState.Unchanged)
-            Rewrites.RecordWritten(change.Entry);
+            _rewrites.RecordWritten(change.Entry);
     }
 
-    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving)
-    {
-        _runningCount++;
-        Rewrites.RecordStart();
-    }
+    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) => _runningCount++;
 
     private void RecordSuccess(object? sender, SavedChangesEventArgs saved)
     {
         // Entity Framework raises this event after it has called the interceptors.
         if (--_runningCount == 0)
-            Rewrites.RecordEnd(first: 0);
+            _rewrites.RecordEnd(first: 0);
         Count += saved.EntitiesSavedCount;
         var context = (DbContext)sender!;
         if (_watchesKeys)
@@ -152,7 +147,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     {
         FailureCount++;
         if (--_runningCount == 0)
-            Rewrites.ForgetWritten(first: 0);
+            _rewrites.ForgetWritten();
         var context = (DbContext)sender!;
         context.ChangeTracker.StateChanged -= OnStateChanged;
         if (failed.Exception is DbUpdateException

@@ -2,60 +2,37 @@ using System.Runtime.InteropServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.EntityFrameworkCore.Update;
 
 namespace Catga.EntityFrameworkCore.Contexts;
 
 /// <summary>Prevents Catga from storing the values that a save sets after its write, such as decrypted text.</summary>
 internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
 {
-    // Each event costs two passes over the written entities.
-    private const int MaxEvents = 100;
-
     private readonly List<EntityEntry> _written = [];
-    private readonly List<LaterValue> _laterValues = [];
-    private LaterValues? _setByHandlers;
-    private int _eventCount;
-    private int _saveCount;
+    private readonly List<(EntityEntry Entry, IProperty Property, object? Value)> _laterValues = [];
 
     /// <summary>How many entries the running saves have written.</summary>
     internal int WrittenCount => _written.Count;
 
-    internal void RecordStart() => _saveCount++;
+    internal void RecordWritten(EntityEntry entry) => _written.Add(entry);
 
-    internal void RecordWritten(EntityEntry entry)
-    {
-        lock (_written)
-            _written.Add(entry);
-    }
+    internal void ForgetWritten() => _written.Clear();
 
-    /// <summary>Forgets the entries of a save. Those before the first belong to a save that encloses it.</summary>
-    internal void ForgetWritten(int first)
-    {
-        lock (_written)
-        {
-            _written.RemoveRange(first, _written.Count - first);
-            if (first == 0)
-                (_setByHandlers, _eventCount) = (null, 0);
-        }
-    }
-
-    /// <summary>Called before the handlers of an event. The values that they set are meant to be stored.</summary>
-    /// <returns>The action to call after the handlers, or null if no save is being monitored.</returns>
-    internal Action? BeginHandling() =>
-        _written.Count > 0 && policy.Options.SavesFollowUpChanges && Interlocked.Increment(ref _eventCount) <= MaxEvents
-            ? CompareWith(FindChanged(first: 0), _saveCount)
-            : null;
-
-    /// <summary>Called when a save has ended.</summary>
+    /// <summary>Called when a save has ended. The entries before the first belong to a save that encloses it.</summary>
     internal void RecordEnd(int first)
     {
-        lock (_written)
+        foreach (EntityEntry entry in CollectionsMarshal.AsSpan(_written)[first..])
         {
-            if (FindChanged(first) is { } changed)
-                _laterValues.AddRange(changed.Values.Where(each => !each.IsIn(_setByHandlers)));
-            ForgetWritten(first);
+            foreach (IProperty property in entry.Metadata.GetFlattenedProperties())
+            {
+                if (!IsChanged(entry, property))
+                    continue;
+                object? value = property.GetValueComparer().Snapshot(entry.Property(property).CurrentValue);
+                _laterValues.Add((entry, property, value));
+            }
         }
+
+        _written.RemoveRange(first, _written.Count - first);
     }
 
     /// <summary>Called before Catga saves. Refuses such values, or omits them if the application has said so.</summary>
@@ -82,39 +59,6 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
             policy.ReportRewrite(request, [.. pending.Select(NameOf)]);
     }
 
-    private Action CompareWith(LaterValues? before, int saveCount) => () =>
-    {
-        // If a handler has saved, the interceptors have run again, and the values can be theirs.
-        if (saveCount != _saveCount)
-            return;
-
-        lock (_written)
-        {
-            foreach (LaterValue value in FindChanged(first: 0)?.Values.Where(each => !each.IsIn(before)) ?? [])
-                (_setByHandlers ??= [])[value.Key] = value;
-        }
-    };
-
-    private LaterValues? FindChanged(int first)
-    {
-        LaterValues? changed = null;
-        lock (_written)
-        {
-            foreach (EntityEntry entry in CollectionsMarshal.AsSpan(_written)[first..])
-            {
-                foreach (IProperty property in entry.Metadata.GetFlattenedProperties())
-                {
-                    if (!IsChanged(entry, property))
-                        continue;
-                    object? value = property.GetValueComparer().Snapshot(entry.Property(property).CurrentValue);
-                    (changed ??= [])[(entry.AsUpdateEntry(), property)] = new(entry, property, value);
-                }
-            }
-        }
-
-        return changed;
-    }
-
     // Change detection is avoided, because it would begin to track new entities.
     private static bool IsChanged(EntityEntry entry, IProperty property) =>
         entry.State is EntityState.Unchanged or EntityState.Modified && entry.AsUpdateEntry() is var values
@@ -130,14 +74,4 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
             property.OriginalValue = property.Metadata.GetValueComparer().Snapshot(property.CurrentValue);
         property.IsModified = false;
     }
-
-    private sealed record LaterValue(EntityEntry Entry, IProperty Property, object? Value)
-    {
-        internal (IUpdateEntry, IProperty) Key => (Entry.AsUpdateEntry(), Property);
-
-        internal bool IsIn(LaterValues? values) =>
-            values?.GetValueOrDefault(Key) is { } other && Property.GetValueComparer().Equals(other.Value, Value);
-    }
-
-    private sealed class LaterValues : Dictionary<(IUpdateEntry, IProperty), LaterValue>;
 }

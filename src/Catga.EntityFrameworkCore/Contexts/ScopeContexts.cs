@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Contexts;
@@ -12,7 +13,7 @@ internal sealed class ScopeContexts
     // Each attempt has its own copy of a struct. The hash code ignores the content, which a handler can change.
     private static readonly EqualityComparer<object> RequestComparer = EqualityComparer<object>.Create(
         static (first, second) => first is ValueType ? first.Equals(second) : ReferenceEquals(first, second),
-        static request => request.GetType().GetHashCode());
+        static request => RuntimeHelpers.GetHashCode(request is ValueType ? request.GetType() : request));
 
     private readonly Lock _lock = new();
     private volatile DbContext[] _all = [];
@@ -30,9 +31,6 @@ internal sealed class ScopeContexts
 
     /// <summary>Called for each event that the scope publishes during the saves of a commit.</summary>
     internal Action<object>? OnPublished { get; set; }
-
-    /// <summary>Monitors the saves of the scope's transaction; null outside a transaction.</summary>
-    internal RewriteDetector? Rewrites { get; set; }
 
     /// <summary>The requests that <c>[Retry]</c> is running, with the entities of their last failed attempt.</summary>
     internal ConcurrentDictionary<object, CallerEntitySnapshot?> Retried =>

@@ -85,7 +85,6 @@ internal sealed class SecondaryContextEnlistment(
     internal void Begin()
     {
         Saves.Watch(own);
-        scope.Rewrites = Saves.Rewrites;
         _hasBegun = true;
         _used.ForEach(Add);
     }
@@ -146,7 +145,7 @@ internal sealed class SecondaryContextEnlistment(
 
     public void Dispose()
     {
-        (scope.OnContextCreated, scope.OnHandling, scope.Rewrites) = (null, null, null);
+        (scope.OnContextCreated, scope.OnHandling) = (null, null);
         Saves.Dispose();
         foreach (CollectionEntry items in _unloadedCollections)
             items.IsLoaded = true;

@@ -73,8 +73,6 @@ internal sealed class UnsavedChangesPublishMonitor(
 {
     public Action<object>? OnPublished => scope.OnPublished;
 
-    public Action? BeginHandling() => scope.Rewrites?.BeginHandling();
-
     public void Watch(Type eventType)
     {
         if (commands.Context.Transaction is not null)

@@ -8,10 +8,6 @@ internal interface IPublicationObserver
 
     /// <summary>Is called when the scope creates the handlers of an event.</summary>
     void Watch(Type eventType);
-
-    /// <summary>Is called before the handlers of an event run.</summary>
-    /// <returns>The action to call when they have succeeded, or null.</returns>
-    Action? BeginHandling();
 }
 
 /// <summary>Reports each event to an <see cref="IPublicationObserver"/> before its handlers run.</summary>
@@ -22,14 +18,6 @@ internal sealed class ObservedNotificationChain<TNotification>(
     public override ValueTask PublishAsync(TNotification notification, CancellationToken cancellationToken)
     {
         observer.OnPublished?.Invoke(notification);
-        return observer.BeginHandling() is { } end
-            ? PublishAsync(notification, end, cancellationToken)
-            : handlers.PublishAsync(notification, cancellationToken);
-    }
-
-    private async ValueTask PublishAsync(TNotification notification, Action end, CancellationToken cancellationToken)
-    {
-        await handlers.PublishAsync(notification, cancellationToken).ConfigureAwait(false);
-        end();
+        return handlers.PublishAsync(notification, cancellationToken);
     }
 }

@@ -1,42 +1,25 @@
-// An interceptor publishes an event after the save, and the handler changes the saved entity. That value is stored, but
-// one that the interceptor itself sets before, during or after the event is not.
+// An interceptor publishes an event after the save, and the handler changes the saved entity. Catga cannot tell that
+// from decrypting a column, so it stores the value only if the handler saves it.
 // Uses: Cases
 // Uses: Ledger
 // Uses: Scripts
 using Cases cases = new();
 WebApplication app = await StartReplicaAsync(NewSqlite());
-foreach ((string steps, string? stored) in new[]
+foreach (bool saves in (bool[])[false, true])
 {
-    ("publish", "confirmed"),
-    ("publish idle", "confirmed"),
-    ("decrypt idle", null),
-    ("publish decrypt", null),
-    ("idle decrypt idle", null),
-    ("save", null),
-    (string.Concat(Enumerable.Repeat("idle ", 99)) + "publish", "confirmed"),
-    (string.Concat(Enumerable.Repeat("idle ", 100)) + "publish", null),
-})
-{
-    Task CheckAsync(string saver, Func<Request, Note, Task> handle) => cases.RunAsync($"{saver}: {steps}", async () =>
+    Task CheckAsync(string saver, Func<Request, Note, Task> handle) => cases.RunAsync($"{saver}, saves: {saves}", async () =>
     {
         await using Request request = await app.BeginAsync();
-        Note note = new() { Text = "new" };
         request.Get<AfterSave>().Action = async () =>
         {
-            request.Get<AfterSave>().Action = steps == "save" ? async () => note.Text = "top secret" : null;
-            foreach (string step in steps.Split(' '))
-            {
-                if (step == "decrypt")
-                    note.Text = "top secret";
-                else
-                    await request.Get<IMediator>().PublishAsync(new Created(step));
-            }
+            request.Get<AfterSave>().Action = null;
+            await request.Get<IMediator>().PublishAsync(new Created(saves));
         };
 
-        Exception? failure = await Record.ExceptionAsync(() => request.SendAsync(() => handle(request, note)));
+        Exception? failure = await Record.ExceptionAsync(() => request.SendAsync(() => handle(request, new() { Text = "new" })));
 
-        Assert.Equal(stored is null ? "CATGA7427" : null, failure?.Message[..9]);
-        Assert.Equal(stored is null ? [] : [stored], await request.ReadNotesAsync());
+        Assert.Equal(saves ? null : "CATGA7427", failure?.Message[..9]);
+        Assert.Equal(saves ? ["confirmed"] : [], await request.ReadNotesAsync());
     });
 
     await CheckAsync("Catga", async (request, note) => request.Ledger.Add(note));
@@ -44,16 +27,15 @@ foreach ((string steps, string? stored) in new[]
     await CheckAsync("A nested command", (request, note) => request.SendAsync(async () => request.Ledger.Add(note)));
 }
 
-record Created(string Step) : INotification;
+record Created(bool Saves) : INotification;
 
 class CreatedHandler(Ledger ledger) : INotificationHandler<Created>
 {
     public async ValueTask HandleAsync(Created created, CancellationToken cancellationToken)
     {
         await Task.Yield();
-        if (created.Step == "publish")
-            ledger.Notes.Local.Single().Text = "confirmed";
-        else if (created.Step == "save")
+        ledger.Notes.Local.Single().Text = created.Saves ? "confirmed" : "top secret";
+        if (created.Saves)
             await ledger.SaveChangesAsync(cancellationToken);
     }
 }
