@@ -5,8 +5,8 @@ namespace Catga;
 /// <c>WithDatabase</c> or <c>WithReplicatedStore</c>. In other applications, it suppresses the related startup warning.
 /// </summary>
 /// <remarks>
-/// A transaction still detects the duplicates that Catga itself causes, such as a repeated job run. A command that a
-/// follower forwards also runs once for each ID.
+/// Catga still detects the duplicates that it causes itself, such as a repeated job run, or a follower's second attempt
+/// to forward one command.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class NotHandledOnceAttribute : Attribute;

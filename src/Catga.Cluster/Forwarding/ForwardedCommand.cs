@@ -29,6 +29,9 @@ internal sealed record ForwardedCommand
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasNoMessageId { get; set; }
 
+    /// <summary>The ID of a request that runs again for each send; null if it is <see cref="CommandId"/>.</summary>
+    public Guid? MessageId { get; set; }
+
     /// <summary>The registered name of the message.</summary>
     [JsonRequired]
     public string Message { get; set; } = "";

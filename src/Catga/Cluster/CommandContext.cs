@@ -9,7 +9,10 @@ public sealed record CommandContext
     internal const string OutboxOrigin = "outbox";
 
     /// <summary>The ID of the command. It is the same on every attempt.</summary>
-    /// <value>The command's <see cref="IIdentified.MessageId"/> if it has one; otherwise, a new ID.</value>
+    /// <value>
+    /// The command's <see cref="IIdentified.MessageId"/>. A new ID if it has none, is a query, or has a handler with
+    /// <see cref="NotHandledOnceAttribute"/>.
+    /// </value>
     public required Guid CommandId { get; init; }
 
     /// <summary>The remaining time that the sender waits for the response.</summary>

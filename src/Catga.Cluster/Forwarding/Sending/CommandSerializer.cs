@@ -69,6 +69,8 @@ internal sealed class CommandSerializer(
             CommandId = context.CommandId,
             SendId = identified is null && context is { Origin: null, IsDelivery: false } ? null : Guid.NewGuid(),
             HasNoMessageId = identified?.MessageId == Guid.Empty,
+            MessageId = context is { Origin: null, IsDelivery: false } && identified?.MessageId is { } id
+                && id != Guid.Empty && id != context.CommandId ? id : null,
             Message = name,
             Body = body,
             Notes = Annotate(name, request, body),

@@ -92,12 +92,13 @@ internal sealed class ClusterGate : IClusterGate
         Type type = wrapped?.MessageType ?? typeof(TRequest);
         bool isQuery = wrapped?.IsQuery ?? request is IQuery<TResponse>;
 
-        // The ID of a query finds no earlier reply. A follower can resend any command, so its ID always counts there.
-        var context = CommandContext.Of(isQuery ? null : request, _timeout, _caller, _clock);
+        // Each send of a request that runs again gets a new ID, by which the leader detects only a follower's resends.
+        IIdentified? identified = isQuery ? null : WrappedMessage.FindIdentified(request);
+        bool keepsId = identified is not null && !_replies.RunsAgain(type);
+        var context = CommandContext.Of(keepsId ? request : null, _timeout, _caller, _clock);
         GatedSend<TRequest, TNext> send = new(request, next, wrapped, type, context, canForward)
         {
-            HasId = !isQuery && WrappedMessage.FindIdentified(request) is { MayBeRepeated: true }
-                && !_replies.RunsAgain(type),
+            HasId = keepsId && identified!.MayBeRepeated,
         };
 
         // An invalid tenant must throw here. In the forwarder, its exception would become an unknown outcome.

@@ -14,7 +14,7 @@ WebApplication store = await LaunchAsync(builder => builder.Services.AddCatga().
 
 foreach ((string route, WebApplication first, WebApplication second) in routes)
 {
-    foreach (string path in (string[])["/book", "/plain", "/local", .. route == "follower" ? ["/again", "/plain-again"] : (string[])[]])
+    foreach (string path in (string[])["/book", "/plain", "/local"])
     {
         await cases.RunAsync($"{path} on {route}", async () =>
         {
@@ -30,8 +30,7 @@ foreach ((string route, WebApplication first, WebApplication second) in routes)
         });
     }
 
-    // A follower can resend a command, so only a send on the leader can opt out.
-    foreach (string path in route.Contains("follower") ? ["/query"] : (string[])["/again", "/plain-again", "/query"])
+    foreach (string path in (string[])["/again", "/plain-again", "/query"])
     {
         Guid id = Guid.NewGuid();
         await cases.RunAsync($"{path} runs twice on {route}", async () =>
@@ -41,6 +40,15 @@ foreach ((string route, WebApplication first, WebApplication second) in routes)
             Assert.Equal(2, tickets.Distinct().Count(ticket => ticket.EndsWith(" north floor 3", StringComparison.Ordinal)));
         });
     }
+
+    await cases.RunAsync($"A request that runs again keeps its hidden ID on {route}", async () =>
+    {
+        Guid id = Guid.NewGuid();
+
+        Assert.Equal($"{id}", await SendAsync(first, "/hidden", id, "north", "ann"));
+        Assert.Equal($"{id}", await SendAsync(second, "/hidden", id, "south", "bob"));
+        Assert.Equal($"{id}", await SendAsync(first, "/hidden-query", id, "north", "ann"));
+    });
 
     await cases.RunAsync($"A retry outside the request on {route}", async () =>
     {
@@ -78,6 +86,8 @@ static async Task<WebApplication> LaunchAsync(Action<WebApplicationBuilder> regi
     Map("/again", id => new BookAgain(id));
     Map("/plain-again", id => new BookPlainAgain(id));
     Map("/query", id => new FindTicket(id));
+    Map("/hidden", id => new EchoId { MessageId = id });
+    Map("/hidden-query", id => new FindId { MessageId = id });
     Map("/plain", id => new BookPlain(id));
     Map("/local", id => new BookLocally(id));
     await (hasDatabase ? StartAsync<Office>(app) : StartAsync(app));
@@ -95,6 +105,18 @@ record BookAgain(Guid MessageId) : ICommand<string>, IIdentified;
 record BookPlainAgain(Guid MessageId) : ICommand<string>, IIdentified;
 
 record FindTicket(Guid MessageId) : IQuery<string>, IIdentified;
+
+record EchoId : ICommand<string>, IIdentified
+{
+    [System.Text.Json.Serialization.JsonIgnore]
+    public Guid MessageId { get; init; }
+}
+
+record FindId : IQuery<string>, IIdentified
+{
+    [System.Text.Json.Serialization.JsonIgnore]
+    public Guid MessageId { get; init; }
+}
 
 record BookPlain(Guid MessageId) : ICommand<string>, IIdentified;
 
@@ -125,5 +147,18 @@ class FindHandler(CommandScope scope, IHttpContextAccessor http) : Desk<FindTick
 [ForwardToLeader]
 [NotTransactional]
 class PlainHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookPlain>(scope, http);
+
+[ForwardToLeader]
+[NotHandledOnce]
+class EchoHandler : IRequestHandler<EchoId, string>
+{
+    public ValueTask<CatgaResult<string>> HandleAsync(EchoId request, CancellationToken cancellationToken) => new($"{request.MessageId}");
+}
+
+[ForwardToLeader]
+class FindIdHandler : IRequestHandler<FindId, string>
+{
+    public ValueTask<CatgaResult<string>> HandleAsync(FindId request, CancellationToken cancellationToken) => new($"{request.MessageId}");
+}
 
 class LocalHandler(CommandScope scope, IHttpContextAccessor http) : Desk<BookLocally>(scope, http);
