@@ -263,7 +263,9 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
                     return;
                 }
 
-                await Task.Delay(_leaseTime / 4, cancellationToken).ConfigureAwait(false);
+                // The lease counts from the request, so a slow response leaves no time for a pause.
+                if (asked + (_leaseTime / 4) - Now() is { Ticks: > 0 } pause)
+                    await Task.Delay(pause, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception failure) when (failure is OperationCanceledException or NotLeaderException)

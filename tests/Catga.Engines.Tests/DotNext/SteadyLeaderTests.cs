@@ -40,6 +40,25 @@ public sealed class SteadyLeaderTests : IAsyncDisposable
         Assert.False(await isAbandoned.Task.InTimeAsync());
     }
 
+    // The lease lasts nine seconds from the request, so two remain. A faster clock would leave too little room for noise.
+    [Fact(Explicit = true)]
+    public async Task A_leader_keeps_a_lease_whose_first_confirmation_was_slow()
+    {
+        Lazy<Task> coldStart = new(() => Poll.LastAsync(TimeSpan.FromSeconds(7)));
+        IClusterEngine leader = EngineOf(await StartAsync(0, members: 2, timeout: "00:00:10"));
+        _fault = (request, _) => PeerGuard.FindMessageType(request) is "AppendEntries" && leader.Status.CommitIndex > 0
+            ? coldStart.Value
+            : Task.CompletedTask;
+        await StartAsync(1, members: 2, isStandby: true, timeout: "00:00:10");
+        await Poll.UntilAsync("a lease is confirmed", () => leader.Leadership is not null, TimeSpan.FromMinutes(1));
+        EngineLeadership? first = leader.Leadership;
+
+        await Poll.LastAsync(TimeSpan.FromSeconds(4));
+
+        Assert.True(coldStart.Value.IsCompleted);
+        Assert.Equal(first, leader.Leadership);
+    }
+
     [Fact]
     public async Task A_member_that_never_responds_does_not_prevent_an_election()
     {
@@ -97,10 +116,11 @@ public sealed class SteadyLeaderTests : IAsyncDisposable
 
     private static IClusterEngine EngineOf(WebApplication node) => node.Services.GetRequiredService<IClusterEngine>();
 
-    private Task<WebApplication> StartAsync(int number, int members, bool isStandby = false) => _nodes.StartAsync(number, members, builder =>
+    private Task<WebApplication> StartAsync(int number, int members, bool isStandby = false, string? timeout = null) => _nodes.StartAsync(number, members, builder =>
     {
-        foreach (string setting in (string[])["PersistentStatePath", "ElectionTimeout", "HeartbeatInterval"])
+        foreach (string setting in (string[])["PersistentStatePath", "HeartbeatInterval"])
             builder.Configuration[$"{RaftClusterConfiguration.SectionName}:{setting}"] = null;
+        builder.Configuration["Cluster:ElectionTimeout"] = timeout;
         builder.Configuration["Cluster:Standby"] = $"{isStandby}";
         builder.Configuration["Cluster:HandOverTimeout"] = "00:00:00";
         builder.Services.AddDotNextEngine().AddCatgaCluster();
