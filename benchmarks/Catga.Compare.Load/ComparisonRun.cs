@@ -11,8 +11,8 @@ internal sealed class ComparisonRun(LoadSettings settings, ReplicaLauncher launc
 {
     private const int WarmUpTurns = 2;
 
-    // The runtime compiles the code of each polling loop when it first runs.
-    private static readonly TimeSpan IdleWarmUp = TimeSpan.FromSeconds(7);
+    // The runtime compiles the code of each polling loop when it first runs, which for some is after 30 seconds.
+    private static readonly TimeSpan IdleWarmUp = TimeSpan.FromSeconds(35);
 
     public async Task<List<RoundResult>> RunAsync()
     {
