@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 
@@ -9,11 +10,11 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     private readonly List<(DbContext, ChangeTracker)> _watchedContexts = [];
     private readonly Dictionary<DbContext, (EntryValueSnapshot[] Entries, bool HasFailed)> _leftovers = [];
     private readonly RewriteDetector _rewrites = new(policy, request);
-    private int _runningCount;
+    private readonly List<DbContext> _running = [];
     private bool _watchesKeys;
 
     /// <summary>Whether a save is calling the application's interceptors or its SaveChanges override.</summary>
-    internal bool IsRunning => _runningCount > 0;
+    internal bool IsRunning => _running.Count > 0;
 
     /// <summary>How many entities were saved so far.</summary>
     internal int Count { get; private set; }
@@ -82,7 +83,8 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         }
 
         _rewrites.Check(context);
-        (int before, int written) = (_runningCount++, _rewrites.WrittenCount);
+        (int before, int written) = (_running.Count, _rewrites.WrittenCount);
+        _running.Add(context);
 
         // An interceptor can suppress the save, and an override can leave its changes unaccepted.
         bool isAccepted = !TrackedEntries.WithoutDetection(context, context.ChangeTracker.HasChanges);
@@ -100,7 +102,7 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
         }
         finally
         {
-            _runningCount = before;
+            CollectionsMarshal.SetCount(_running, int.Min(before, _running.Count));
             context.ChangeTracker.StateChanged -= noteChange;
         }
     }
@@ -125,15 +127,23 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
             _rewrites.RecordWritten(change.Entry);
     }
 
-    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) => _runningCount++;
+    private void OnSavingChanges(object? sender, SavingChangesEventArgs saving) => _running.Add((DbContext)sender!);
+
+    /// <summary>Returns whether no other save of this context encloses the one that has ended.</summary>
+    private bool EndSave(DbContext context)
+    {
+        if (_running.LastIndexOf(context) is >= 0 and int place)
+            _running.RemoveAt(place);
+        return !_running.Contains(context);
+    }
 
     private void RecordSuccess(object? sender, SavedChangesEventArgs saved)
     {
         // Entity Framework raises this event after it has called the interceptors.
-        if (--_runningCount == 0)
-            _rewrites.RecordEnd(first: 0);
-        Count += saved.EntitiesSavedCount;
         var context = (DbContext)sender!;
+        if (EndSave(context))
+            _rewrites.RecordEnd(context);
+        Count += saved.EntitiesSavedCount;
         if (_watchesKeys)
             context.ChangeTracker.StateChanged -= OnStateChanged;
         if (saved.AcceptAllChangesOnSuccess)
@@ -146,9 +156,9 @@ internal sealed class RepeatedSaveGuard(LostChangesPolicy policy, Type request) 
     private void RecordFailure(object? sender, SaveChangesFailedEventArgs failed)
     {
         FailureCount++;
-        if (--_runningCount == 0)
-            _rewrites.ForgetWritten();
         var context = (DbContext)sender!;
+        if (EndSave(context))
+            _rewrites.ForgetWritten(context);
         context.ChangeTracker.StateChanged -= OnStateChanged;
         if (failed.Exception is DbUpdateException
             && context.Database is { AutoSavepointsEnabled: true, CurrentTransaction.SupportsSavepoints: true })

@@ -16,23 +16,22 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
 
     internal void RecordWritten(EntityEntry entry) => _written.Add(entry);
 
-    internal void ForgetWritten() => _written.Clear();
+    internal void ForgetWritten(DbContext context) => _written.RemoveAll(entry => entry.Context == context);
 
     /// <summary>Called when a save has ended. The entries before the first belong to a save that encloses it.</summary>
     internal void RecordEnd(int first)
     {
         foreach (EntityEntry entry in CollectionsMarshal.AsSpan(_written)[first..])
-        {
-            foreach (IProperty property in entry.Metadata.GetFlattenedProperties())
-            {
-                if (!IsChanged(entry, property))
-                    continue;
-                object? value = property.GetValueComparer().Snapshot(entry.Property(property).CurrentValue);
-                _laterValues.Add((entry, property, value));
-            }
-        }
-
+            RecordLaterValues(entry);
         _written.RemoveRange(first, _written.Count - first);
+    }
+
+    /// <summary>Called when the outermost save of a context has ended. That of another one can still run.</summary>
+    internal void RecordEnd(DbContext context)
+    {
+        foreach (EntityEntry entry in _written.Where(each => each.Context == context))
+            RecordLaterValues(entry);
+        ForgetWritten(context);
     }
 
     /// <summary>Called before Catga saves. Refuses such values, or omits them if the application has said so.</summary>
@@ -57,6 +56,17 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
             Array.ForEach(pending, Omit);
         else if (pending.Length > 0)
             policy.ReportRewrite(request, [.. pending.Select(NameOf)]);
+    }
+
+    private void RecordLaterValues(EntityEntry entry)
+    {
+        foreach (IProperty property in entry.Metadata.GetFlattenedProperties())
+        {
+            if (!IsChanged(entry, property))
+                continue;
+            object? value = property.GetValueComparer().Snapshot(entry.Property(property).CurrentValue);
+            _laterValues.Add((entry, property, value));
+        }
     }
 
     // Change detection is avoided, because it would begin to track new entities.
