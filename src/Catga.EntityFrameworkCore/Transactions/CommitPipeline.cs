@@ -172,14 +172,16 @@ internal sealed class CommitPipeline(
 
     private async Task<CatgaError?> CommitAsync()
     {
-        work.Logins.MayBeCommitted = true;
         try
         {
             await work.CommitAsync().ConfigureAwait(false);
         }
-        catch (Exception failure) when (!canRepeat && work.Boundary is OwnedBoundary owned
+        catch (Exception failure) when (work.Boundary is OwnedBoundary owned
             && CommitFailureClassifier.IsOpen(failure, _context.Database.GetDbConnection()))
         {
+            work.Logins.MayBeCommitted = true;
+            if (canRepeat)
+                throw;
             return OutcomeUnknown(owned.Id, failure);
         }
 

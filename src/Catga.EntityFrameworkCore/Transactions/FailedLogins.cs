@@ -24,7 +24,7 @@ internal sealed class FailedLogins(IServiceProvider services)
     /// <summary>Whether a nested command or an attempt was rolled back, which a commit does not show.</summary>
     internal bool HasRolledBack { get; set; }
 
-    /// <summary>Whether the commit has begun. Even if it seems to fail, the row can then contain the count.</summary>
+    /// <summary>Whether the outcome of the commit is unknown, so that the row can contain the count.</summary>
     internal bool MayBeCommitted { get; set; }
 
     /// <summary>Records the saves of a context, if its model has users.</summary>
