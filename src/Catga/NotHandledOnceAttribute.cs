@@ -6,7 +6,7 @@ namespace Catga;
 /// </summary>
 /// <remarks>
 /// Catga still detects the duplicates that it causes itself, such as a repeated job run, or a follower's second attempt
-/// to forward one command.
+/// to forward one command. The owner of a key also repeats its recent replies.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class NotHandledOnceAttribute : Attribute;

@@ -78,7 +78,6 @@ internal static class EnvelopeReader
                 case "commandId": (command.CommandId, hasId) = (reader.GetGuid(), true); break;
                 case "sendId": command.SendId = reader.GetGuid(); break;
                 case "hasNoMessageId": command.HasNoMessageId = reader.GetBoolean(); break;
-                case "messageId": command.MessageId = reader.GetGuid(); break;
                 case "message": command.Message = reader.GetString()!; break;
                 case "body": command.Body = ReadRaw(ref reader, json).ToArray(); break;
                 case "notes": command.Notes = reader.GetString(); break;

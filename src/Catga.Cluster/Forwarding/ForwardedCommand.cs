@@ -24,13 +24,10 @@ internal sealed record ForwardedCommand
     public Guid? SendId { get; set; }
 
     /// <summary>
-    /// Whether the message should have an id, and has none. <see cref="CommandId"/> is then not the id of the message.
+    /// Whether <see cref="CommandId"/> is not the ID of the message, which has none, or has its own in the body.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasNoMessageId { get; set; }
-
-    /// <summary>The ID of a request that runs again for each send; null if it is <see cref="CommandId"/>.</summary>
-    public Guid? MessageId { get; set; }
 
     /// <summary>The registered name of the message.</summary>
     [JsonRequired]

@@ -33,6 +33,10 @@ public sealed class MediatorPackageClusterTests : IAsyncLifetime
         foreach (NodeProcess node in _nodes)
             Assert.Equal(new PlacedOrder("tea", leaderName), await node.PlaceOrderAsync("tea"));
 
+        Guid id = Guid.NewGuid();
+        foreach (NodeProcess node in _nodes)
+            Assert.Equal($"\"{id}\"", (await node.PostAsync($"/echo/{id}")).Content);
+
         Assert.Equal(HttpStatusCode.OK, (await leader.CloseShopAsync()).Status);
         foreach (NodeProcess follower in _nodes.Where(node => node != leader))
         {

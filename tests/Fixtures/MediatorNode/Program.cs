@@ -19,6 +19,7 @@ app.UseExceptionHandler(new ExceptionHandlerOptions { ExceptionHandler = AnswerA
 app.MapGet("/leader", (IClusterCoordinator cluster) => cluster.LeaderEndpoint ?? "none");
 app.MapGet("/node", async (ISender sender) => await sender.Send(new GetNode()));
 app.MapPost("/orders/{item}", async (string item, ISender sender) => await sender.Send(new PlaceOrder(item)));
+app.MapPost("/echo/{id}", async (Guid id, ISender sender) => await sender.Send(new EchoId { MessageId = id }));
 app.MapPost("/close", async (ISender sender) => await sender.Send(new CloseShop()));
 app.MapPost("/reserve", async (string? tenant, ISender sender) =>
     await sender.Send(new ReserveItem("tea") { Tenant = tenant }));

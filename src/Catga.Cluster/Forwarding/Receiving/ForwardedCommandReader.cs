@@ -81,9 +81,7 @@ internal sealed class ForwardedCommandReader(
             !command.HasNoMessageId && IdentifiedMessageReader.FindId(contract) is { Get: null, Set: not null } id
                 ? JsonSerializer.Deserialize(
                     IdentifiedMessageReader.AddId(
-                        _messages.Values.Adapt(body, command.Notes, contract),
-                        id,
-                        command.MessageId ?? command.CommandId),
+                        _messages.Values.Adapt(body, command.Notes, contract), id, command.CommandId),
                     contract)
             : target.IsInternal ? JsonSerializer.Deserialize(body, contract)
             : _messages.Values.Read(body, command.Notes, contract, ValueRole.Message);

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Leadership;
+using Catga.Cluster.Receiving;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Messaging.Values;
@@ -39,11 +40,7 @@ internal sealed class CommandSerializer(
         command = null;
         WrappedMessage? wrapped = WrappedMessage.In(request);
         Type type = wrapped?.MessageType ?? request.GetType();
-
-        // A message of a bus has its own limit.
-        int limit = request is ICarriesMessage || context.Envelope is not null
-            ? int.MaxValue
-            : _options.MaxRequestBytes;
+        int limit = MaxBytesOf(request, context);
         string name = registry.GetName(request.GetType());
         byte[]? body;
         try
@@ -64,13 +61,13 @@ internal sealed class CommandSerializer(
         Notify(wrapped?.Message ?? request);
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
         IIdentified? identified = WrappedMessage.FindIdentified(request);
+        byte[]? withId = AddHiddenId(body, type, wrapped is not null, identified, context);
+        body = withId ?? body;
         ForwardedCommand written = new()
         {
             CommandId = context.CommandId,
             SendId = identified is null && context is { Origin: null, IsDelivery: false } ? null : Guid.NewGuid(),
-            HasNoMessageId = identified?.MessageId == Guid.Empty,
-            MessageId = context is { Origin: null, IsDelivery: false } && identified?.MessageId is { } id
-                && id != Guid.Empty && id != context.CommandId ? id : null,
+            HasNoMessageId = withId is not null || identified?.MessageId == Guid.Empty,
             Message = name,
             Body = body,
             Notes = Annotate(name, request, body),
@@ -132,6 +129,18 @@ internal sealed class CommandSerializer(
 
     private JsonSerializerOptions JsonFor(string message) =>
         IsInternal(message) ? messageOptions.Value.InternalJson : _json;
+
+    // A message of a bus has its own limit.
+    private int MaxBytesOf(object request, CommandContext context) =>
+        request is ICarriesMessage || context.Envelope is not null ? int.MaxValue : _options.MaxRequestBytes;
+
+    // The receiver takes an ID with [JsonIgnore] from the command's ID, which is new for a request that runs again.
+    private byte[]? AddHiddenId(byte[] body, Type type, bool isWrapped, IIdentified? message, CommandContext context) =>
+        context is { Origin: null, IsDelivery: false } && message?.MessageId is { } id && id != context.CommandId
+        && id != Guid.Empty
+        && IdentifiedMessageReader.FindId(_json.GetTypeInfo(type)) is { Get: null, Set: not null } member
+            ? IdentifiedMessageReader.AddId(body, member, id, parent: isWrapped ? "body" : null)
+            : null;
 
     private string? Annotate(string name, object request, byte[] body)
     {

@@ -49,7 +49,7 @@ internal sealed class IdentifiedMessageReader(
             member.AttributeProvider is PropertyInfo { Name: nameof(IIdentified.MessageId) })
         : null;
 
-    internal static byte[] AddId(ReadOnlySpan<byte> json, JsonPropertyInfo member, Guid id)
+    internal static byte[] AddId(ReadOnlySpan<byte> json, JsonPropertyInfo member, Guid id, string? parent = null)
     {
         // The sender may have written the member names as declared, instead of in camel case.
         JsonNode? content = JsonNode.Parse(
@@ -61,7 +61,7 @@ internal sealed class IdentifiedMessageReader(
                 CommentHandling = member.Options.ReadCommentHandling,
                 AllowTrailingCommas = member.Options.AllowTrailingCommas,
             });
-        (content as JsonObject)?[member.Name] = id;
+        ((parent is null ? content : content?[parent]) as JsonObject)?[member.Name] = id;
         return Encoding.UTF8.GetBytes(content?.ToJsonString() ?? "null");
     }
 }

@@ -1,15 +1,29 @@
 // A repeated ID gets its reply on every node, but only with the tenant and the user that sent it first.
 // Uses: Cases
 // Uses: Logins
+using Catga.Cluster.DotNext;
+
 using Cases cases = new();
 string database = await NewPostgresAsync();
 WebApplication leader = await LaunchAsync(builder => builder.WithDatabase(database));
 WebApplication follower = await LaunchAsync(builder => builder.WithDatabase(database), "Cluster:Standby=true");
 WebApplication store = await LaunchAsync(builder => builder.Services.AddCatga().WithReplicatedStore());
+string other = await NewPostgresAsync();
+string[] members = NewAddresses(2);
+WebApplication[] dotNext = await Task.WhenAll(members.Select((address, place) => LaunchAsync(
+    builder =>
+    {
+        builder.Configuration["urls"] = address;
+        builder.Services.AddDotNextEngine();
+        builder.WithDatabase(other);
+    },
+    $"Cluster:LocalNodeEndpoint={address}", $"Cluster:Members:0={members[0]}", $"Cluster:Members:1={members[1]}",
+    $"Cluster:Standby={place > 0}", "Cluster:ElectionTimeout=00:00:03", $"Cluster:PersistentStatePath={NewFolder()}")));
 (string Name, WebApplication First, WebApplication Second)[] routes =
 [
     ("leader", leader, leader), ("follower", follower, follower), ("leader, follower", leader, follower),
-    ("follower, leader", follower, leader), ("store", store, store),
+    ("follower, leader", follower, leader), ("store", store, store), ("DotNext follower, leader", dotNext[1], dotNext[0]),
+    ("DotNext follower", dotNext[1], dotNext[1]),
 ];
 
 foreach ((string route, WebApplication first, WebApplication second) in routes)
