@@ -16,7 +16,8 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
 
     internal void RecordWritten(EntityEntry entry) => _written.Add(entry);
 
-    internal void ForgetWritten(DbContext context) => _written.RemoveAll(entry => entry.Context == context);
+    internal void ForgetWritten(DbContext context) =>
+        _written.RemoveAll(entry => ReferenceEquals(entry.Context, context));
 
     /// <summary>Called when a save has ended. The entries before the first belong to a save that encloses it.</summary>
     internal void RecordEnd(int first)
@@ -29,7 +30,7 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
     /// <summary>Called when the outermost save of a context has ended. That of another one can still run.</summary>
     internal void RecordEnd(DbContext context)
     {
-        foreach (EntityEntry entry in _written.Where(each => each.Context == context))
+        foreach (EntityEntry entry in _written.Where(each => ReferenceEquals(each.Context, context)))
             RecordLaterValues(entry);
         ForgetWritten(context);
     }
