@@ -26,8 +26,7 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registr
             // Without the inbox, only the origin can detect a duplicate.
             int times = cell.Expected switch
             {
-                "MessageId" when origin != MessageOrigin.ForwardedSend && origin != MessageOrigin.SendToOwner => kind == DepositKind.Plain ? 2 : 1,
-                "Idempotency-Key" => kind == DepositKind.Plain && setUp == SetUp.DatabaseAlone ? 2 : 1,
+                "MessageId" or "Idempotency-Key" when origin != MessageOrigin.SendToOwner => kind == DepositKind.Plain ? 2 : 1,
                 "MessageId" or "Run ID" or "Message ID" or "CommandId" => 1,
                 "Each run is new" => 2,
                 _ => throw cell.Unchecked(),
@@ -42,6 +41,8 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registr
     public async Task A_different_command_with_a_reused_id_changes_nothing(SetUp setUp, MessageOrigin origin)
     {
         await using OriginTestCase cell = await OpenAsync(setUp, origin, Rule.ReusedId);
+        if (origin == MessageOrigin.ForwardedSend)
+            cell.Order = new() { Kind = DepositKind.HandledOnce };
         await cell.SendAsync();
 
         FirstAttemptOutcome other = await cell.SendAsync(cell.Order with { Amount = 7 });
