@@ -9,6 +9,7 @@ internal sealed class LeadershipLease(
 {
     private readonly Lock _lock = new();
     private Holder? _holder;
+    private bool _isClosed;
 
     /// <summary>The current leadership; null as soon as the lease has run out, even before a timer elapses.</summary>
     public RaftLeadership? Current
@@ -47,7 +48,7 @@ internal sealed class LeadershipLease(
                 End();
             }
 
-            if (leaseUntil is not { } until || time >= until)
+            if (_isClosed || leaseUntil is not { } until || time >= until)
                 return;
 
             if (_holder is { } same)
@@ -61,6 +62,16 @@ internal sealed class LeadershipLease(
     {
         lock (_lock)
             End();
+    }
+
+    /// <summary>Ends the lease of a failed node, whose event loop may still try to renew it.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            End();
+        }
     }
 
     private void Begin(Term term, TimeSpan until)

@@ -104,6 +104,7 @@ internal sealed class RunningNode
         if (Interlocked.Exchange(ref _hasFailed, 1) != 0)
             return false;
 
+        Lease.Close();
         Membership.Stop();
         Services.Disk.Abandon();
         Loop.BeginToEnd(hasFailed: true);
