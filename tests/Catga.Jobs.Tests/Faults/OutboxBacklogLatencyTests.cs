@@ -37,6 +37,10 @@ public sealed class OutboxBacklogLatencyTests(DatabaseServersFixture servers)
     public Task A_healthy_event_arrives_in_time_with_any_backlog_and_memory_use_stays_flat(StoreKind store, string backlog, int count) =>
         CheckAsync(store, backlog, count);
 
+    // Most lines repeat the failures of the backlog, with other IDs.
+    private static string ReadOtherLines(WorkerProcess worker) =>
+        string.Join('\n', worker.Log.Split('\n').DistinctBy(line => string.Concat(line.Where(letter => !char.IsAsciiHexDigit(letter)))).Take(60));
+
     private async Task CheckAsync(StoreKind store, string backlog, int count)
     {
         string connection = $"{(store == StoreKind.Postgres ? servers.Postgres : servers.MariaDb)};Database={_name}";
@@ -64,7 +68,7 @@ public sealed class OutboxBacklogLatencyTests(DatabaseServersFixture servers)
 
         TestContext.Current.SendDiagnosticMessage($"{store}, {count} of {backlog}: "
             + string.Join(", ", measured.Select(each => $"{each.Seconds:0.0} s at {each.Megabytes} MB")));
-        Assert.All(measured, each => Assert.InRange(each.Seconds, 0, 5));
+        Assert.All(measured, each => Assert.True(each.Seconds <= 5, $"The event took {each.Seconds:0.0} s. The log has: {ReadOtherLines(worker)}"));
         Assert.InRange((await client.Services.GetRequiredService<IOutboxOperations>().GetStatusAsync(TestToken)).Pending, 1_001, count + 1);
         string[] flood = [.. (await effects.ReadAsync()).OrderBy(each => each.Began).Select(each => each.Text).Where(text => char.IsDigit(text[0]))];
         Assert.Equal(flood.Select((_, number) => $"{number}"), flood, StringComparer.Ordinal);
