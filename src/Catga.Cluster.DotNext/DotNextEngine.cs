@@ -24,6 +24,7 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
     private readonly string _endpoint;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger _logger;
+    private readonly ElectionBreak _break;
     private readonly MemberDirectory _directory;
     private readonly DotNextMembership _membership;
     private readonly TimeSpan _leaseTime;
@@ -44,7 +45,8 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
         _endpoint = transport.FindEndpoint(transport.LocalAddress, ReadOnlyDictionary<string, string>.Empty)
             ?? cluster.Value.LocalNodeEndpoint;
         _subscribers = new SubscriberNotifier<DotNextEngine>(keepsAll: false, logger);
-        _directory = new MemberDirectory(transport, () => _subscribers.Publish(this));
+        _break = new ElectionBreak(transport);
+        _directory = new MemberDirectory(transport, _break, () => _subscribers.Publish(this));
         _membership = new DotNextMembership(transport);
 
         // The factor allows for clocks that run at different speeds.
@@ -124,7 +126,11 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
         {
             // On any other node DotNext would make the leader resign.
             if (Leadership is not null && await _raft.ResignAsync(cancellationToken).ConfigureAwait(false))
+            {
+                if (_directory.Members.Count(member => member is { Role: MemberRole.Voter, IsHealthy: true }) > 1)
+                    await _break.BeginAsync().ConfigureAwait(false);
                 return null;
+            }
         }
         catch (MemberUnavailableException)
         {

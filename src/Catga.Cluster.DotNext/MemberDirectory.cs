@@ -14,7 +14,7 @@ namespace Catga.Cluster.DotNext;
 /// It regularly asks each member for its metadata. That also tells a follower which other followers are running.
 /// DotNext's membership events would not be enough, because it raises them before it updates its list.
 /// </remarks>
-internal sealed class MemberDirectory(IDotNextTransport transport, Action changed)
+internal sealed class MemberDirectory(IDotNextTransport transport, ElectionBreak electionBreak, Action changed)
 {
     /// <summary>The metadata key with which a node tells the others that it never leads.</summary>
     public const string RoleKey = "catga-role";
@@ -127,7 +127,7 @@ internal sealed class MemberDirectory(IDotNextTransport transport, Action change
         Description description = _descriptions.GetValueOrDefault(name, Unknown);
         bool isStandby = member.IsRemote
             ? description.Published.GetValueOrDefault(RoleKey) == nameof(MemberRole.Standby)
-            : transport.Cluster is IStandbyModeSupport { Standby: true };
+            : transport.Cluster is IStandbyModeSupport { Standby: true } && !electionBreak.IsActive;
         return new ClusterMember(
             name,
             transport.FindEndpoint(member.EndPoint, description.Published) ?? RaftClusterConfiguration.NoEndpoint,

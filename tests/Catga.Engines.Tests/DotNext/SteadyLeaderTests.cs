@@ -4,6 +4,8 @@ using Catga.Cluster.DotNext;
 using Catga.Cluster.Engines;
 using Catga.Engines.Tests.Harness;
 using Catga.TestKit.Waiting;
+using DotNext.Net.Cluster.Consensus.Raft;
+using DotNext.Net.Cluster.Consensus.Raft.Extensions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -57,6 +59,32 @@ public sealed class SteadyLeaderTests : IAsyncDisposable
 
         Assert.True(coldStart.Value.IsCompleted);
         Assert.Equal(first, leader.Leadership);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_node_that_hands_over_stays_out_of_elections_until_the_other_one_wins_or_cannot(bool canWin)
+    {
+        WebApplication[] nodes = await Task.WhenAll(
+            StartAsync(0, members: 2, timeout: "00:00:01"), StartAsync(1, members: 2, timeout: "00:00:01"));
+        await Poll.UntilAsync("both nodes are healthy", () => nodes.All(node => EngineOf(node).Status.Members.Count(member => member.IsHealthy) == 2));
+        WebApplication former = await _nodes.WaitForLeaderAsync();
+        var mode = (IStandbyModeSupport)former.Services.GetRequiredService<IRaftCluster>();
+        int port = new Uri(EngineOf(former).Status.Endpoint).Port;
+        Fault losesVotes = (request, _) => request.RequestUri!.Port == port && PeerGuard.FindMessageType(request) is "PreVote"
+            ? throw new HttpRequestException("The vote is lost.")
+            : Task.CompletedTask;
+        Fault none = _fault;
+        _fault = losesVotes;
+
+        Assert.Null((await ManuallyStartedTestCluster.CoordinatorOf(former).HandOverAsync(cancellationToken: TestContext.Current.CancellationToken)).Error);
+
+        Assert.True(mode.Standby);
+        Assert.All(EngineOf(former).Status.Members, member => Assert.Equal(MemberRole.Voter, member.Role));
+        _fault = canWin ? none : losesVotes;
+        Assert.Equal(canWin, await _nodes.WaitForLeaderAsync() != former);
+        await Poll.UntilAsync("the former leader can lead again", () => !mode.Standby);
     }
 
     [Fact]
@@ -119,7 +147,7 @@ public sealed class SteadyLeaderTests : IAsyncDisposable
     private Task<WebApplication> StartAsync(int number, int members, bool isStandby = false, string? timeout = null) => _nodes.StartAsync(number, members, builder =>
     {
         foreach (string setting in (string[])["PersistentStatePath", "HeartbeatInterval"])
-            builder.Configuration[$"{RaftClusterConfiguration.SectionName}:{setting}"] = null;
+            builder.Configuration[$"Cluster:{setting}"] = null;
         builder.Configuration["Cluster:ElectionTimeout"] = timeout;
         builder.Configuration["Cluster:Standby"] = $"{isStandby}";
         builder.Configuration["Cluster:HandOverTimeout"] = "00:00:00";
