@@ -1,6 +1,6 @@
 namespace TestRunner;
 
-/// <summary>Runs the selected tests in three stages, so that busy tests do not starve those that measure time.</summary>
+/// <summary>Runs the selected tests in stages, so that busy tests do not starve those that measure time.</summary>
 internal sealed class TestSchedule(Selection selection, string reports, StageTimes stages)
 {
     // A node that gets no processor for a second looks dead to the others. Elections mostly wait, and a test with
@@ -32,8 +32,12 @@ internal sealed class TestSchedule(Selection selection, string reports, StageTim
 
         stages.Begin("Tests with processes in real time");
         await RunAsync(
-            ProjectsWith("RealTime").Select(project => Plan(project, "real-time", "-trait", "Kind=RealTime", "-parallelMode", "none")),
+            ProjectsWith("RealTime").Select(project =>
+                Plan(project, "real-time", "-trait", "Kind=RealTime", "-trait-", "Kind=Alone", "-parallelMode", "none")),
             MaxParallelRealTimeRuns);
+        await RunAsync(
+            ProjectsWith("Alone").Select(project => Plan(project, "alone", "-trait", "Kind=Alone", "-parallelMode", "none")),
+            concurrencyLimit: 1);
     }
 
     private Task RunAsync(IEnumerable<ProjectRun> runs, int concurrencyLimit) => Parallel.ForEachAsync(

@@ -8,7 +8,9 @@ using WorkNode;
 namespace Catga.Jobs.Tests.Faults;
 
 /// <summary>A real process with default settings relays an outbox that has a backlog. OutboxRelayFairnessTests is the fast equivalent.</summary>
+/// <remarks>The failing events occupy both cores. Beside other tests, the relay can miss a heartbeat, and lose its lease.</remarks>
 [Trait("Kind", "RealTime")]
+[Trait("Kind", "Alone")]
 public sealed class OutboxBacklogLatencyTests(DatabaseServersFixture servers)
 {
     private const int SoundEvents = 5;
