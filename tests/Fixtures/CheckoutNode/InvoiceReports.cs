@@ -1,5 +1,6 @@
 using Catga;
 using Catga.Jobs;
+using Microsoft.Extensions.Configuration;
 
 namespace CheckoutNode;
 
@@ -11,12 +12,12 @@ internal sealed class InvoiceReports(CheckoutContext shop)
 
 /// <summary>Rejects every tenth invoice, and waits until it is canceled for a negative number.</summary>
 [Background(Queue = "invoices")]
-internal sealed class SendInvoiceHandler(CheckoutContext shop) : IRequestHandler<SendInvoice>
+internal sealed class SendInvoiceHandler(CheckoutContext shop, IConfiguration settings) : IRequestHandler<SendInvoice>
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(SendInvoice request, CancellationToken cancellationToken)
     {
-        if (request.Invoice < 0)
-            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
+        int milliseconds = request.Invoice < 0 ? Timeout.Infinite : settings.GetValue<int>("MillisecondsPerInvoice");
+        await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), TimeProvider.System, cancellationToken);
         if (request.Invoice % 10 == 0)
             return CatgaError.Permanent("The customer has no address.");
 

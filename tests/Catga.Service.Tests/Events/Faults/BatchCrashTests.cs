@@ -15,7 +15,12 @@ public sealed class BatchCrashTests(TestDatabaseFixture databases)
     [Trait("Kind", "Elections")]
     public async Task The_final_command_runs_once_with_exact_counts_despite_kills_failures_and_stops()
     {
-        string[] settings = [$"ConnectionStrings:Shop={databases.CreateOnPostgres()};Maximum Pool Size=30"];
+        // The few items of the brief version take some time, so that the kills interrupt some of them.
+        string[] settings =
+        [
+            $"ConnectionStrings:Shop={databases.CreateOnPostgres()};Maximum Pool Size=40",
+            $"MillisecondsPerInvoice={IterationCount.Of(brief: 500, extended: 0)}",
+        ];
         await using RestartableServiceProcess survivor = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
         await using RestartableServiceProcess first = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
         await using RestartableServiceProcess second = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
@@ -32,7 +37,8 @@ public sealed class BatchCrashTests(TestDatabaseFixture databases)
         await WaitForAsync(batch => batch.Succeeded >= sent / 2);
         await second.KillAsync();
 
-        // The hanging items take all slots, so the items of the killed replicas need a new one.
+        // The hanging items take all slots, so the items of the killed replicas need a new one. Each slot also needs a
+        // connection, and background work gets half of the pool.
         await first.StartAsync("Catga:Jobs:QueueLimits:invoices=15");
         await second.StartAsync("Catga:Jobs:QueueLimits:invoices=20");
         await WaitForAsync(batch => batch.Pending == Hanging);
