@@ -42,15 +42,16 @@ public sealed class WorkerRateAndHeapLimitTests(DatabaseServersFixture servers)
     }
 
     [Theory]
-    [InlineData(1_000_000, "catga.too_large", Traits = ["Suite", "Full"])]
-    [InlineData(25_000, "stored", Traits = ["Suite", "Full"])]
-    [InlineData(600_000, "stored", Explicit = true)]
-    public async Task Many_commands_are_stored_or_refused_with_a_heap_of_512_MiB(int count, string outcome)
+    [InlineData(512, 1_000_000, "catga.too_large", Traits = ["Suite", "Full"])]
+    [InlineData(512, 25_000, "stored", Traits = ["Suite", "Full"])]
+    [InlineData(512, 600_000, "stored", Explicit = true)]
+    [InlineData(256, 300_000, "stored", Explicit = true)]
+    public async Task Many_commands_are_stored_or_refused_with_a_small_heap(int mebibytes, int count, string outcome)
     {
         using IHost client = await WorkerProcess.CreateClientAsync(Connection);
         await using WorkerProcess worker = Create(1, $"Enqueues={count}");
 
-        worker.Start(heapBytes: 512 << 20);
+        worker.Start(heapBytes: mebibytes << 20);
         await Poll.UntilAsync("the call has ended", () =>
             worker.Log.Contains("Ended after", StringComparison.Ordinal) || worker.Log.Contains("Exception", StringComparison.Ordinal));
 
