@@ -11,7 +11,7 @@ public sealed record CommandContext
     /// <summary>The ID of the command. It is the same on every attempt.</summary>
     /// <value>
     /// The command's <see cref="IIdentified.MessageId"/>. A new ID if it has none, or if it is for the leader and is a
-    /// query or has a handler with <see cref="NotHandledOnceAttribute"/>.
+    /// query, or runs again because of <see cref="NotHandledOnceAttribute"/>.
     /// </value>
     public required Guid CommandId { get; init; }
 
