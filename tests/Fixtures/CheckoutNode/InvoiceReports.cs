@@ -16,8 +16,9 @@ internal sealed class SendInvoiceHandler(CheckoutContext shop, IConfiguration se
 {
     public async ValueTask<CatgaResult<Unit>> HandleAsync(SendInvoice request, CancellationToken cancellationToken)
     {
-        int milliseconds = request.Invoice < 0 ? Timeout.Infinite : settings.GetValue<int>("MillisecondsPerInvoice");
-        await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), TimeProvider.System, cancellationToken);
+        int milliseconds = request.Invoice < 0 ? Timeout.Infinite : settings.GetValue("MillisecondsPerInvoice", 1);
+        using PeriodicTimer work = new(TimeSpan.FromMilliseconds(milliseconds));
+        await work.WaitForNextTickAsync(cancellationToken);
         if (request.Invoice % 10 == 0)
             return CatgaError.Permanent("The customer has no address.");
 

@@ -19,7 +19,7 @@ public sealed class BatchCrashTests(TestDatabaseFixture databases)
         string[] settings =
         [
             $"ConnectionStrings:Shop={databases.CreateOnPostgres()};Maximum Pool Size=40",
-            $"MillisecondsPerInvoice={IterationCount.Of(brief: 500, extended: 0)}",
+            $"MillisecondsPerInvoice={IterationCount.Of(brief: 500, extended: 1)}",
         ];
         await using RestartableServiceProcess survivor = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
         await using RestartableServiceProcess first = RestartableServiceProcess.Of("CheckoutNode", databases.Folder, settings);
