@@ -9,6 +9,9 @@ namespace TestRunner;
 /// <param name="Options">The options for xUnit.</param>
 internal sealed record ProjectRun(TestProject Project, string Phase, string[] Options)
 {
+    // A test that hangs must not hold up the whole run.
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(25);
+
     /// <summary>Additional environment variables.</summary>
     internal (string Name, string Value)[] Variables { get; init; } = [];
 
@@ -29,9 +32,9 @@ internal sealed record ProjectRun(TestProject Project, string Phase, string[] Op
         long started = Stopwatch.GetTimestamp();
         TimeSpan? processorTime = null;
         int exitCode = await Programs.RunAsync(
-            Describe("-reporter", "quiet", "-noAutoReporters", "-result-xml", $"{name}.xml"),
+            Describe("-reporter", "quiet", "-noAutoReporters", "-longRunning", "300", "-result-xml", $"{name}.xml"),
             $"{name}.log",
-            process => Task.WhenAll(MeasureAsync(process), SuspendAsync(process)));
+            process => Task.WhenAll(MeasureAsync(process), SuspendAsync(process), LimitAsync(process)));
 
         if (TestReport.Read($"{name}.xml") is not { } report || (exitCode != 0 && report.Failed == 0))
         {
@@ -66,6 +69,16 @@ internal sealed record ProjectRun(TestProject Project, string Phase, string[] Op
 
     // One call keeps the lines together while other projects print too.
     private static void Print(string[] lines) => Console.WriteLine(string.Join(Environment.NewLine, lines));
+
+    // Benchmarks take as long as they need.
+    private async Task LimitAsync(Process process)
+    {
+        if (Phase == Suite.Benchmarks.Name || await process.EndsWithinAsync(MaxDuration))
+            return;
+
+        Print([$"{Project.Name} has not ended within {MaxDuration}. Its log names the tests that are still running."]);
+        process.Kill(entireProcessTree: true);
+    }
 
     private Task SuspendAsync(Process process) => SuspensionSeed is { } seed
         ? Suspensions.RepeatAsync(process, new Random($"{Project.Name}.{Phase}".Aggregate(seed, (hash, each) => (hash * 31) + each)))

@@ -9,8 +9,9 @@ internal sealed record TestProject(string Name)
     // Longest first, so that the others fill the time beside them.
     private static readonly string[] Slowest =
     [
-        "Catga.Integration.Tests", "Catga.Jobs.Tests", "Catga.Cluster.Tests", "OrderSystem.Tests", "Catga.Raft.Tests",
-        "Catga.Service.Tests", "Catga.Cluster.Database.Tests", "Catga.EntityFrameworkCore.Tests", "Catga.SourceGen.Tests",
+        "Catga.Integration.Tests", "Catga.Jobs.Tests", "Catga.Cluster.Tests", "OrderSystem.Tests", "Catga.Service.Tests",
+        "Catga.Cluster.Database.Tests", "Catga.Engines.Tests", "Catga.EntityFrameworkCore.Tests", "Catga.Raft.Tests",
+        "Catga.SourceGen.Tests",
     ];
 
     internal static string RepositoryRoot { get; } = FindRoot(AppContext.BaseDirectory);
