@@ -2,11 +2,12 @@ using Catga;
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.DotNext;
+using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using DotNextCluster;
 using Microsoft.Extensions.Options;
 using Support;
 
-if (UnknownOption.Explain(args, "--Engine") is { } mistake)
+if (UnknownOption.Explain(args) is { } mistake)
 {
     await Console.Error.WriteLineAsync(mistake);
     return 2;
@@ -14,10 +15,17 @@ if (UnknownOption.Explain(args, "--Engine") is { } mistake)
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
+builder.Configuration["Cluster:PersistentStatePath"] ??= "cluster-state";
 
-// These two lines choose the engine. With --Engine raft, the embedded Raft elects the leader instead.
-if (builder.Configuration["Engine"] != "raft")
-    builder.Services.AddDotNextEngine();
+// DotNext elects the leader, and keeps the parcels in its log and its snapshots. Nodes can share the parent folder.
+builder.Services.AddDotNextEngine();
+builder.Services.AddSingleton(services =>
+{
+    RaftClusterConfiguration node = services.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value;
+    string folder = Path.Combine(node.PersistentStatePath!, $"parcels-{new Uri(node.LocalNodeEndpoint).Port}");
+    return new ParcelRegister(Directory.CreateDirectory(folder));
+});
+builder.Services.AddSingleton<IStateMachine>(services => services.GetRequiredService<ParcelRegister>());
 
 builder.Services.AddCatga().WithCluster();
 builder.Services.AddSingletonTask<PrinterCheck>();
@@ -31,6 +39,12 @@ app.MapGet("/leader", (IClusterCoordinator cluster) => cluster.LeaderEndpoint ??
 // Any node accepts this command, and the leader executes it.
 app.MapPost("/labels/{parcel}", async (string parcel, IMediator mediator, CancellationToken cancellationToken) =>
     Answer(await mediator.SendAsync(new PrintLabel(parcel), cancellationToken)));
+
+// The leader changes and reads the replicated state.
+app.MapPost("/parcels/{parcel}", async (string parcel, IMediator mediator, CancellationToken cancellationToken) =>
+    Answer(await mediator.SendAsync(new RegisterParcel(parcel), cancellationToken)));
+app.MapGet("/parcels", async (IMediator mediator, CancellationToken cancellationToken) =>
+    Answer(await mediator.SendAsync(new ListParcels(), cancellationToken)));
 
 // Only the leader accepts this command.
 app.MapPost("/roll", async (IMediator mediator, CancellationToken cancellationToken) =>

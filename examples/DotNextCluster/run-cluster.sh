@@ -65,6 +65,11 @@ The leader is $leader. Any node prints labels, and the answer names the node tha
 
   curl -X POST localhost:$base_port/labels/p1
 
+Registered parcels are kept in DotNext's state machine, so they survive the loss of a node:
+
+  curl -X POST localhost:$base_port/parcels/p1
+  curl localhost:$base_port/parcels
+
 Only the leader changes the roll; the others answer 421 and name the leader:
 
   curl -i -X POST localhost:$base_port/roll

@@ -97,7 +97,7 @@ internal sealed class CatgaExceptionHandler(IProblemDetailsService problems) : I
             CatgaError.Invalid(message.Contains("body", StringComparison.OrdinalIgnoreCase)
                 ? BindingErrorFactory.NoBody
                 : message),
-        _ => null,
+        _ => Failures.FindUnavailable(exception),
     };
 
     /// <summary>Finds the type that a minimal API endpoint reads from the body.</summary>

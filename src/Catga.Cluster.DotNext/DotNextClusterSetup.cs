@@ -35,10 +35,19 @@ internal sealed class DotNextClusterSetup(
             (to.Standby, to.Metadata[MemberDirectory.RoleKey]) = (true, nameof(MemberRole.Standby));
     }
 
-    public static IPersistentState CreateLog(RaftClusterConfiguration settings) =>
-        DotNextFolder.Open(settings) is { } folder
-            ? new WriteAheadLog(new() { Location = folder }, IStateMachine.CreateNoOp(EntriesPerSnapshot))
-            : new ConsensusOnlyState();
+    /// <summary>Opens the log, which applies its entries to the application's state machine, if there is one.</summary>
+    public static IPersistentState CreateLog(RaftClusterConfiguration settings, IStateMachine? state)
+    {
+        if (DotNextFolder.Open(settings) is not { } folder)
+        {
+            return state is null ? new ConsensusOnlyState() : throw new InvalidOperationException(
+                $"{state.GetType().Name} needs DotNext's log on disk. Set Cluster:PersistentStatePath.");
+        }
+
+        // The log continues from the last snapshot, and a container can only create services synchronously.
+        (state as SimpleStateMachine)?.RestoreAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
+        return new WriteAheadLog(new() { Location = folder }, state ?? IStateMachine.CreateNoOp(EntriesPerSnapshot));
+    }
 
     // DotNext offers its storages only as registrations, so this one comes from a separate container.
     public static IClusterConfigurationStorage<UriEndPoint> CreateMemberStorage(RaftClusterConfiguration settings)

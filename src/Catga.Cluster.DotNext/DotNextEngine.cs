@@ -13,10 +13,13 @@ namespace Catga.Cluster.DotNext;
 /// Uses a DotNext cluster as the engine. DotNext elects the leader, and this class keeps asking a majority whether this
 /// node still leads.
 /// </summary>
-internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimits, IDisposable
+internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IOutlastsLateRenewals, IHasLimits, IDisposable
 {
     // Terms and grants share the 63 bits of a token: 134 million terms with 68 billion tokens each.
     private const long TokensPerTerm = 1L << 36;
+
+    // A renewal that takes this much longer than the lease is reported.
+    private static readonly TimeSpan LongRenewal = TimeSpan.FromSeconds(1);
 
     private readonly IDotNextTransport _transport;
     private readonly IRaftCluster _raft;
@@ -30,7 +33,7 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
     private readonly TimeSpan _leaseTime;
     private readonly SubscriberNotifier<DotNextEngine> _subscribers;
     private Leader _leader = new(null, 0);
-    private Lease? _lease;
+    private volatile DotNextLeadership? _leadership;
     private long _tokens;
 
     public DotNextEngine(
@@ -62,7 +65,11 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
             + "decrease. Set Cluster:PersistentStatePath, or call UsePersistentLog if you configure the cluster "
             + "yourself.";
 
-    public EngineLeadership? Leadership => Volatile.Read(ref _lease)?.Leadership;
+    // No other node can replace an only member, however long its process pauses.
+    public EngineLeadership? Leadership =>
+        _leadership is { } own && (own.IsConfirmed || IsOnlyMember) ? own.Elected : null;
+
+    public EngineLeadership? ElectedLeadership => _leadership?.Elected;
 
     public EngineStatus Status
     {
@@ -103,14 +110,14 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
 
     public async ValueTask<EngineLeadership?> ConfirmLeadershipAsync(CancellationToken cancellationToken)
     {
-        if (Leadership is not { } leadership)
+        if (_leadership is not { Elected: not null } own)
             return null;
         try
         {
-            await _raft.ForceReplicationAsync(cancellationToken).ConfigureAwait(false);
-            return Leadership == leadership ? leadership : null;
+            await RenewAsync(own, cancellationToken).ConfigureAwait(false);
+            return own.Elected;
         }
-        catch (NotLeaderException)
+        catch (Exception failure) when (IsStepDown(failure) && !cancellationToken.IsCancellationRequested)
         {
             return null;
         }
@@ -125,7 +132,7 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
         try
         {
             // On any other node DotNext would make the leader resign.
-            if (Leadership is not null && await _raft.ResignAsync(cancellationToken).ConfigureAwait(false))
+            if (ElectedLeadership is not null && await _raft.ResignAsync(cancellationToken).ConfigureAwait(false))
             {
                 if (_directory.Members.Count(member => member is { Role: MemberRole.Voter, IsHealthy: true }) > 1)
                     await _break.BeginAsync().ConfigureAwait(false);
@@ -247,60 +254,47 @@ internal sealed class DotNextEngine : LifecycleService, IClusterEngine, IHasLimi
         }
     }
 
-    // Renews the lease until a quorum does not respond in time, or this node steps down and DotNext cancels the token.
+    // Renews the lease until this node steps down, and DotNext cancels the token.
     private async Task HoldAsync(long term, CancellationToken cancellationToken)
     {
-        Lease? lease = null;
+        DotNextLeadership own = _leadership = new(term, _leaseTime, cancellationToken);
         try
         {
             while (true)
             {
-                TimeSpan asked = Now();
-                TimeSpan longest = IsOnlyMember ? Timeout.InfiniteTimeSpan : lease?.Remaining ?? _leaseTime;
-                await AskQuorumAsync(longest, cancellationToken).ConfigureAwait(false);
-                if (lease is null)
-                {
-                    lease = new Lease(term, ReadLeaseClock, asked + _leaseTime, cancellationToken);
-                    Volatile.Write(ref _lease, lease);
-                    _subscribers.Publish(this);
-                }
-                else if (!lease.TryRenew(asked + _leaseTime))
-                {
-                    return;
-                }
-
                 // The lease counts from the request, so a slow response leaves no time for a pause.
-                if (asked + (_leaseTime / 4) - Now() is { Ticks: > 0 } pause)
-                    await Task.Delay(pause, cancellationToken).ConfigureAwait(false);
+                Task pause = Task.Delay(_leaseTime / 4, DotNextLeadership.Clock, cancellationToken);
+                Task renewal = RenewAsync(own, cancellationToken);
+                await renewal.WaitAsync(_leaseTime + LongRenewal, DotNextLeadership.Clock, cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!renewal.IsCompleted && !IsOnlyMember && own.Elected is not null)
+                    DotNextLog.RenewalIsLate(_logger, (_leaseTime + LongRenewal).TotalMilliseconds, term);
+                await renewal.ConfigureAwait(false);
+                await pause.ConfigureAwait(false);
             }
         }
-        catch (Exception failure) when (failure is OperationCanceledException or NotLeaderException)
+        catch (Exception failure) when (IsStepDown(failure))
         {
-            // The lease ends. The next election or quorum response decides whether this node leads again.
+            // The next election decides whether this node leads again.
         }
         finally
         {
-            if (lease is not null)
-            {
-                await lease.DisposeAsync().ConfigureAwait(false);
-                _subscribers.Publish(this);
-                if (!cancellationToken.IsCancellationRequested)
-                    DotNextLog.LeaseExpired(_logger, _leaseTime.TotalMilliseconds, term);
-            }
+            await own.EndAsync().ConfigureAwait(false);
+            _subscribers.Publish(this);
         }
     }
 
-    private async Task AskQuorumAsync(TimeSpan longest, CancellationToken cancellationToken)
+    private async Task RenewAsync(DotNextLeadership own, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(longest);
-        await _raft.ForceReplicationAsync(limit.Token).ConfigureAwait(false);
+        long askedAt = DotNextLeadership.Clock.GetTimestamp();
+        await _raft.ForceReplicationAsync(cancellationToken).ConfigureAwait(false);
+        if (own.Confirm(askedAt))
+            _subscribers.Publish(this);
     }
 
-    // No other node can replace an only member, so its lease does not expire, however long the process pauses.
-    private TimeSpan ReadLeaseClock() => IsOnlyMember ? TimeSpan.Zero : Now();
-
-    private static TimeSpan Now() => BootClock.Best.GetElapsedTime(0);
+    // DotNext disposes the state of its leader while calls are still using it.
+    private static bool IsStepDown(Exception failure) =>
+        failure is OperationCanceledException or NotLeaderException or ObjectDisposedException;
 
     private sealed record Leader(IClusterMember? Member, long Term);
 }

@@ -14,10 +14,9 @@ internal static partial class DotNextLog
 
     [LoggerMessage(EventId = 3802, Level = LogLevel.Warning,
         Message = "No majority confirmed this leader within {Milliseconds} ms in term {Term}, for example because the "
-            + "process paused. Its singleton tasks and running commands are canceled, and the tasks restart when a "
-            + "majority responds. To tolerate longer pauses, increase Cluster:ElectionTimeout, or lowerElectionTimeout "
-            + "if you configure DotNext yourself")]
-    internal static partial void LeaseExpired(ILogger logger, double milliseconds, long term);
+            + "process paused. New commands wait, and the other nodes may elect another leader. To tolerate longer "
+            + "pauses, increase Cluster:ElectionTimeout, or lowerElectionTimeout if you configure DotNext yourself")]
+    internal static partial void RenewalIsLate(ILogger logger, double milliseconds, long term);
 
     [LoggerMessage(EventId = 3803, Level = LogLevel.Warning,
         Message = "{Member} did not add this node to the cluster. This node keeps trying. {Reason}")]

@@ -12,14 +12,14 @@ public sealed class ForwardingOptions
     public const string HttpClientName = "Catga.Cluster";
 
     /// <summary>
-    /// The total timeout for a forwarded command, including the wait for a leader and all attempts. This timeout also
-    /// limits how long replicated store reads wait for a leader.
+    /// How long a command can wait until a leader accepts it. An accepted command has as much time as on the leader.
+    /// This timeout also limits commands for the owner of a key, and how long store reads wait for a leader.
     /// </summary>
     /// <value>Greater than zero, up to one day. Default: 10 s.</value>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The timeout for one attempt. If the command is still running, the next attempt waits for the same result.
+    /// How long an attempt waits without any response. If the command is running, the next attempt gets its result.
     /// </summary>
     /// <value>Greater than zero, up to <see cref="Timeout"/>. Default: 3 s.</value>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(3);
@@ -45,18 +45,18 @@ public sealed class ForwardingOptions
     public int MaxWaitingForLeader { get; set; } = 1_000;
 
     /// <summary>
-    /// The maximum number of forwarded requests that the leader runs concurrently. Additional requests are rejected.
+    /// The maximum number of forwarded requests that the leader runs concurrently. Additional requests wait.
     /// </summary>
     /// <value>At least 1. Default: 1,000.</value>
     public int MaxConcurrentRequests { get; set; } = 1_000;
 
-    /// <summary>The maximum size of a request that the leader accepts from another node.</summary>
-    /// <value>1 KiB to 1 GiB, in bytes. Default: 1 MiB.</value>
-    public int MaxRequestBytes { get; set; } = 1024 * 1024;
+    /// <summary>The maximum size of a command that can be forwarded, on every node. Text counts as UTF-8.</summary>
+    /// <value>1 KiB to 1 GiB, in bytes. Default: 32 MiB, which is more than Kestrel accepts by default.</value>
+    public int MaxRequestBytes { get; set; } = 32 * 1024 * 1024;
 
     /// <summary>The maximum size of a response that a node accepts from the leader.</summary>
-    /// <value>1 KiB to 1 GiB, in bytes. Default: 16 MiB.</value>
-    public int MaxReplyBytes { get; set; } = 16 * 1024 * 1024;
+    /// <value>1 KiB to 1 GiB, in bytes. Default: 256 MiB.</value>
+    public int MaxReplyBytes { get; set; } = 256 * 1024 * 1024;
 
     /// <summary>How long the leader retains a reply in case the command is resent.</summary>
     /// <value>More than <see cref="Timeout"/>, at most two days. Default: 2 minutes.</value>

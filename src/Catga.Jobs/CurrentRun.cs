@@ -1,3 +1,4 @@
+using System.Globalization;
 using Catga.Cluster;
 using Catga.Dispatch;
 using Catga.Jobs.Execution;
@@ -37,7 +38,11 @@ public sealed class CurrentRun
     internal JobRun? Run => Active?.Run;
 
     /// <summary>The run that the scheduler's calls belong to. Its handler can make them through a command.</summary>
-    internal ActiveRun? Active => (ActiveRun?)(_commands.Context.Run ?? _commands.Context.SendingRun);
+    internal ActiveRun? Active => (_commands.Context.Run ?? _commands.Context.SendingRun) switch
+    {
+        string remote => ActiveRun.Read(remote),
+        var local => (ActiveRun?)local,
+    };
 
     /// <summary>Reports progress. The call is inexpensive, and the value becomes visible within two seconds.</summary>
     /// <param name="percent">0 to 100. Other values are clamped to this range.</param>
@@ -71,6 +76,9 @@ public sealed class CurrentRun
         return error with { Details = new Dictionary<string, IReadOnlyList<string>> { [HoldDetail] = [$"{time:c}"] } };
     }
 
-    /// <summary>Whether an error comes from <see cref="HoldQueue"/>, and so is not a failure of the attempt.</summary>
-    internal static bool IsHold(CatgaError? error) => error?.Details?.ContainsKey(HoldDetail) == true;
+    /// <summary>Returns the time of an error from <see cref="HoldQueue"/>; null for any other error.</summary>
+    internal static TimeSpan? FindHold(CatgaError? error) => error?.Details?.GetValueOrDefault(HoldDetail) is [var text]
+        && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time) && time <= MaxHold
+            ? time
+            : null;
 }

@@ -18,7 +18,8 @@ internal static class CommandContextExtensions
 
         /// <summary>Creates the context of a request that does not have one yet.</summary>
         internal static CommandContext Of(
-            object? request, TimeSpan timeout, CommandCallerResolver caller, TimeProvider clock)
+            object? request, TimeSpan timeout, CommandCallerResolver caller, TimeProvider clock,
+            bool isDirectSend = false)
         {
             Guid? messageId = WrappedMessage.FindIdentified(request)?.MessageId;
             return new()
@@ -27,6 +28,7 @@ internal static class CommandContextExtensions
                 Timeout = timeout,
                 Caller = messageId is null ? caller.Name : caller.NameFor(messageId.Value),
                 User = caller.User,
+                IsDirectSend = isDirectSend,
             };
         }
     }

@@ -7,6 +7,7 @@ internal static class Failures
     internal const string ExceptionType = "exceptionType";
 
     private const string HandlerKey = "Catga.Handler";
+    private const string UnavailableKey = "Catga.Unavailable";
 
     /// <summary>Returns each exception's type and message, plus its cause if the message omits that.</summary>
     internal static string Describe(Exception thrown) =>
@@ -20,6 +21,15 @@ internal static class Failures
 
         return thrown;
     }
+
+    /// <summary>Records that the database was unreachable, so that the command has saved nothing.</summary>
+    /// <remarks>The exception keeps its type, which applications catch. Only the HTTP response changes.</remarks>
+    internal static void MarkUnavailable(Exception thrown) => thrown.Data[UnavailableKey] = true;
+
+    /// <summary>Returns the error for an exception with that mark; otherwise, null.</summary>
+    internal static CatgaError? FindUnavailable(Exception thrown) => thrown.Data.Contains(UnavailableKey)
+        ? CatgaError.Unavailable("The database is unreachable. Nothing was saved; try again.")
+        : null;
 
     internal static string? FindHandler(Exception thrown) => thrown.Data[HandlerKey] as string;
 

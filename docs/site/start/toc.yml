@@ -16,6 +16,8 @@
     href: ../docs/guides/migration-from-hangfire.md
   - name: Migrate from DotNext
     href: ../docs/guides/cluster-for-dotnext-users.md
+  - name: Keep state in DotNext
+    href: ../docs/guides/dotnext-state.md
   - name: Move from the replicated store to PostgreSQL
     href: ../docs/guides/store-to-database.md
 - name: Examples

@@ -15,10 +15,6 @@ internal static class ClusterSetup
         if (node.NodeId is { } nodeId)
             builder.Configuration["Cluster:NodeId"] = nodeId;
 
-        // The nodes share one machine. Unlike embedded Raft, DotNext does not wait longer while that machine is busy.
-        if (node.Engine is Engine.DotNext)
-            builder.Configuration["Cluster:ElectionTimeout"] ??= "00:00:02";
-
         // An empty setting keeps the data in memory. With the database engine, the cluster has no files of its own.
         builder.Configuration[NodeSettings.DataSetting] = node.Engine is Engine.Database ? "" : node.DataFolder;
         if (builder.Configuration[NodeSettings.DataSetting] is "")

@@ -5,6 +5,7 @@ using Catga.Cluster.Telemetry;
 using Catga.Startup;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
+using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DotNext;
@@ -18,19 +19,23 @@ public static class DotNextRegistrationExtensions
     /// <remarks>
     /// Call this method before or after <c>AddCatgaCluster</c>. Locks require a log on disk, so set
     /// <c>Cluster:PersistentStatePath</c> to use them. <c>Cluster:NodeId</c> has no effect, because DotNext uses a
-    /// node's address as its name.
+    /// node's address as its name. If you register DotNext's <see cref="IStateMachine"/>, the log applies its entries
+    /// to it.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <returns>The same service collection.</returns>
     public static IServiceCollection AddDotNextEngine(this IServiceCollection services)
     {
+        ArgumentNullException.ThrowIfNull(services);
+        ServiceDescriptor[] before = [.. services];
         services.AddEngine(allowUnauthenticatedTcp: false);
         services.ConfigureLocalNode(static _ => { });
         DotNextServiceProvider.AddTo(services);
         services.AddOptions<HttpClusterMemberConfiguration>()
             .Configure<IOptions<RaftClusterConfiguration>>(
                 static (node, cluster) => DotNextClusterSetup.Apply(cluster.Value, node));
-        services.AddSingleton(static provider => DotNextClusterSetup.CreateLog(SettingsOf(provider)));
+        services.AddSingleton(static provider =>
+            DotNextClusterSetup.CreateLog(SettingsOf(provider), provider.GetService<IStateMachine>()));
         services.AddSingleton(static provider => DotNextClusterSetup.CreateMemberStorage(SettingsOf(provider)));
         services.AddSingleton<DotNextClusterSetup>();
         services.AddEndpointOfNodes<DotNextClusterSetup>();
@@ -39,7 +44,11 @@ public static class DotNextRegistrationExtensions
         services.AddHostedService<JoinRequester>();
         services.AddHostedService(static provider => new StateSizeGauge(
             provider.GetRequiredService<IClusterEngine>(), _ => DotNextFolder.Open(SettingsOf(provider))));
-        return services;
+
+        // If a test replaces the engine, DotNext must not start. Nothing resolves its other services then.
+        Type[] starting = [typeof(IHostedService), typeof(IStartupFilter), typeof(IStartupCheck)];
+        return services.AddSingleton(
+            new EngineParts([.. services.Except(before).Where(service => starting.Contains(service.ServiceType))]));
     }
 
     /// <summary>Uses the application's existing DotNext cluster for leader election.</summary>

@@ -107,7 +107,7 @@ internal sealed class NodeDrain(
     private async Task<CatgaError?> FindConflictAsync(CancellationToken cancellationToken)
     {
         string self = engine.Status.NodeId;
-        if ((engine.Leadership is not null && !drained.HasSuccessor(engine.Status))
+        if ((engine.OngoingLeadership is not null && !drained.HasSuccessor(engine.Status))
             || !await IsAnotherNodeStayingAsync(cancellationToken).ConfigureAwait(false))
         {
             return CatgaError.Conflict($"{self} was not drained, because no other node can lead, or stays in service.");

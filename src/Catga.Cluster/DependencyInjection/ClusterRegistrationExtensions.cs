@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Catga.Cluster.Forwarding;
-using Catga.Cluster.Forwarding.Receiving;
 using Catga.Cluster.Leadership;
 using Catga.Cluster.Listeners;
 using Catga.Cluster.Locks;
@@ -9,7 +8,6 @@ using Catga.Cluster.Settings;
 using Catga.Cluster.SingletonTasks;
 using Catga.Cluster.Telemetry;
 using Catga.Dispatch;
-using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
 using Catga.Settings;
@@ -23,7 +21,9 @@ public static class ClusterRegistrationExtensions
 {
     /// <summary>
     /// Reads the member list from the settings at every startup, by setting
-    /// <see cref="RaftClusterConfiguration.KeepMembersInMemory"/>.
+    /// <see cref="RaftClusterConfiguration.KeepMembersInMemory"/>. If the project references
+    /// <c>Catga.Cluster.DotNext</c>, DotNext elects the leader, unless you choose another engine or the replicated
+    /// store.
     /// </summary>
     /// <remarks>
     /// DotNext has a method with the same name. If a file imports both namespaces, the compiler chooses DotNext's
@@ -35,12 +35,15 @@ public static class ClusterRegistrationExtensions
     /// <returns>The same service collection.</returns>
     public static IServiceCollection UseInMemoryConfigurationStorage<TServices>(
         this TServices services, Action<RaftClusterConfiguration>? configure = null)
-        where TServices : IServiceCollection =>
-        services.PostConfigure<RaftClusterConfiguration>(options =>
+        where TServices : IServiceCollection
+    {
+        DotNextByDefault.Request(services);
+        return services.PostConfigure<RaftClusterConfiguration>(options =>
         {
             options.KeepMembersInMemory = true;
             configure?.Invoke(options);
         });
+    }
 
     /// <summary>Sets the address of this node and the members of the cluster.</summary>
     /// <param name="services">The service collection.</param>
@@ -91,6 +94,8 @@ public static class ClusterRegistrationExtensions
         services.RemovePlaceholder(MissingCluster);
         services.TryAddSingleton<IClusterCoordinator, ClusterCoordinator>();
         services.TryAddSingleton<LeaderCommandScopes>();
+        services.TryAddSingleton<AdmissionReader>();
+        services.TryAddSingleton<LeaderCommandRunner>();
         services.TryAddSingleton(CreateGate);
         services.TryAddSingleton<IClusterGate>(static provider => provider.GetRequiredService<ClusterGate>());
         services.AddForwarding();
@@ -102,6 +107,7 @@ public static class ClusterRegistrationExtensions
         services.AddOperations();
         services.AddControl();
         services.AddEmbeddedRaft();
+        DotNextByDefault.Apply(services);
         services.KeepDataOfSingleNode();
         services.AddNetworkGuard();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupCheck, IsolatedReplicaAndIgnoredSettingsCheck>());
@@ -142,12 +148,13 @@ public static class ClusterRegistrationExtensions
             BehaviorOrder.Forward);
 
     /// <summary>
-    /// Preserves the type of an exception that a handler throws on the leader when the caller is on another node, for
-    /// example so that every node returns the same HTTP status code. Call this method on every node.
+    /// Chooses how an exception that a handler throws is copied to a caller on another node. Call this method on every
+    /// node.
     /// </summary>
     /// <remarks>
-    /// Without this call, the caller receives the <see cref="CatgaErrorCodes.HandlerFailed"/> error. Derived exceptions
-    /// arrive as <typeparamref name="TException"/>.
+    /// You need it only for values that JSON cannot carry, and for commands to the owner of a key, whose callers
+    /// otherwise get <see cref="CatgaErrorCodes.HandlerFailed"/>. Derived exceptions arrive as
+    /// <typeparamref name="TException"/>.
     /// </remarks>
     /// <typeparam name="TException">The type of the exception.</typeparam>
     /// <typeparam name="TData">The type of the data that is sent to the caller as JSON.</typeparam>
@@ -222,6 +229,7 @@ public static class ClusterRegistrationExtensions
     private static void AddConfiguration(IServiceCollection services, Action<RaftClusterConfiguration>? configure)
     {
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton(provider => new StateRoot(services, provider.GetService<IHostEnvironment>()));
         services.TryAddEnumerable(ServiceDescriptor
             .Singleton<IValidateOptions<RaftClusterConfiguration>, ClusterConfigurationValidator>());
         OptionsBuilder<RaftClusterConfiguration> options = services.AddOptions<RaftClusterConfiguration>()
@@ -232,7 +240,7 @@ public static class ClusterRegistrationExtensions
 
     private static void ReadSettings(RaftClusterConfiguration settings, IServiceProvider provider)
     {
-        settings.ContentRoot = provider.GetService<IHostEnvironment>()?.ContentRootPath ?? "";
+        settings.ContentRoot = provider.GetRequiredService<StateRoot>().Folder;
         if (provider.GetService<IConfiguration>() is not { } configuration)
             return;
 
@@ -288,19 +296,15 @@ public static class ClusterRegistrationExtensions
         return new ClusterGate(
             provider.GetRequiredService<IClusterCoordinator>(),
             provider.GetRequiredService<IClusterForwarder>(),
-            provider.GetRequiredService<CommandExecutor>(),
-            provider.GetRequiredService<CommandScope>(),
-            provider.GetRequiredService<CommandCallerResolver>(),
+            provider.GetRequiredService<AdmissionReader>(),
+            provider.GetRequiredService<LeaderCommandRunner>(),
             provider.GetRequiredService<LeaderWaitQueue>(),
             provider.GetRequiredService<HandlingNodes>(),
-            provider.GetRequiredService<LeaderCommandScopes>(),
-            provider.GetRequiredService<LocalReplyCache>(),
             settings.Forwarding.Timeout,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<ClusterGate>>())
         {
             RequestsForOwners = forOwners.Count > 0 ? forOwners : null,
-            WrappedTargets = provider.GetService<IWrappedTargets>(),
         };
     }
 }

@@ -18,8 +18,7 @@ internal sealed class DotNextSettingsCheck(
         if (engine is not EmbeddedRaft || !FormsClusterOfOne(cluster))
             return default;
 
-        if (services.Any(service => service.ServiceType.FullName
-            is "DotNext.Net.Cluster.Consensus.Raft.IRaftCluster" or "DotNext.Net.Cluster.Consensus.Raft.RaftCluster"))
+        if (services.Any(IsDotNextCluster))
         {
             report.Add(
                 WarningCode.DotNextSetupIgnored,
@@ -34,6 +33,9 @@ internal sealed class DotNextSettingsCheck(
 
         return default;
     }
+
+    public static bool IsDotNextCluster(ServiceDescriptor service) => service.ServiceType.FullName
+        is "DotNext.Net.Cluster.Consensus.Raft.IRaftCluster" or "DotNext.Net.Cluster.Consensus.Raft.RaftCluster";
 
     /// <summary>Describes a setting of DotNext in place of <c>Cluster:Members</c>, or returns null.</summary>
     public static string? FindIgnoredSetting(RaftClusterConfiguration cluster, IConfiguration? configuration) =>

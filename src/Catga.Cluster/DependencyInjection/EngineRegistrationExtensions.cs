@@ -35,14 +35,7 @@ public static class EngineRegistrationExtensions
         where TEngine : class, IClusterEngine
     {
         ArgumentNullException.ThrowIfNull(services);
-        if (services.FirstOrDefault(service => service.ServiceType == typeof(EmbeddedNode))
-            is { ImplementationInstance: EmbeddedNode embedded } node)
-        {
-            services.Remove(node);
-            foreach (ServiceDescriptor part in embedded.Parts)
-                services.Remove(part);
-        }
-
+        services.RemoveEngineParts();
         services.RemovePlaceholder(MissingNode);
         services.Replace(ServiceDescriptor.Singleton<IClusterEngine, TEngine>());
 
@@ -60,6 +53,17 @@ public static class EngineRegistrationExtensions
         return services;
     }
 
+    internal static void RemoveEngineParts(this IServiceCollection services)
+    {
+        if (services.FirstOrDefault(service => service.ServiceType == typeof(EngineParts))
+            is { ImplementationInstance: EngineParts former } engine)
+        {
+            services.Remove(engine);
+            foreach (ServiceDescriptor part in former.Parts)
+                services.Remove(part);
+        }
+    }
+
     /// <summary>Makes startup fail with a clear error if <c>AddCatgaCluster</c> is never called.</summary>
     internal static void RequireNode(this IServiceCollection services) =>
         services.TryAddSingleton<IRaftHost>(MissingNode);
@@ -67,6 +71,7 @@ public static class EngineRegistrationExtensions
     /// <summary>Makes the replicated store the state of the Raft log.</summary>
     internal static void AddStoreState(this IServiceCollection services, Func<IServiceProvider, IReplicatedState> state)
     {
+        DotNextByDefault.Undo(services);
         if (services.FirstOrDefault(service =>
             !service.IsKeyedService && service.ImplementationType == typeof(FencingTokenState)) is { } empty)
         {
@@ -119,7 +124,7 @@ public static class EngineRegistrationExtensions
         // Tests register their own node.
         if (!services.Any(service => service.ServiceType == typeof(IRaftHost)))
             services.AddNode();
-        services.AddSingleton(new EmbeddedNode([.. services.Except(before)]));
+        services.AddSingleton(new EngineParts([.. services.Except(before)]));
     }
 
     /// <summary>Removes a placeholder registration that only throws an error about a missing call.</summary>
@@ -184,7 +189,7 @@ public static class EngineRegistrationExtensions
         NodeId earlier = EndpointName.DefaultNode(new Uri("http://localhost"));
         return statePath is not null && Directory.Exists(FolderName.PathIn(statePath, earlier)) ? null : "localhost";
     }
-
-    /// <summary>The services of the embedded Raft, which <see cref="AddClusterEngine"/> removes.</summary>
-    private sealed record EmbeddedNode(IReadOnlyList<ServiceDescriptor> Parts);
 }
+
+/// <summary>The services of an engine that are removed when another engine replaces it.</summary>
+internal sealed record EngineParts(IReadOnlyList<ServiceDescriptor> Parts);

@@ -86,7 +86,7 @@ internal static class ForwardingRegistration
         services.TryAddSingleton<ForwardedCommandReader>();
         services.TryAddSingleton<ForwardedResponseFactory>();
         services.TryAddSingleton<ForwardedCommandRunner>();
-        services.TryAddSingleton<LocalReplyCache>();
+        services.TryAddSingleton<ILocalReplyCache, LocalReplyCache>();
         services.TryAddSingleton<CommandEndpoint>();
         services.AddEndpointOfNodes<CommandEndpoint>();
         return services;

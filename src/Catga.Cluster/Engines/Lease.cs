@@ -7,8 +7,7 @@ namespace Catga.Cluster.Engines;
 /// <param name="term">The term in which this node was elected.</param>
 /// <param name="now">The clock.</param>
 /// <param name="until">When the lease runs out, unless it is renewed.</param>
-/// <param name="elected">Cancelled by the engine when this node steps down.</param>
-internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, CancellationToken elected) : IAsyncDisposable
+internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _lostSource = new();
@@ -57,7 +56,7 @@ internal sealed class Lease(long term, Func<TimeSpan> now, TimeSpan until, Cance
     {
         lock (_lock)
         {
-            _isOver |= elected.IsCancellationRequested || now() >= _expiresAt;
+            _isOver |= now() >= _expiresAt;
             if (!_isOver && renewedUntil is { } until)
                 _expiresAt = until;
             return !_isOver;

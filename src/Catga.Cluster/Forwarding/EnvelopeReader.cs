@@ -86,6 +86,8 @@ internal static class EnvelopeReader
                 case "owner": command.Owner = reader.GetString(); break;
                 case "isDelivery": command.IsDelivery = reader.GetBoolean(); break;
                 case "timeout": (command.Timeout, hasTimeout) = (ReadTime(reader.ValueSpan), true); break;
+                case "hasNoDeadline": command.HasNoDeadline = reader.GetBoolean(); break;
+                case "rethrows": command.Rethrows = reader.GetBoolean(); break;
                 case "age": command.Age = ReadTime(reader.ValueSpan); break;
                 case "begunTerm": command.BegunTerm = reader.GetInt64(); break;
                 case "recordedSince": command.RecordedSince = reader.GetInt64(); break;
@@ -97,6 +99,7 @@ internal static class EnvelopeReader
                 case "traceState": command.TraceState = reader.GetString(); break;
                 case "headers": command.Headers = Read(ref reader, json, Json.IReadOnlyDictionaryStringString); break;
                 case "delivery": command.Delivery = Read(ref reader, json, Json.ForwardedDelivery); break;
+                case "sendingRun": command.SendingRun = reader.GetString(); break;
                 case "fence": command.Fence = Read(ref reader, json, Json.KeyFence); break;
                 default: reader.Skip(); break;
             }

@@ -58,6 +58,14 @@ internal sealed record ForwardedCommand
     [JsonRequired]
     public TimeSpan Timeout { get; set; }
 
+    /// <summary>Whether the handler can run for as long as the sender waits, regardless of the timeout.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasNoDeadline { get; set; }
+
+    /// <summary>Whether the sender gets an exception of the handler as such, and not as an error.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Rethrows { get; set; }
+
     /// <summary>How long ago the sender made its first attempt.</summary>
     public TimeSpan Age { get; set; }
 
@@ -97,6 +105,9 @@ internal sealed record ForwardedCommand
     /// <summary>The key of the keyed task that sends the command; null if there is none.</summary>
     public KeyFence? Fence { get; set; }
 
+    /// <inheritdoc cref="CommandContext.SendingRun"/>
+    public string? SendingRun { get; set; }
+
     /// <summary>What another release needs to read the message; null if it needs nothing.</summary>
     public string? Notes { get; set; }
 
@@ -104,9 +115,17 @@ internal sealed record ForwardedCommand
     [JsonIgnore]
     public bool IsRepeatable { get; set; }
 
+    /// <summary>Called whenever the leader reports that it is still running a command without a deadline.</summary>
+    [JsonIgnore]
+    public Action? OnRunning { get; set; }
+
     /// <summary>Whether the command is for the leader, and neither a job nor a bus repeats it.</summary>
     [JsonIgnore]
     public bool IsClientCommandForLeader => Owner is null && Origin is null && Delivery is null && !IsDelivery;
+
+    /// <summary>About how many bytes the command adds to a request.</summary>
+    [JsonIgnore]
+    public int Size => Body.Length + (User?.TextLength ?? 0) + (SendingRun?.Length ?? 0);
 
     /// <summary>The description of the timeout in error messages.</summary>
     [JsonIgnore]
@@ -139,6 +158,7 @@ internal sealed record ForwardedCommand
         User = UserHash,
         Origin = Origin,
         Fence = Fence,
+        SendingRun = SendingRun,
         IsDelivery = IsDelivery,
         Headers = Headers is null ? MessageHeaders.None : MessageHeaders.Join(Headers),
         Attempt = Delivery?.Attempt ?? 1,

@@ -6,27 +6,33 @@ using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding;
 
-/// <summary>Serializes the exception types that the application has registered. No others are forwarded.</summary>
+/// <summary>Serializes the exceptions of handlers for their senders on other nodes.</summary>
 internal sealed class ForwardedExceptionSerializer(
     IEnumerable<ForwardedExceptionType> types, IOptions<MessageSerializerOptions> messageOptions)
 {
+    // The name of every exception for which the application has registered no conversion.
+    private const string AnyType = "*";
+
     private readonly ForwardedExceptionType[] _types = [.. types];
     private readonly JsonSerializerOptions _json = messageOptions.Value.Json;
 
-    /// <summary>Writes an exception of a handler, if its type or a base type is registered.</summary>
-    public bool TryWrite(Exception exception, [NotNullWhen(true)] out string? name, out ReadOnlyMemory<byte> data)
+    /// <summary>Writes an exception if it has a registered conversion, or if its sender takes any type.</summary>
+    public bool TryWrite(
+        Exception exception, bool takesAnyType, [NotNullWhen(true)] out string? name, out ReadOnlyMemory<byte> data)
     {
-        ForwardedExceptionType? type = Array.Find(_types, each => each.IsFor(exception));
-        name = type?.Name;
-        data = type?.Write(exception, _json) ?? default;
-        return type is not null;
+        (name, data) = Array.Find(_types, each => each.IsFor(exception)) is { } type
+            ? (type.Name, type.Write(exception, _json))
+            : takesAnyType ? (AnyType, new ExceptionCopier(_json).Write(exception)) : (null, null);
+        return name is not null;
     }
 
     /// <summary>Creates an exception that a handler on another node has thrown.</summary>
     /// <returns>The exception; null when this node does not know the type.</returns>
     public Exception? Read(string name, ReadOnlyMemory<byte> data)
     {
-        Exception? exception = Array.Find(_types, each => each.Name == name)?.Read(data, _json);
+        Exception? exception = name == AnyType
+            ? new ExceptionCopier(_json).Read(data.Span)
+            : Array.Find(_types, each => each.Name == name)?.Read(data, _json);
         ThrownByHandler.Mark(exception);
         return exception;
     }

@@ -51,11 +51,11 @@ internal sealed class BatchedLockClient(LockClient client, IClusterMessenger mes
     public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) =>
         QueryAsync(new ListClaims(), cancellationToken);
 
-    public Task<DistributedLock?[]> TryTakeAsync(
+    public Task<LockLease?[]> TryTakeAsync(
         IReadOnlyList<string> resources, CancellationToken cancellationToken) =>
         client.TryTakeAsync(resources, cancellationToken);
 
-    public async Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
+    public async Task ReleaseAsync(IReadOnlyList<LockLease> locks, CancellationToken cancellationToken)
     {
         BatchedLock[] released = await client.ReleaseAsync(locks, cancellationToken).ConfigureAwait(false);
         if (Array.Exists(released, each => HolderList.IsKeyedTaskLock(each.Resource)))

@@ -23,10 +23,10 @@ internal interface IBatchedLockClient
 
     /// <summary>Takes the locks that are free, without waiting for the others.</summary>
     /// <returns>The lock for each name, in the same order; null where it was not granted.</returns>
-    Task<DistributedLock?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken);
+    Task<LockLease?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken);
 
     /// <summary>Releases locks, and tells the other nodes. If that fails, their time to live ends them.</summary>
-    Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken);
+    Task ReleaseAsync(IReadOnlyList<LockLease> locks, CancellationToken cancellationToken);
 
     /// <summary>Tells the nodes that have keyed tasks to read the holders now.</summary>
     Task NotifyAsync(CancellationToken cancellationToken);

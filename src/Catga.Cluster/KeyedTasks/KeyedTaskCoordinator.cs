@@ -19,7 +19,7 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
 
     // Without a store, this is the only record that outlives the holder of a paused key.
     private readonly HashSet<string> _pausedKeys = new(StringComparer.Ordinal);
-    private DistributedLock? _membership;
+    private LockLease? _membership;
     private long _joinedAt;
     private string[] _nodes = [];
     private (int Count, long? ChangedAt) _failures;
@@ -228,10 +228,10 @@ internal sealed class KeyedTaskCoordinator(KeyedTaskDefinition task, string self
         List<string> taken = [];
         foreach (string[] part in keys.Chunk(MaxLocksPerAcquire))
         {
-            DistributedLock?[] locks = await shared.Locks
+            LockLease?[] locks = await shared.Locks
                 .TryTakeAsync([.. part.Select(key => KeyHolders.LockOfKey(task.Name, key))], cancellationToken)
                 .ConfigureAwait(false);
-            foreach ((string key, DistributedLock? held) in part.Zip(locks).Where(each => each.Second is not null))
+            foreach ((string key, LockLease? held) in part.Zip(locks).Where(each => each.Second is not null))
             {
                 KeyedTaskRunner runner = _runs[key] = new(task, key, held!, _pausedKeys.Contains(key), shared);
                 _ = runner.Completion.ContinueWith(_ => wake(), TaskScheduler.Default);

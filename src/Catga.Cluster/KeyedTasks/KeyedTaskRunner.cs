@@ -33,7 +33,7 @@ internal sealed class KeyedTaskRunner : IDisposable
     private volatile string? _failure;
 
     public KeyedTaskRunner(
-        KeyedTaskDefinition task, string key, DistributedLock held, bool isPaused, KeyedTaskServices shared)
+        KeyedTaskDefinition task, string key, LockLease held, bool isPaused, KeyedTaskServices shared)
     {
         (_task, _services, HeldLock) = (task, shared, held);
         _fence = new(task.Name, key, held.FencingToken.Value);
@@ -47,7 +47,7 @@ internal sealed class KeyedTaskRunner : IDisposable
 
     public string Key => _fence.Key;
 
-    public DistributedLock HeldLock { get; }
+    public LockLease HeldLock { get; }
 
     /// <summary>Completes when the task has ended for good. It never fails.</summary>
     public Task Completion { get; }

@@ -14,7 +14,7 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
     // Operator commands change these concurrently with the balancing loop.
     private readonly ConcurrentDictionary<string, long> _failedAt = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _requestedKeys = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, DistributedLock> _locks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, LockLease> _locks = new(StringComparer.Ordinal);
     private (string Key, long At)? _lastRetry;
 
     /// <summary>Whether the last round found the locks of all placement hints up to date.</summary>
@@ -86,8 +86,8 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
         // A run counts until its own hint is held, so that other nodes always see one of the two hints.
         if (!_failedAt.IsEmpty && runs.Any(each => each.MayKeepFailing && !_locks.ContainsKey(LockOfFailure(each.Key))))
             wanted.Add(KeyHolders.LockOfHint(task, PlacementHint.MoreMayFail, self, KeyHolders.NoKey));
-        DistributedLock[] former = [.. _locks.Values.Where(held => !held.IsValid || !wanted.Contains(held.Resource))];
-        foreach (DistributedLock held in former)
+        LockLease[] former = [.. _locks.Values.Where(held => !held.IsValid || !wanted.Contains(held.Resource))];
+        foreach (LockLease held in former)
             _locks.Remove(held.Resource);
         await shared.Locks.ReleaseAsync(former, cancellationToken).ConfigureAwait(false);
 
@@ -95,8 +95,8 @@ internal sealed class PlacementHintPublisher(string task, string self, KeyedTask
             mayTake ? [.. wanted.Where(name => !_locks.ContainsKey(name)).Order(StringComparer.Ordinal)] : [];
         foreach (string[] part in missing.Chunk(KeyedTaskCoordinator.MaxLocksPerAcquire))
         {
-            DistributedLock?[] taken = await shared.Locks.TryTakeAsync(part, cancellationToken).ConfigureAwait(false);
-            foreach (DistributedLock held in taken.OfType<DistributedLock>())
+            LockLease?[] taken = await shared.Locks.TryTakeAsync(part, cancellationToken).ConfigureAwait(false);
+            foreach (LockLease held in taken.OfType<LockLease>())
                 _locks[held.Resource] = held;
         }
 

@@ -11,6 +11,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IListsSingletonT
     private readonly CommandExecutor _executor;
     private readonly LeadershipEvents _events;
     private readonly LeadershipHandOver _handOver;
+    private readonly TimeSpan _handOverTimeout;
     private readonly ChangeSignal _changed = new();
     private readonly LeaderChanges _leaderChanges;
     private readonly SingletonTaskNames _tasks;
@@ -35,8 +36,9 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IListsSingletonT
         _leaderChanges = leaderChanges;
         _tasks = tasks;
         _events = new LeadershipEvents(logger);
-        _handOver = new LeadershipHandOver(
-            engine, tracker, drained, _changed, cluster.Value.HandOverTimeout, clock, logger);
+        _handOver = new LeadershipHandOver(engine, tracker, drained, _changed, clock, logger);
+        _handOverTimeout = cluster.Value.HandOverTimeout;
+        tracker.Unfit += new UnfitLeaderHandOver(this, clock, logger).Begin;
         Locks = locks;
         _subscription = engine.OnChanged(OnStatusChanged);
     }
@@ -50,6 +52,9 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IListsSingletonT
     public string NodeId => _engine.Status.NodeId;
 
     public bool IsLeader => _tracker.Current is not null;
+
+    public CancellationToken LeadershipToken =>
+        (_tracker.IsEnding ? null : _tracker.Ongoing)?.Lost ?? new CancellationToken(canceled: true);
 
     public IClusterLocks Locks { get; }
 
@@ -106,8 +111,11 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IListsSingletonT
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        if (_tracker.Current is not { } leadershipTerm)
+        if ((_tracker.Current ?? await ConfirmLateRenewalAsync(cancellationToken).ConfigureAwait(false))
+            is not { } leadershipTerm)
+        {
             return ClusterErrors.NotLeader(Status.LeaderEndpoint);
+        }
 
         CommandContext context = new() { CommandId = Guid.CreateVersion7(), Timeout = Timeout.InfiniteTimeSpan };
         LeaderWork? begun = leadershipTerm.Scope?.BeginWork(leadershipTerm, "the delegate of ExecuteIfLeaderAsync");
@@ -128,18 +136,28 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IListsSingletonT
 
     public ValueTask<CatgaResult<Unit>> HandOverAsync(
         string? nodeId = null, CancellationToken cancellationToken = default) =>
-        _handOver.RunAsync(nodeId, cancellationToken);
+        _handOver.RunAsync(nodeId, _handOverTimeout, cancellationToken);
+
+    /// <summary>Hands leadership over because this node shuts down. Its work has a limited time to finish.</summary>
+    public ValueTask<CatgaResult<Unit>> HandOverForShutdownAsync(TimeSpan longest, CancellationToken cancellationToken)
+    {
+        _tracker.Ongoing?.EndsForShutdown = true;
+        return _handOver.RunAsync(successor: null, longest, cancellationToken);
+    }
 
     public void AddSingletonTask(string name) => _tasks.Add(name);
 
     public void Dispose() => _subscription.Dispose();
+
+    private ValueTask<LeadershipTerm?> ConfirmLateRenewalAsync(CancellationToken cancellationToken) =>
+        Status.UnconfirmedTerm is null ? default : ConfirmLeadershipAsync(cancellationToken);
 
     private void OnStatusChanged()
     {
         lock (_noting)
         {
             _tracker.Update();
-            _events.Tell(_engine.Leadership);
+            _events.Tell(_engine.OngoingLeadership);
             _leaderChanges.OnStatusChanged(_engine.Status);
         }
 
@@ -166,6 +184,7 @@ internal sealed class ClusterCoordinator : IClusterCoordinator, IListsSingletonT
             IsStarting = status.LeaderNodeId is null && !_leaderChanges.HasKnownLeader,
             CommitIndex = status.CommitIndex,
             LeadershipTerm = leadershipTerm,
+            OngoingTerm = leadershipTerm ?? _tracker.Ongoing,
         };
     }
 

@@ -19,15 +19,24 @@ internal sealed class OwnLeadershipTracker(
     private readonly Lock _lock = new();
     private TrackedLeadership? _leadership;
 
+    /// <summary>Raised with the cause when the leader cannot do its work.</summary>
+#pragma warning disable MA0046 // The subscriber needs only the cause.
+    public event Action<string>? Unfit;
+#pragma warning restore MA0046
+
     /// <summary>The current leadership; null if this node does not lead, or is handing leadership over.</summary>
     public LeadershipTerm? Current => engine.Leadership is { } leadership ? Find(leadership) : null;
 
     /// <summary>The current leadership, also while it is being handed over.</summary>
     public LeadershipTerm? HeldTerm => engine.Leadership is { } leadership ? Track(leadership).LeadershipTerm : null;
 
+    /// <summary>The same, also while its renewal is late.</summary>
+    public LeadershipTerm? Ongoing =>
+        engine.OngoingLeadership is { } leadership ? Track(leadership).LeadershipTerm : null;
+
     /// <summary>Whether this node leads and is handing leadership over.</summary>
     public bool IsEnding =>
-        Volatile.Read(ref _leadership) is { IsEnding: true } tracked && engine.Leadership == tracked.Leadership;
+        Volatile.Read(ref _leadership) is { IsEnding: true } tracked && engine.OngoingLeadership == tracked.Leadership;
 
     public LeadershipTerm? Find(EngineLeadership leadership)
     {
@@ -56,7 +65,7 @@ internal sealed class OwnLeadershipTracker(
     {
         lock (_lock)
         {
-            if (engine.Leadership is not { } leadership)
+            if (engine.OngoingLeadership is not { } leadership)
                 return null;
             TrackedLeadership tracked = Track(leadership);
             if (tracked.IsEnding)
@@ -118,6 +127,7 @@ internal sealed class OwnLeadershipTracker(
                 Confirm = ConfirmAsync,
                 Prove = ProveAsync,
                 Restart = term => _ = ResumeAsync(term),
+                Resign = cause => Unfit?.Invoke(cause),
                 Scope = scope,
                 TaskRestarts = task => ClusterInstruments.CountRestart(engine.Status.NodeId, task),
             },
@@ -166,6 +176,15 @@ internal sealed class OwnLeadershipTracker(
         {
             if (leadershipTerm.Lost.IsCancellationRequested)
                 return false;
+
+            // On a busy machine, each confirmation can take longer than the lease that it gives.
+            if (engine is IOutlastsLateRenewals
+                && await engine.ConfirmLeadershipAsync(default).ConfigureAwait(false) is { } confirmed
+                && Track(confirmed).LeadershipTerm == leadershipTerm)
+            {
+                return true;
+            }
+
             await Task.Delay(LapseCheckInterval, clock, leadershipTerm.Lost)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

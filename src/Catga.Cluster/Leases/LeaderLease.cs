@@ -49,7 +49,7 @@ internal sealed class LeaderLease(
 
         (Record, RenewedAt) = (taken, asked);
         RenewalGaps.RecordWrite(asked);
-        Lease lease = new(taken.Epoch, () => Now, asked + policy.Leadership, CancellationToken.None);
+        Lease lease = new(taken.Epoch, () => Now, asked + policy.Leadership);
 
         // The lease gets its own timers, because an unresponsive store can block those of the engine.
         if (clock is DedicatedTimers)

@@ -1,6 +1,5 @@
 using Catga.Background;
 using Catga.Cluster.Engines;
-using Catga.Cluster.Leadership;
 using Catga.Raft.Hosting.Transport;
 
 namespace Catga.Cluster.Locks;
@@ -9,7 +8,7 @@ namespace Catga.Cluster.Locks;
 internal sealed class ClusterLocks(
     LockClient client,
     IClusterEngine engine,
-    OwnLeadershipTracker tracker,
+    CommandScope commands,
     EarlyClusterStarter earlyStart,
     IOptions<LockOptions> options,
     TimeProvider clock,
@@ -47,27 +46,29 @@ internal sealed class ClusterLocks(
 
         earlyStart.Begin();
         long start = clock.GetTimestamp();
+        return (commands.Context.Transaction as IKeepsLocks)?.Locks is { } kept
+            ? await kept.TryAcquireAsync(resource, timeout, clock, AskClusterAsync, cancellationToken)
+                .ConfigureAwait(false)
+            : await AskClusterAsync().ConfigureAwait(false);
 
         // The callers on this node ask one at a time, so the leader has one request for a lock from each node.
-        using KeyedAsyncLock<string>.Ticket ticket = _localQueue.Enqueue(resource);
-        if (!ticket.Acquired.IsCompleted)
+        async ValueTask<DistributedLock?> AskClusterAsync()
         {
-            using TimeLimit limit = new(timeout, clock, cancellationToken);
-            await ticket.Acquired.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cancellationToken.ThrowIfCancellationRequested();
+            using KeyedAsyncLock<string>.Ticket ticket = _localQueue.Enqueue(resource);
+            return await ticket.WaitAsync(timeout, clock, cancellationToken).ConfigureAwait(false)
+                && await RequestLockAsync(resource, timeout, start, ticket, cancellationToken).ConfigureAwait(false)
+                    is { } lease
+                ? new(lease, lease.DisposeAsync)
+                : null;
         }
-
-        return ticket.Acquired.IsCompleted
-            ? await RequestLockAsync(resource, timeout, start, ticket, cancellationToken).ConfigureAwait(false)
-            : null;
     }
 
-    private async ValueTask<DistributedLock?> RequestLockAsync(
+    private async ValueTask<LockLease?> RequestLockAsync(
         string resource, TimeSpan timeout, long start, KeyedAsyncLock<string>.Ticket ticket,
         CancellationToken cancellationToken)
     {
         Guid holder = Guid.NewGuid();
-        DistributedLock? held = null;
+        LockLease? held = null;
         (long countedFrom, bool wasLate) = (start, false);
         try
         {
@@ -92,9 +93,8 @@ internal sealed class ClusterLocks(
                     if (wasLate)
                         continue;
 
-                    // A lock of the leader's own node ends with that leadership, so its holder never reclaims it.
                     if (validFor > TimeSpan.Zero)
-                        return held = client.Hold(request, token, askedAt, canReclaim: tracker.HeldTerm is null);
+                        return held = client.Hold(request, token, askedAt);
                     answer = CatgaError.Unavailable("The lock expired before the response arrived.");
                 }
 

@@ -36,11 +36,10 @@ internal sealed class LockClient(
     /// <param name="granted">The request for the lock.</param>
     /// <param name="token">The fencing token.</param>
     /// <param name="askedAt">The clock's timestamp before the leader was asked.</param>
-    /// <param name="canReclaim">Whether the lock survives a leader change.</param>
-    public DistributedLock Hold(LockRequest granted, long token, long askedAt, bool canReclaim)
+    public LockLease Hold(LockRequest granted, long token, long askedAt)
     {
-        BatchedLock renewal = new(granted.Resource, granted.Holder, canReclaim ? token : 0);
-        DistributedLock held = Hold(new Grant(this, renewal, IsBatched: false), token, askedAt);
+        BatchedLock renewal = new(granted.Resource, granted.Holder, token);
+        LockLease held = Hold(new Grant(this, renewal, IsBatched: false), token, askedAt);
 
         // After a wait, the lock could expire before the next round.
         if (clock.GetElapsedTime(askedAt) > options.Value.RenewalInterval / 2)
@@ -49,9 +48,8 @@ internal sealed class LockClient(
     }
 
     /// <summary>Takes the locks that are free, without waiting for the others.</summary>
-    /// <remarks>These locks survive a leader change even if the leader's own node holds them.</remarks>
     /// <returns>The lock for each name, in the same order; null where it was not granted.</returns>
-    public async Task<DistributedLock?[]> TryTakeAsync(
+    public async Task<LockLease?[]> TryTakeAsync(
         IReadOnlyList<string> resources, CancellationToken cancellationToken)
     {
         BatchedLock[] asked = [.. resources.Select(resource => new BatchedLock(resource, Guid.NewGuid()))];
@@ -60,7 +58,7 @@ internal sealed class LockClient(
         {
             // The leader may have granted locks that nobody uses.
             await SendAsync(LockAction.Release, asked, cancellationToken).ConfigureAwait(false);
-            return new DistributedLock?[asked.Length];
+            return new LockLease?[asked.Length];
         }
 
         HashSet<int> refused = [.. reply.Refused];
@@ -79,10 +77,10 @@ internal sealed class LockClient(
     /// <summary>Releases locks from <see cref="TryTakeAsync"/>. If that fails, they expire on the leader.</summary>
     /// <returns>The locks that the leader was asked to release.</returns>
     public async Task<BatchedLock[]> ReleaseAsync(
-        IReadOnlyList<DistributedLock> held, CancellationToken cancellationToken)
+        IReadOnlyList<LockLease> held, CancellationToken cancellationToken)
     {
         BatchedLock[] released = [.. held.Select(RenewalOf).Where(each => locks.Contains(each.Holder))];
-        foreach (DistributedLock each in held)
+        foreach (LockLease each in held)
             await each.DisposeAsync().ConfigureAwait(false);
 
         // Without a leader, no release is needed, because the next leader will not know the locks.
@@ -115,12 +113,12 @@ internal sealed class LockClient(
             _isDisposed = true;
     }
 
-    private static BatchedLock RenewalOf(DistributedLock held) => ((Grant)held.Grant).Renewal;
+    private static BatchedLock RenewalOf(LockLease held) => ((Grant)held.Grant).Renewal;
 
-    private DistributedLock Hold(Grant grant, long token, long askedAt)
+    private LockLease Hold(Grant grant, long token, long askedAt)
     {
         (string resource, Guid holder, long reclaimedWith) = grant.Renewal;
-        DistributedLock held = new(resource, new(token), options.Value.TimeToRely, askedAt, grant, clock, pool.Timers);
+        LockLease held = new(resource, new(token), options.Value.TimeToRely, askedAt, grant, clock, pool.Timers);
         locks.Add(held, new(LockAction.Renew, resource, holder, Node: engine.Status.NodeId, Token: reclaimedWith));
         if (!held.IsValid)
             locks.Remove(holder);
@@ -162,7 +160,7 @@ internal sealed class LockClient(
         }
     }
 
-    private async Task RenewAsync(DistributedLock[] held)
+    private async Task RenewAsync(LockLease[] held)
     {
         long askedAt = clock.GetTimestamp();
         if (await SendAsync(LockAction.Renew, Array.ConvertAll(held, RenewalOf), CancellationToken.None)
@@ -172,7 +170,7 @@ internal sealed class LockClient(
         }
 
         HashSet<int> refused = [.. reply.Refused];
-        foreach ((int index, DistributedLock each) in held.Index())
+        foreach ((int index, LockLease each) in held.Index())
         {
             if (refused.Contains(index))
                 each.Lose();

@@ -9,6 +9,7 @@ namespace Catga.Cluster.Locks;
 internal sealed class LockService(
     IClusterEngine engine,
     OwnLeadershipTracker tracker,
+    LeadershipScope admission,
     IOptions<LockOptions> options,
     IOptions<RaftClusterConfiguration> cluster,
     TimeProvider clock)
@@ -31,7 +32,7 @@ internal sealed class LockService(
 
     public async ValueTask<CatgaResult<LockReply>> HandleAsync(LockRequest request, CancellationToken cancellationToken)
     {
-        if (tracker.Current is not { } leadershipTerm)
+        if (admission.LeadershipTerm is not { } leadershipTerm)
             return ClusterErrors.NotLeader(null);
         if (request.Action == LockAction.Acquire)
             return await AcquireAsync(request, leadershipTerm, cancellationToken).ConfigureAwait(false);
@@ -54,7 +55,7 @@ internal sealed class LockService(
         List<int> refused = [];
         lock (_lock)
         {
-            if (TableOf(tracker.Current) is not { } table)
+            if (TableOf(admission.LeadershipTerm) is not { } table)
                 return ClusterErrors.NotLeader(null);
             foreach ((int index, LockRequest one) in request.Locks.Select(request.RequestFor).Index())
             {
@@ -131,8 +132,10 @@ internal sealed class LockService(
         if (table is null || queue is null)
             return ClusterErrors.NotLeader(null);
 
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipTerm.Ending);
+        // A hand-over ends the wait. After that, only the work that the hand-over waits for can ask again.
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
+            cancellationToken,
+            leadershipTerm.Ending.IsCancellationRequested ? leadershipTerm.Lost : leadershipTerm.Ending);
         bool isOverLimit = Interlocked.Increment(ref _waitingCount) > _maxWaiting;
         try
         {
@@ -190,7 +193,7 @@ internal sealed class LockService(
     /// <summary>Returns the table of a leadership; null when the leadership is over.</summary>
     private LockTable? TableOf(LeadershipTerm? leadershipTerm)
     {
-        if (leadershipTerm is null || !tracker.IsHeld(leadershipTerm))
+        if (leadershipTerm is null || tracker.Ongoing != leadershipTerm)
             return null;
 
         // A term continues after a failed hand-over. Holders that watch it rely on the leader to remember their locks.

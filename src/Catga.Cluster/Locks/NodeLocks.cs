@@ -9,21 +9,21 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     // A request with more locks could exceed the size limit of the leader, so split it.
     private const int MaxPerRequest = 1000;
 
-    private readonly ConcurrentDictionary<Guid, (DistributedLock Lock, LockRequest Renewal)> _heldLocks = new();
+    private readonly ConcurrentDictionary<Guid, (LockLease Lock, LockRequest Renewal)> _heldLocks = new();
     private readonly Lock _lock = new();
-    private readonly Queue<(DistributedLock Lock, LockRequest Renewal)> _overdue = [];
+    private readonly Queue<(LockLease Lock, LockRequest Renewal)> _overdue = [];
 
     public bool HasOverdue => _heldLocks.Any(static each => each.Value.Lock.IsOverdue);
 
     public bool IsEmpty => _heldLocks.IsEmpty;
 
     // The holders are random, so only a sorted list lets a simulation repeat its history.
-    public IEnumerable<DistributedLock> ValidLocks => _heldLocks.Values.Select(static each => each.Lock)
+    public IEnumerable<LockLease> ValidLocks => _heldLocks.Values.Select(static each => each.Lock)
         .Where(static held => held.IsValid).OrderBy(static held => held.Resource, StringComparer.Ordinal);
 
     public bool Contains(Guid holder) => _heldLocks.ContainsKey(holder);
 
-    public void Add(DistributedLock held, LockRequest renewal) => _heldLocks[renewal.Holder] = (held, renewal);
+    public void Add(LockLease held, LockRequest renewal) => _heldLocks[renewal.Holder] = (held, renewal);
 
     public void Remove(Guid holder) => _heldLocks.TryRemove(holder, out _);
 
@@ -41,7 +41,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
             TakeOverdue(found);
             if (found.Count < MaxPerRequest)
             {
-                foreach ((_, (DistributedLock Lock, LockRequest Renewal) held) in _heldLocks)
+                foreach ((_, (LockLease Lock, LockRequest Renewal) held) in _heldLocks)
                 {
                     if (held.Lock.IsOverdue && !found.ContainsKey(held.Renewal.Holder))
                         _overdue.Enqueue(held);
@@ -74,7 +74,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     {
         foreach (Guid holder in answer.Holders)
         {
-            if (_heldLocks.TryGetValue(holder, out (DistributedLock Lock, LockRequest Renewal) held))
+            if (_heldLocks.TryGetValue(holder, out (LockLease Lock, LockRequest Renewal) held))
                 held.Lock.Extend(answer.AskedAt);
         }
     }
@@ -82,7 +82,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
     /// <summary>Counts the silence of the leader as a renewal of the locks that it has renewed recently.</summary>
     public void ExtendDuringSilence(long askedAt, TimeSpan renewedWithin)
     {
-        foreach ((DistributedLock held, _) in _heldLocks.Values)
+        foreach ((LockLease held, _) in _heldLocks.Values)
             held.ExtendDuringSilence(askedAt, renewedWithin);
     }
 
@@ -95,7 +95,7 @@ internal sealed class NodeLocks(TimeProvider clock) : IRequestHandler<CollectRen
 
     private void TakeOverdue(Dictionary<Guid, LockRequest> found)
     {
-        while (found.Count < MaxPerRequest && _overdue.TryDequeue(out (DistributedLock Lock, LockRequest Renewal) held))
+        while (found.Count < MaxPerRequest && _overdue.TryDequeue(out (LockLease Lock, LockRequest Renewal) held))
         {
             if (held.Lock.IsOverdue)
                 found[held.Renewal.Holder] = held.Renewal;

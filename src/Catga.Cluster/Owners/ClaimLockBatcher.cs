@@ -12,13 +12,13 @@ namespace Catga.Cluster.Owners;
 internal sealed class ClaimLockBatcher(IBatchedLockClient locks, TimeSpan timeToLive, TimeProvider clock)
 {
     // If no response arrives, the call releases the locks again, which a cancellation would prevent.
-    private readonly CallBatcher<string, DistributedLock?> _takes = new(
+    private readonly CallBatcher<string, LockLease?> _takes = new(
         KeyedTaskCoordinator.MaxLocksPerAcquire, slots: 1, (all, _) => locks.TryTakeAsync(all, CancellationToken.None));
 
     private readonly CallBatcher<FindHolder, CatgaResult<KeyHolder>> _finds =
         new(KeyedTaskCoordinator.MaxLocksPerAcquire, slots: 1, locks.FindAllAsync);
 
-    private readonly CallBatcher<DistributedLock, Unit> _releases = new(int.MaxValue, slots: 1, async (all, _) =>
+    private readonly CallBatcher<LockLease, Unit> _releases = new(int.MaxValue, slots: 1, async (all, _) =>
     {
         using TimeLimit limit = new(timeToLive, clock, CancellationToken.None);
         await locks.ReleaseAsync(all, limit.Token).ConfigureAwait(false);
@@ -27,7 +27,7 @@ internal sealed class ClaimLockBatcher(IBatchedLockClient locks, TimeSpan timeTo
 
     /// <summary>Takes a lock if it is free. A cancellation has no effect once the leader is asked.</summary>
     /// <returns>The lock; null if it was not granted.</returns>
-    public async Task<DistributedLock?> TryTakeAsync(string resource, CancellationToken cancellationToken)
+    public async Task<LockLease?> TryTakeAsync(string resource, CancellationToken cancellationToken)
     {
         try
         {
@@ -55,7 +55,7 @@ internal sealed class ClaimLockBatcher(IBatchedLockClient locks, TimeSpan timeTo
     }
 
     /// <summary>Releases a lock. If that fails, its time to live ends it.</summary>
-    public async Task ReleaseAsync(DistributedLock held) =>
+    public async Task ReleaseAsync(LockLease held) =>
         await ((Task)_releases.AddAsync(held, CancellationToken.None))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -85,7 +85,7 @@ internal sealed class KeyClaimRunner(
     /// <summary>Runs the claim from its beginning to its end. It never fails.</summary>
     public async Task RunAsync(Action<KeyClaimRunner> whenReleased)
     {
-        DistributedLock? held = null;
+        LockLease? held = null;
         try
         {
             held = await AcquireAsync().ConfigureAwait(false);
@@ -108,7 +108,7 @@ internal sealed class KeyClaimRunner(
         _completed.SetResult();
     }
 
-    private async Task OwnAsync(DistributedLock held)
+    private async Task OwnAsync(LockLease held)
     {
         KeyOwnershipSession owner = _owner =
             new(held, FenceOf(held), state, shared.Clock, LogCallbacks) { IsFenced = shared.Fences is not null };
@@ -129,7 +129,7 @@ internal sealed class KeyClaimRunner(
     }
 
     /// <summary>Returns the lock after its fence is stored; null if the claim ends first.</summary>
-    private async Task<DistributedLock?> AcquireAsync()
+    private async Task<LockLease?> AcquireAsync()
     {
         using TimeLimit limit = new(MaxWait, shared.Clock, _end.Token);
         bool mayBeFree = true;
@@ -158,7 +158,7 @@ internal sealed class KeyClaimRunner(
         return null;
     }
 
-    private async Task<DistributedLock?> TryTakeAsync(CancellationToken cancellationToken)
+    private async Task<LockLease?> TryTakeAsync(CancellationToken cancellationToken)
     {
         if (await locks.TryTakeAsync(Resource, cancellationToken).ConfigureAwait(false) is not { } held)
             return null;
@@ -233,7 +233,7 @@ internal sealed class KeyClaimRunner(
         return hasYielded == true;
     }
 
-    private KeyFence FenceOf(DistributedLock? held) =>
+    private KeyFence FenceOf(LockLease? held) =>
         new($"{KeyFence.ClaimPrefix}{name}", key, held?.FencingToken.Value ?? 0);
 
     private KeyClaim CreateClaim(KeyFence fence, CancellationToken cancellationToken) => new(

@@ -18,8 +18,12 @@ internal static class StatePathResolver
         return HasState(path) ? Path.GetFullPath(path) : Path.GetFullPath(path, Path.GetFullPath(contentRoot));
     }
 
-    private static bool HasState(string path) =>
-        Directory.Exists(path) && Directory.EnumerateDirectories(path, "*", new EnumerationOptions()).Any(node =>
-            File.Exists(Path.Combine(node, IdentityFile.Name))
-            || Path.GetFileName(node).StartsWith("dotnext-", StringComparison.Ordinal));
+    public static bool HasRaftState(string? path) =>
+        NodeFolders(path).Any(node => File.Exists(Path.Combine(node, IdentityFile.Name)));
+
+    private static bool HasState(string path) => HasRaftState(path)
+        || NodeFolders(path).Any(node => Path.GetFileName(node).StartsWith("dotnext-", StringComparison.Ordinal));
+
+    private static IEnumerable<string> NodeFolders(string? path) =>
+        Directory.Exists(path) ? Directory.EnumerateDirectories(path, "*", new EnumerationOptions()) : [];
 }

@@ -30,6 +30,23 @@ internal sealed class DatabaseOutages(DatabaseScopes scopes, Type contextType, I
         }
     }
 
+    /// <summary>Whether an exception says that the server is unreachable, is starting, or is shutting down.</summary>
+    internal static bool IsLostConnection(Exception? failure) => failure switch
+    {
+        null => false,
+        DbException { SqlState: ['0', '8', ..] or ['5', '7', 'P', '0', '1' or '2' or '3'] } => true,
+        DbException { InnerException: IOException or System.Net.Sockets.SocketException } => true,
+        _ => IsLostConnection(failure.InnerException),
+    };
+
+    /// <summary>Probes the database once, and returns whether it has responded in time.</summary>
+    internal async Task<bool> RespondsAsync()
+    {
+        long start = TimeProvider.System.GetTimestamp();
+        return await ProbeAsync().ConfigureAwait(false) is null
+            && TimeProvider.System.GetElapsedTime(start) < ProbeTimeout * 0.9;
+    }
+
     public void Dispose() => _stopped.Cancel();
 
     private async Task<Task?> CheckAsync() =>

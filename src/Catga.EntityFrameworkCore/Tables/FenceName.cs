@@ -15,6 +15,7 @@ internal static class FenceName
     internal const string OwnedKey = "task/";
     internal const string Handler = "handler/";
     internal const string KeyLock = "catga/key/";
+    internal const string Lock = "catga/lock/";
     internal const string Bus = "bus/";
     internal const string Probe = "probe/";
 }

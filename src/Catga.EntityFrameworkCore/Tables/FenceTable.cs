@@ -105,6 +105,9 @@ internal static class FenceTable
             : await Rows(context, resource).Where(fence => fence.Token == seen)
                 .ExecuteUpdateAsync(fence => fence.SetProperty(row => row.Token, token)).ConfigureAwait(false) == 1;
 
+    internal static Task DeleteAsync(DbContext context, string resource, CancellationToken cancellationToken) =>
+        Rows(context, resource).ExecuteDeleteAsync(cancellationToken);
+
     /// <summary>Returns the newest token of a resource; null when there is none.</summary>
     internal static Task<long?> FindAsync(DbContext context, string resource, CancellationToken cancellationToken) =>
         Rows(context, resource).Select(fence => (long?)fence.Token).FirstOrDefaultAsync(cancellationToken);

@@ -74,7 +74,8 @@ internal sealed class LeaderEpochs(ApplicationDatabase database, IServiceProvide
             await ((Task)StoreAsync(term).WaitAsync(stoppingToken))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(term.Lost, stoppingToken);
-            await Task.Delay(Timeout.Infinite, ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await LeaderDatabaseProbe.RunAsync(cluster, term, database.Outages, ended.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

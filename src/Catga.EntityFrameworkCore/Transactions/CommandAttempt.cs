@@ -162,6 +162,12 @@ internal sealed class CommandAttempt<TResponse>(
         }
         catch (Exception failure)
         {
+            if (work is { IsEnlisted: false, WrittenOutside: null, State: not UnitOfWorkState.Committing }
+                && DatabaseOutages.IsLostConnection(failure))
+            {
+                Failures.MarkUnavailable(failure);
+            }
+
             work.Doom(_failure = failure);
             throw;
         }

@@ -4,6 +4,7 @@ using Catga.EntityFrameworkCore.Dialects;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
@@ -15,6 +16,7 @@ internal sealed class CommitFenceInterceptor(
     LeaderConnectionInterceptor leaders) : SaveChangesInterceptor
 {
     private readonly ConditionalWeakTable<DbContext, IdleTransactionTimeout> _limits = [];
+    private readonly ConditionalWeakTable<DbCommand, IDbContextTransaction> _statements = [];
 
     /// <summary>Checks a transaction that the application commits itself, or that its save has begun.</summary>
     /// <exception cref="CatgaException">Another node has the role, and the transaction is rolled back.</exception>
@@ -95,8 +97,11 @@ internal sealed class CommitFenceInterceptor(
         && !(context.Dialect() is SqlServerDialect
             && SqlServerDialect.HasMars(context.Database.GetDbConnection().ConnectionString));
 
-    /// <summary>Checks <c>ExecuteUpdate</c> and raw SQL without a transaction.</summary>
-    /// <remarks>They commit by themselves, so a process pause right after this check goes undetected.</remarks>
+    /// <summary>Checks <c>ExecuteUpdate</c>, <c>ExecuteDelete</c> and raw SQL without a transaction.</summary>
+    /// <remarks>
+    /// A statement can wait for a lock until another node leads, so it gets a transaction, whose commit is checked.
+    /// Raw SQL may not be allowed in one, so it is checked only before it runs.
+    /// </remarks>
     public async Task CheckStatementAsync(DbCommand command, CommandEventData source)
     {
         if (command.Transaction is not null
@@ -106,12 +111,36 @@ internal sealed class CommitFenceInterceptor(
             return;
         }
 
+        if (source is { CommandSource: not CommandSource.ExecuteSqlRaw, Context: { } context }
+            && (keyFence.GuardsContext(context) || leaders.FindWork(context) is not null)
+            && context.Database.AutoTransactionBehavior != AutoTransactionBehavior.Never
+            && CanBeginTransaction(context))
+        {
+            IDbContextTransaction own = await context.Database.BeginTransactionAsync().ConfigureAwait(false);
+            _statements.Add(command, own);
+            command.Transaction = own.GetDbTransaction();
+            return;
+        }
+
         if (await keyFence.PassWithoutTransactionAsync(source.Context).ConfigureAwait(false) is { } refusal)
             throw new CatgaException(refusal);
         if (leaders.FindWork(source.Context) is { } work
             && !await leaderFence.IsLatestAsync(work.Term).ConfigureAwait(false))
         {
             throw new CatgaException(work.Refuse());
+        }
+    }
+
+    /// <summary>Ends the transaction that <see cref="CheckStatementAsync"/> has begun, if there is one.</summary>
+    public async Task EndStatementAsync(DbCommand command, bool hasSucceeded)
+    {
+        if (!_statements.Remove(command, out IDbContextTransaction? own))
+            return;
+
+        await using (own.ConfigureAwait(false))
+        {
+            if (hasSucceeded)
+                await own.CommitAsync().ConfigureAwait(false);
         }
     }
 }

@@ -21,6 +21,7 @@ internal sealed class CommitPipeline(
         static (commit, token) => commit.StoreRepliesAndMessagesAsync(token),
         static (commit, _) => commit.PassKeyFenceAsync(),
         static (commit, _) => commit.PassLeaderFenceAsync(),
+        static (commit, _) => new(commit.FindLostLock()),
         static (commit, _) => commit.EndRunAsync(),
     ];
 
@@ -166,6 +167,8 @@ internal sealed class CommitPipeline(
             ? null
             : command?.Withdraw() ?? RunningCommand.LeaderChanged;
     }
+
+    private CatgaError? FindLostLock() => work.FindLostLock();
 
     private async ValueTask<CatgaError?> EndRunAsync() =>
         EndRun is null || await EndRun(_response).ConfigureAwait(false) ? null : command!.Withdraw();

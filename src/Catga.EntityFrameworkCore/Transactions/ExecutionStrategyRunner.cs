@@ -38,12 +38,23 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
 
     internal CallerEntitySnapshot Caller { get; } = new(requestType, contexts);
 
+    /// <summary>Whether the command is new work. Queues limit their own, and begun work must be able to end.</summary>
+    private bool MayBeRefused =>
+        shared.Commands.Context is { Transaction: null, IsDelivery: false, IsAfterCommit: false }
+        && !shared.Inspector.BeginsLate(requestType);
+
     public void Dispose() => Caller.Dispose();
 
     internal async Task<CatgaResult<TResponse>> RunAsync(CancellationToken cancellationToken)
     {
         bool isEnlisted = CallerTransactionTracker.ExistsIn(context);
         command?.Reach(isEnlisted ? CommandProgress.MayHaveChangedData : CommandProgress.InTransaction);
+        if (!isEnlisted && MayBeRefused && shared.Slots.IsOverloaded(context))
+        {
+            return CatgaError.Unavailable(
+                $"{requestType.Name} was not executed, because too many commands are waiting for the database.");
+        }
+
         if (isEnlisted)
             shared.LostChanges.WatchScope(requestType);
         else if (context.Database.CreateExecutionStrategy().RetriesOnFailure)

@@ -72,14 +72,28 @@ internal sealed class StatementEnlistmentInterceptor(
         return result;
     }
 
-    public override int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result) =>
-        RecordRows(eventData, result);
+    public override int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result)
+    {
+        fences.EndStatementAsync(command, hasSucceeded: true).GetAwaiter().GetResult();
+        return RecordRows(eventData, result);
+    }
 
-    public override ValueTask<int> NonQueryExecutedAsync(
+    public override async ValueTask<int> NonQueryExecutedAsync(
         DbCommand command,
         CommandExecutedEventData eventData,
         int result,
-        CancellationToken cancellationToken = default) => new(RecordRows(eventData, result));
+        CancellationToken cancellationToken = default)
+    {
+        await fences.EndStatementAsync(command, hasSucceeded: true).ConfigureAwait(false);
+        return RecordRows(eventData, result);
+    }
+
+    public override void CommandCanceled(DbCommand command, CommandEndEventData eventData) =>
+        fences.EndStatementAsync(command, hasSucceeded: false).GetAwaiter().GetResult();
+
+    public override Task CommandCanceledAsync(
+        DbCommand command, CommandEndEventData eventData, CancellationToken cancellationToken = default) =>
+        fences.EndStatementAsync(command, hasSucceeded: false);
 
     // A query can change rows too, with RETURNING.
     public override InterceptionResult DataReaderDisposing(
@@ -90,8 +104,13 @@ internal sealed class StatementEnlistmentInterceptor(
         return result;
     }
 
-    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData)
+    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) =>
+        CommandFailedAsync(command, eventData).GetAwaiter().GetResult();
+
+    public override async Task CommandFailedAsync(
+        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)
     {
+        await fences.EndStatementAsync(command, hasSucceeded: false).ConfigureAwait(false);
         if (Find(eventData) is not { } work)
             return;
 
@@ -101,13 +120,6 @@ internal sealed class StatementEnlistmentInterceptor(
         {
             ContextLog.LacksMapping(policy.Warnings, eventData.Context!.GetType().Name, work.Context.GetType().Name);
         }
-    }
-
-    public override Task CommandFailedAsync(
-        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)
-    {
-        CommandFailed(command, eventData);
-        return Task.CompletedTask;
     }
 
     public void SaveChangesFailed(DbContextErrorEventData eventData) =>

@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using System.Runtime.ExceptionServices;
+using Catga.Background;
 using Catga.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -119,7 +120,7 @@ internal sealed class OwnedBoundary(DbContext context, TransactionServices share
 {
     private static readonly TimeSpan RollbackTimeout = TimeSpan.FromSeconds(30);
 
-    private SemaphoreSlim? _slot;
+    private SlotQueue? _slot;
     private IDbContextTransaction? _transaction;
     private Savepoint? _probe;
 

@@ -25,7 +25,7 @@ internal sealed class TransactionLimiter
 
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<string, Pool?> _pools = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SlotQueue?> _pools = new(StringComparer.Ordinal);
 
     /// <summary>Gives background work its share of the pool.</summary>
     /// <remarks>The wait for a background connection does not count toward a handler's timeout.</remarks>
@@ -39,39 +39,29 @@ internal sealed class TransactionLimiter
         return FindPoolSize(context) / 2;
     });
 
+    /// <summary>Whether a new transaction would wait too long for a slot.</summary>
+    internal bool IsOverloaded(DbContext context) => Find(context)?.IsOverloaded == true;
+
     /// <summary>Waits for a slot, which the caller releases. Returns null if the transaction needs none.</summary>
-    internal async ValueTask<SemaphoreSlim?> TakeAsync(DbContext context, CancellationToken cancellationToken)
+    /// <remarks>If no slot frees up, long handlers hold them all. The spare connections then serve others.</remarks>
+    internal async ValueTask<SlotQueue?> TakeAsync(DbContext context, CancellationToken cancellationToken) =>
+        Find(context) is { } slots && await slots.TakeAsync(SlotTimeout, cancellationToken).ConfigureAwait(false)
+            ? slots
+            : null;
+
+    private SlotQueue? Find(DbContext context)
     {
-        if (!context.IsRelational() || context.Database.GetDbConnection().State == ConnectionState.Open
-            || Find(context) is not { } pool)
-        {
+        if (!context.IsRelational() || context.Database.GetDbConnection().State == ConnectionState.Open)
             return null;
-        }
 
-        // If no slot frees up, long handlers hold them all. The spare connections then serve the other commands.
-        for (long seen = -1; seen != pool.TakenCount;)
-        {
-            seen = pool.TakenCount;
-            if (await pool.Slots.WaitAsync(SlotTimeout, cancellationToken).ConfigureAwait(false))
-            {
-                pool.TakenCount++;
-                return pool.Slots;
-            }
-        }
-
-        return null;
-    }
-
-    private Pool? Find(DbContext context)
-    {
         string address = context.Database.GetConnectionString() ?? "";
-        if (_pools.TryGetValue(address, out Pool? known))
+        if (_pools.TryGetValue(address, out SlotQueue? known))
             return known;
         if (_pools.Count >= MaxCacheEntries)
             _pools.Clear();
 
         return _pools.GetOrAdd(address, FindPoolSize(context) is { } size
-            ? new Pool(new SemaphoreSlim(int.Max((size + 1) / 2, size - int.Max(size / 5, MinSpareConnections))))
+            ? new SlotQueue(int.Max((size + 1) / 2, size - int.Max(size / 5, MinSpareConnections)), TimeProvider.System)
             : null);
     }
 
@@ -90,11 +80,5 @@ internal sealed class TransactionLimiter
         return int.TryParse(Read("maxpoolsize", "maximumpoolsize"), CultureInfo.InvariantCulture, out int size)
             ? size
             : usual;
-    }
-
-    private sealed record Pool(SemaphoreSlim Slots)
-    {
-        /// <summary>Changes whenever a slot is taken. The exact number does not matter.</summary>
-        internal long TakenCount { get; set; }
     }
 }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Runtime.ExceptionServices;
+using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Messaging;
@@ -19,8 +20,9 @@ namespace Catga.EntityFrameworkCore.Transactions;
 /// <param name="request">The type of the message.</param>
 internal sealed class UnitOfWork(
     TransactionBoundary boundary, TransactionServices shared, IServiceProvider services, Type request)
-    : IEnqueueObserver, IAsyncDisposable
+    : IEnqueueObserver, IKeepsLocks, IAsyncDisposable
 {
+    private readonly UnitOfWork? _outer = shared.Current.Transaction;
     private volatile UnitOfWorkState _state;
     private Exception? _rollbackCause;
     private Exception? _lastDatabaseError;
@@ -28,8 +30,15 @@ internal sealed class UnitOfWork(
     private Func<Task>? _onStarted;
     private Type? _runningAttempt;
     private bool _hasEvents;
+    private TransactionLocks? _locks;
+    private LockHandOff? _handOff;
 
     internal UnitOfWorkState State => _state;
+
+    public TransactionLocks? Locks => _state == UnitOfWorkState.Ended
+        ? null
+        : LazyInitializer.EnsureInitialized(ref _locks, () => new(
+            _outer?.Locks, LazyInitializer.EnsureInitialized(ref _handOff, () => new(this)).AddAsync));
 
     internal TransactionBoundary Boundary => boundary;
 
@@ -113,13 +122,16 @@ internal sealed class UnitOfWork(
 
         if (_rollbackCause is not null)
             ExceptionDispatchInfo.Throw(_rollbackCause);
-        if (_state != UnitOfWorkState.NotStarted)
-            return;
+        if (_state == UnitOfWorkState.NotStarted)
+        {
+            MoveTo(UnitOfWorkState.Active);
+            await boundary.BeginAsync(Request, cancellationToken).ConfigureAwait(false);
+            Secondaries.Begin();
+            await (_onStarted?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+        }
 
-        MoveTo(UnitOfWorkState.Active);
-        await boundary.BeginAsync(Request, cancellationToken).ConfigureAwait(false);
-        Secondaries.Begin();
-        await (_onStarted?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+        if (_handOff is not null && _state == UnitOfWorkState.Active)
+            await _handOff.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Runs an action now, or right after the transaction begins. Only the latest action is kept.</summary>
@@ -150,10 +162,21 @@ internal sealed class UnitOfWork(
         return boundary.CommitAsync();
     }
 
-    public ValueTask DisposeAsync()
+    /// <inheritdoc cref="TransactionLocks.FindLoss"/>
+    internal CatgaError? FindLostLock() => _locks?.FindLoss();
+
+    public async ValueTask DisposeAsync()
     {
         MoveTo(UnitOfWorkState.Ended);
-        return boundary.EndAsync(_rollbackCause);
+        try
+        {
+            await boundary.EndAsync(_rollbackCause).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (_locks is not null)
+                await _locks.EndAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>Adds a callback, which gets true if it is certain that the transaction was committed.</summary>

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Catga.Background;
+using Catga.Execution;
 using Catga.Jobs.Planning;
 using Microsoft.Extensions.Options;
 
@@ -107,7 +110,7 @@ internal sealed class ActiveRuns
 
 /// <summary>One attempt of a run in this process, with the run as it was stored when the attempt began.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer.")]
-internal sealed class ActiveRun(JobRun run)
+internal sealed class ActiveRun(JobRun run) : IForwardedRun
 {
     private readonly CancellationTokenSource _cancellation = new();
 
@@ -143,9 +146,20 @@ internal sealed class ActiveRun(JobRun run)
     /// <summary>Whether the store keeps rejecting the outcome, although it accepts other changes.</summary>
     internal bool IsEndRefused { get; set; }
 
+    /// <summary>Stands in for the run that <see cref="Describe"/> has written on another node.</summary>
+    internal static ActiveRun Read(string text) =>
+        new(JsonSerializer.Deserialize(text, ForwardedRunJson.Default.JobRun)!);
+
+    // The content can be large, and only that of a timer identifies the firing.
+    public string Describe() => JsonSerializer.Serialize(
+        RunIds.IsOfTimer(run.Id) ? run : run with { Content = "" }, ForwardedRunJson.Default.JobRun);
+
     internal void ShowHang() =>
         Progress = new(Progress?.Percent ?? 0, "The handler hangs: it was canceled, but has not returned.");
 
     // The callbacks of a handler must not run on the thread of the heartbeat.
     internal void Cancel() => _ = _cancellation.CancelAsync();
 }
+
+[JsonSerializable(typeof(JobRun))]
+internal sealed partial class ForwardedRunJson : JsonSerializerContext;

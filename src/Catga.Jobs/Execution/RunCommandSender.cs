@@ -56,8 +56,10 @@ internal sealed class RunCommandSender(
         if (command is null && UnreadableValueException.In(outcome.Exception) is { } refusal)
             return unreadable.Postpone(run, refusal);
 
-        bool isHeld = active.Hold is not null
-            && CurrentRun.IsHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
+        // A command that the handler has sent can have asked for the hold on another node.
+        TimeSpan? hold = CurrentRun.FindHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
+        active.Hold ??= hold;
+        bool isHeld = hold is not null;
         if (outcome.Exception is { } failure && !isHeld)
             JobLog.Failed(logger, failure, run.Message, run.Id);
 

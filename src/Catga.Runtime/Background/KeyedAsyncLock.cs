@@ -46,6 +46,19 @@ internal sealed class KeyedAsyncLock<TKey>
         /// <summary>The number of callers that wait while this ticket holds the lock.</summary>
         internal int WaitingCount => _node.List!.Count - 1;
 
+        /// <summary>Waits for <see cref="Acquired"/>, and returns whether that has completed in time.</summary>
+        internal async ValueTask<bool> WaitAsync(
+            TimeSpan timeout, TimeProvider clock, CancellationToken cancellationToken)
+        {
+            if (Acquired.IsCompleted)
+                return true;
+
+            using TimeLimit limit = new(timeout, clock, cancellationToken);
+            await Acquired.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            return Acquired.IsCompleted;
+        }
+
         public void Dispose()
         {
             lock (_queues)

@@ -40,6 +40,16 @@ public sealed record ClusterStatus
     /// <summary>This node's leadership term; null if it is not the leader.</summary>
     public LeadershipTerm? LeadershipTerm { get; init; }
 
+    /// <summary>The same, also while a hand-over or a late renewal holds back new work.</summary>
+    internal LeadershipTerm? OngoingTerm
+    {
+        get => field ?? LeadershipTerm;
+        init;
+    }
+
+    /// <summary>The term whose renewal is late. It admits a command if a majority confirms it once more.</summary>
+    internal LeadershipTerm? UnconfirmedTerm => HasLostQuorum ? OngoingTerm : null;
+
     /// <summary>Which members a new cluster waits for, as a complete sentence; null if it does not wait.</summary>
     internal string? MissingMembers { get; init; }
 

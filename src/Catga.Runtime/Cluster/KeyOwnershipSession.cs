@@ -8,7 +8,7 @@ namespace Catga.Cluster;
 /// <param name="watchCallbacks">Logs the failures of the application's cancellation callbacks.</param>
 #pragma warning disable CA1001 // A token source without a timer holds nothing that has to be released.
 internal sealed class KeyOwnershipSession(
-    DistributedLock held, KeyFence fence, object state, TimeProvider clock, Action<Task> watchCallbacks)
+    LockLease held, KeyFence fence, object state, TimeProvider clock, Action<Task> watchCallbacks)
 #pragma warning restore CA1001
 {
     // A handler that ignores its token must not block the next owner. The store rejects its late commit.

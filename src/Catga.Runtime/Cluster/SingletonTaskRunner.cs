@@ -13,7 +13,8 @@ namespace Catga.Cluster;
 /// <para>
 /// The task starts when this node becomes the leader and is canceled when the node loses leadership. It never runs
 /// concurrently with itself on one node. If it throws, it restarts after a backoff of up to 30 times the check
-/// interval. <see cref="AfterReturn"/> specifies what happens if it returns.
+/// interval. If it keeps throwing, another node takes over. <see cref="AfterReturn"/> specifies what happens if it
+/// returns.
 /// </para>
 /// <para>
 /// After a leader change, the task may run on two nodes until the old instance ends. To protect data from the former
@@ -22,12 +23,17 @@ namespace Catga.Cluster;
 /// </remarks>
 public abstract class SingletonTaskRunner : BackgroundService
 {
+    // As for a keyed task, this many quick failures in a row move the task to another node.
+    private const int FailuresUntilHandOver = 3;
+
+    private static readonly TimeSpan QuickFailure = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan HangThreshold = TimeSpan.FromSeconds(5);
 
     private readonly IClusterCoordinator _coordinator;
     private readonly TimeSpan _checkInterval;
     private readonly TimeProvider _clock;
     private LeadershipTerm? _leadershipTerm;
+    private int _quickFailures;
 
     /// <summary>Creates the task.</summary>
     /// <param name="coordinator">Reports when this node is the leader.</param>
@@ -93,10 +99,15 @@ public abstract class SingletonTaskRunner : BackgroundService
         RestartingTaskRunner runner = new(
             _checkInterval, (failure, delay) => ClusterLog.TaskFailed(_logger, failure, TaskName, delay), _clock,
             Progress);
-        return runner.RunAsync<Permit>(
-            async token => new(await _coordinator.WaitForLeadershipAsync(token).ConfigureAwait(false)),
-            RunUnderAsync,
-            stoppingToken);
+        return runner.RunAsync<Permit>(WaitForPermitAsync, RunUnderAsync, stoppingToken);
+    }
+
+    private async ValueTask<Permit?> WaitForPermitAsync(CancellationToken cancellationToken)
+    {
+        // A substitute returns no term, unless the test has configured one.
+        LeadershipTerm? term = await _coordinator.WaitForLeadershipAsync(cancellationToken).ConfigureAwait(false);
+        return new(term ?? await SubstituteCluster.Of(_coordinator).WaitForLeadershipAsync(cancellationToken)
+            .ConfigureAwait(false));
     }
 
     private async Task RunUnderAsync(Permit permit, CancellationToken cancellationToken)
@@ -106,9 +117,11 @@ public abstract class SingletonTaskRunner : BackgroundService
 
         // A database can then reject the transactions of the task when another node has become the leader.
         using IDisposable? scope = term.Scope?.Enter(term);
+        (long start, bool hasReturned) = (_clock.GetTimestamp(), false);
         try
         {
             await RunAndWatchAsync(term, cancellationToken).ConfigureAwait(false);
+            (hasReturned, _quickFailures) = (true, 0);
             cancellationToken.ThrowIfCancellationRequested();
 
             if (AfterReturn == AfterReturn.Restart)
@@ -123,9 +136,18 @@ public abstract class SingletonTaskRunner : BackgroundService
             await permit.DisposeAsync().ConfigureAwait(false);
             await Task.Delay(Timeout.InfiniteTimeSpan, _clock, cancellationToken).ConfigureAwait(false);
         }
+        catch (CatgaException fenced) when (LeaderWork.IsRefusal(fenced.Error))
+        {
+            // The database has noticed the next leader first. That is no failure, if this node follows in time.
+            await Task.Delay(_checkInterval, _clock, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
             term.TaskRestarts?.Invoke(TaskName);
+            _quickFailures = !hasReturned && _clock.GetElapsedTime(start) < QuickFailure ? _quickFailures + 1 : 0;
+            if (_quickFailures >= FailuresUntilHandOver && !IsBuiltIn)
+                term.Resign?.Invoke($"the singleton task {TaskName} keeps failing");
             throw;
         }
         finally

@@ -38,6 +38,7 @@ internal sealed class CommandExecutor(
             Headers = context.Headers ?? commands.Headers,
             IsDelivery = context.Envelope is not null || received.Run is not null || context.IsDelivery,
             Run = received.Run,
+            SendingRun = context.SendingRun,
             Fence = received.Owner is { IsFenced: true } owner ? owner.Fence.WithSender(context.Fence) : context.Fence,
             ServesOutbox = context is { Envelope: not null, Origin: CommandContext.OutboxOrigin },
         };
@@ -172,7 +173,7 @@ internal sealed class CommandExecutor(
     // No rollback undoes what a handler has done with its owner, such as sending to a device.
     private static CommandOutcome<T> RoleLost<T>(RunningCommand command) =>
         command is { Progress: CommandProgress.InTransaction, Owner: null }
-            ? new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged)
+            ? new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged) { WasRolledBack = true }
             : new(CommandOutcomeKind.Unknown, ClusterErrors.OutcomeUnknown(
                 command.Context.CommandId,
                 command.Owner is null

@@ -6,7 +6,11 @@ namespace Catga.Execution;
 /// <param name="IsCertain">Whether every other attempt gets the same result, on any leader.</param>
 /// <param name="Exception">What the handler has thrown; null if it has thrown nothing.</param>
 internal readonly record struct CommandOutcome<T>(
-    CommandOutcomeKind End, CatgaResult<T> Result, bool IsCertain = false, Exception? Exception = null);
+    CommandOutcomeKind End, CatgaResult<T> Result, bool IsCertain = false, Exception? Exception = null)
+{
+    /// <summary>Whether nothing was done because a transaction was rolled back, so the handler may have run.</summary>
+    internal bool WasRolledBack { get; init; }
+}
 
 /// <summary>The ways in which a command can end.</summary>
 internal enum CommandOutcomeKind

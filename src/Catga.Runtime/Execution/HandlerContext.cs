@@ -57,7 +57,7 @@ internal sealed record HandlerContext : AmbientContext
     /// <summary>The attempt of a stored run. Its type belongs to the jobs.</summary>
     internal object? Run { get; init; }
 
-    /// <summary>The run in this process that has sent the command, and waits for it.</summary>
+    /// <summary>The run that has sent the command and waits for it, or its text if it is on another node.</summary>
     internal object? SendingRun { get; init; }
 
     /// <summary>Records which node handles a request.</summary>

@@ -55,6 +55,7 @@ internal static class PreservedTypeReader
         return graph.Walk(results.Concat(serialized), objects: [], cancellationToken).Keys
             .Where(type => !TypeGraph.IsOfFramework(type) && !IsOfLibrary(type.ContainingAssembly, compilation))
             .Concat(FindValidated(graph, requests, declared, cancellationToken))
+            .Concat(FindForwardedExceptions(compilation))
             .OfType<INamedTypeSymbol>()
             .Where(type => type is { SpecialType: SpecialType.None, TypeKind: not (TypeKind.Error or TypeKind.Enum) })
             .Where(HasMembersToKeep)
@@ -63,6 +64,16 @@ internal static class PreservedTypeReader
             .OrderBy(type => type.TypeName, StringComparer.Ordinal)
             .ToEquatableArray();
     }
+
+    // A cluster copies the fields of an exception to the node of the sender. Any library of the application can throw.
+    private static IEnumerable<INamedTypeSymbol> FindForwardedExceptions(Compilation compilation) =>
+        compilation.GetTypeByMetadataName("Catga.Cluster.ForwardingOptions") is null
+            ? []
+            : compilation.SourceModule.ReferencedAssemblySymbols
+                .Where(assembly => !IsOfFramework(assembly) && !IsOfLibrary(assembly, compilation))
+                .Prepend(compilation.Assembly)
+                .SelectMany(TypeSymbolExtensions.AllTypes)
+                .Where(type => type.SelfAndBases().Any(each => each.Is("System.Exception")));
 
     // Returns the types that have rules, and those through which a request contains them.
     private static HashSet<ITypeSymbol> FindValidated(

@@ -25,6 +25,7 @@ internal sealed class StoreTransactionRunner(
     RuntimeWarnings? runtimeWarnings = null)
 {
     private readonly ConflictQueue _turns = new();
+    private readonly Func<StoreState> _readLatest = () => log.State;
 
     internal ValueTask<CatgaResult<T>> RunAsync<T>(
         Func<StoreTransaction, CancellationToken, ValueTask<CatgaResult<T>>> work,
@@ -83,7 +84,7 @@ internal sealed class StoreTransactionRunner(
             }
             finally
             {
-                transaction.End();
+                await transaction.EndAsync().ConfigureAwait(false);
             }
         }
     }
@@ -94,6 +95,7 @@ internal sealed class StoreTransactionRunner(
         bool isInOuterTurn = current.Transaction is { IsInTurn: true };
         return new(log.State, serializer, options.Value, lostMembers)
         {
+            ReadLatest = _readLatest,
             Sender = current.Enclosing,
             SkipsTurns = isInOuterTurn,
             IsInTurn = isInOuterTurn || turn.IsQueued,

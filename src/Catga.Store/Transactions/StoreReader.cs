@@ -1,12 +1,16 @@
 using System.Diagnostics.CodeAnalysis;
+using Catga.Cluster;
 using Catga.Store.State;
 
 namespace Catga.Store.Transactions;
 
 /// <summary>Reads entries from a state that does not change.</summary>
-internal class StoreReader(StoreState state, IStoreSerializer serializer, StoreOptions options) : IStoreReader
+internal class StoreReader(StoreState state, IStoreSerializer serializer, StoreOptions options)
+    : IStoreReader, IKeepsLocks
 {
-    internal StoreState State => state;
+    public virtual TransactionLocks? Locks => Sender?.Locks;
+
+    internal StoreState State { get; private protected set; } = state;
 
     /// <summary>The transaction of the handler that has sent the request; null if there is none.</summary>
     internal StoreTransaction? Sender { get; set; }
@@ -34,8 +38,8 @@ internal class StoreReader(StoreState state, IStoreSerializer serializer, StoreO
     }
 
     private protected virtual bool TryRead(byte[] key, out StoredRecord record) =>
-        state[StoreTable.Entries].TryGet(key, out record);
+        State[StoreTable.Entries].TryGet(key, out record);
 
     private protected virtual IEnumerable<StoredRecord> ReadRange(byte[] from, byte[]? before, int max) =>
-        state[StoreTable.Entries].Range(from, before).Take(max);
+        State[StoreTable.Entries].Range(from, before).Take(max);
 }

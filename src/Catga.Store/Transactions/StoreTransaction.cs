@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Catga.Cluster;
 using Catga.Execution;
 using Catga.Messaging;
 using Catga.Outbox;
@@ -31,11 +32,26 @@ internal sealed class StoreTransaction(
     private RecordedReply? _commandReply;
     private bool _mustRecordCommandReply;
     private NestedCommands? _nested;
+    private TransactionLocks? _locks;
     private Action? _checks;
     private Action? _onEnded;
+    private long _rangesReadAt = state.Counters.Index;
     private int _scannedEntries;
     private long _writtenBytes;
     private bool _isClosed;
+
+    public override TransactionLocks? Locks
+    {
+        get
+        {
+            TransactionLocks? outer = Sender?.Locks;
+            lock (_lock)
+                return _isClosed ? null : _locks ??= new(outer, (_, _) => CatchUpAsync());
+        }
+    }
+
+    /// <summary>Reads the newest committed state; null in tests that have only one.</summary>
+    internal Func<StoreState>? ReadLatest { get; init; }
 
     /// <summary>Whether new entries may use the reserved last tenth of the store.</summary>
     internal bool UsesReserve { get; set; }
@@ -79,7 +95,12 @@ internal sealed class StoreTransaction(
             _checks += check;
     }
 
-    internal void RunChecks() => _checks?.Invoke();
+    internal void RunChecks()
+    {
+        _checks?.Invoke();
+        if (_locks?.FindLoss() is { } loss)
+            throw new StoreException(loss);
+    }
 
     /// <summary>Returns a reader that sees what this transaction sees, but whose reads cause no conflict.</summary>
     internal StoreReader Peek() => AddChangesTo(new(State, Serializer, Options));
@@ -94,9 +115,8 @@ internal sealed class StoreTransaction(
 
             OrderedMap[] tables = [.. reader.State.Tables];
             OrderedMap latest = reader.State[StoreTable.Entries];
-            tables[(int)StoreTable.Entries] = ReferenceEquals(latest, State[StoreTable.Entries])
-                ? _entries
-                : _writes.Aggregate(latest, static (entries, write) => Apply(entries, write.Key, write.Value));
+            tables[(int)StoreTable.Entries] =
+                ReferenceEquals(latest, State[StoreTable.Entries]) ? _entries : ApplyWritesTo(latest);
             return new(reader.State with { Tables = tables }, Serializer, Options) { Sender = this };
         }
     }
@@ -217,7 +237,7 @@ internal sealed class StoreTransaction(
         {
             (OrderedMap entries, KeyValuePair<byte[], byte[]?>[] writes, long bytes, int messages) =
                 (_entries, [.. _writes], _writtenBytes, _messages.Count);
-            ImmutableDictionary<byte[], RecordedReply> replies = _nestedReplies;
+            (ImmutableDictionary<byte[], RecordedReply> replies, StoreState read) = (_nestedReplies, State);
 
             return () =>
             {
@@ -230,6 +250,8 @@ internal sealed class StoreTransaction(
                     _messages.KeepFirst(messages);
                     _writes.Clear();
                     Array.ForEach(writes, write => _writes.Add(write.Key, write.Value));
+                    if (!ReferenceEquals(read, State))
+                        _entries = ApplyWritesTo(State[StoreTable.Entries]);
                 }
             };
         }
@@ -265,7 +287,7 @@ internal sealed class StoreTransaction(
                 && (_mustRecordCommandReply || _writes.Count > 0 || _messages.Count > 0 || replies.Length > 0);
             return new CommitCommand
             {
-                ReadAt = State.Counters.Index,
+                ReadAt = _rangesReadAt,
                 Reads = [.. _reads.Select(read => (read.Key, read.Value))],
                 Ranges = [.. _ranges],
                 Writes = [.. _writes.Select(write => (write.Key, write.Value))],
@@ -281,7 +303,7 @@ internal sealed class StoreTransaction(
     }
 
     /// <summary>Ends the transaction, whether it was committed or not.</summary>
-    internal void End()
+    internal Task EndAsync()
     {
         lock (_lock)
         {
@@ -291,6 +313,7 @@ internal sealed class StoreTransaction(
 
         (IsInTurn, Sender) = (false, null);
         _onEnded?.Invoke();
+        return _locks?.EndAsync() ?? Task.CompletedTask;
     }
 
     private protected override bool TryRead(byte[] key, out StoredRecord record)
@@ -300,7 +323,7 @@ internal sealed class StoreTransaction(
             RequireOpen();
             bool isFound = _entries.TryGet(key, out record);
             if (!_writes.ContainsKey(key))
-                _reads[key] = isFound ? record.Version : 0;
+                _reads.TryAdd(key, isFound ? record.Version : 0);
             return isFound;
         }
     }
@@ -343,6 +366,27 @@ internal sealed class StoreTransaction(
             }
         }
     }
+
+    // The former holder of a lock has committed since this transaction began. Earlier reads still cause conflicts.
+    private Task CatchUpAsync()
+    {
+        lock (_lock)
+        {
+            if (_isClosed || ReadLatest is null)
+                return Task.CompletedTask;
+
+            // The transaction whose turn it is may be waiting for this lock.
+            SkipsTurns = true;
+            State = ReadLatest();
+            _entries = ApplyWritesTo(State[StoreTable.Entries]);
+            if (_ranges.Count == 0)
+                _rangesReadAt = State.Counters.Index;
+            return Task.CompletedTask;
+        }
+    }
+
+    private OrderedMap ApplyWritesTo(OrderedMap committed) =>
+        _writes.Aggregate(committed, static (entries, write) => Apply(entries, write.Key, write.Value));
 
     private static OrderedMap Apply(OrderedMap entries, byte[] key, byte[]? value) =>
         value is null ? entries.Remove(key) : entries.Put(new StoredRecord(key, value, version: 0));

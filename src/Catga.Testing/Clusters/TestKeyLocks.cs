@@ -15,7 +15,7 @@ internal sealed class TestKeyLocks
     private static readonly TimeSpan AnyTime = TimeSpan.FromDays(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, (FakeNode Node, DistributedLock Lock)> _heldLocks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (FakeNode Node, LockLease Lock)> _heldLocks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, FakeNode> _requesters = new(StringComparer.Ordinal);
     private readonly ChangeSignal _lockReleased = new();
     private readonly FakeTimeProvider _stoppedClock = new();
@@ -27,19 +27,19 @@ internal sealed class TestKeyLocks
     {
         node.Death.Register(() =>
         {
-            foreach (DistributedLock held in Remove(each => each.Node == node))
+            foreach (LockLease held in Remove(each => each.Node == node))
                 held.Lose();
         });
         return new NodeKeyLocks(this, node);
     }
 
-    private DistributedLock[] Remove(Func<(FakeNode Node, DistributedLock Lock), bool> isRemoved)
+    private LockLease[] Remove(Func<(FakeNode Node, LockLease Lock), bool> isRemoved)
     {
-        DistributedLock[] removed;
+        LockLease[] removed;
         lock (_lock)
         {
             removed = [.. _heldLocks.Values.Where(isRemoved).Select(each => each.Lock)];
-            foreach (DistributedLock held in removed)
+            foreach (LockLease held in removed)
                 _heldLocks.Remove(held.Resource);
         }
 
@@ -89,16 +89,16 @@ internal sealed class TestKeyLocks
             }
         }
 
-        public Task<DistributedLock?[]> TryTakeAsync(
+        public Task<LockLease?[]> TryTakeAsync(
             IReadOnlyList<string> resources, CancellationToken cancellationToken)
         {
             lock (all._lock)
-                return Task.FromResult<DistributedLock?[]>([.. resources.Select(TryTake)]);
+                return Task.FromResult<LockLease?[]>([.. resources.Select(TryTake)]);
         }
 
-        public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
+        public Task ReleaseAsync(IReadOnlyList<LockLease> locks, CancellationToken cancellationToken)
         {
-            HashSet<DistributedLock> released = [.. locks];
+            HashSet<LockLease> released = [.. locks];
             all.Remove(each => released.Contains(each.Lock));
             return Task.WhenAll(locks.Select(held => held.DisposeAsync().AsTask()));
         }
@@ -113,12 +113,12 @@ internal sealed class TestKeyLocks
 
         void ILockGrant.Lose(CancellationTokenSource lost) => lost.Cancel();
 
-        private DistributedLock? TryTake(string resource)
+        private LockLease? TryTake(string resource)
         {
             if (!node.IsRunning || all._heldLocks.ContainsKey(resource))
                 return null;
 
-            DistributedLock held = new(
+            LockLease held = new(
                 resource, new(++all._token), AnyTime, all._stoppedClock.GetTimestamp(), this,
                 all._stoppedClock, all._stoppedClock);
             all._heldLocks[resource] = (node, held);

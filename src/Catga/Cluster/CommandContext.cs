@@ -16,6 +16,7 @@ public sealed record CommandContext
     public required Guid CommandId { get; init; }
 
     /// <summary>The remaining time that the sender waits for the response.</summary>
+    /// <remarks>The sender of a <c>SendAsync</c> call waits longer while the leader is running the command.</remarks>
     public required TimeSpan Timeout { get; init; }
 
     /// <summary>
@@ -39,6 +40,9 @@ public sealed record CommandContext
     /// <inheritdoc cref="Inbox.Requester.User"/>
     internal ulong? User { get; init; }
 
+    /// <summary>Whether the sender gets what a local call would give it: all the time, and the exceptions.</summary>
+    internal bool IsDirectSend { get; init; }
+
     /// <summary>Whether the ID is new, so that there is no earlier reply to look up.</summary>
     internal bool IsFirst { get; init; }
 
@@ -50,6 +54,9 @@ public sealed record CommandContext
 
     /// <summary>Whether a job or a bus on another node repeats the command after a failure.</summary>
     internal bool IsDelivery { get; init; }
+
+    /// <summary>The run on another node whose handler has sent the command, as text.</summary>
+    internal string? SendingRun { get; init; }
 
     /// <summary>The key of the keyed task on another node that has sent the command.</summary>
     internal KeyFence? Fence { get; init; }

@@ -34,9 +34,6 @@ internal sealed class InFlightWorkTracker
             return _lostToken.IsCancellationRequested || Ending.IsCancellationRequested ? null : Enter();
     }
 
-    /// <summary>How long the hand-over waits for running work; zero unless one has begun.</summary>
-    public TimeSpan TimeToFinish { get; set; }
-
     /// <summary>Tells background tasks to finish.</summary>
     public Task EndAsync() => _endingSource.CancelAsync();
 

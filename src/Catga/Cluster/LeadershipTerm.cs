@@ -70,6 +70,12 @@ public sealed class LeadershipTerm
     /// <summary>Counts a singleton task that restarts, by its name; null in tests.</summary>
     internal Action<string>? TaskRestarts { get; init; }
 
+    /// <summary>Hands leadership over, with the cause for which this node cannot work; null in tests.</summary>
+    internal Action<string>? Resign { get; init; }
+
+    /// <summary>Whether this node hands the leadership over because it shuts down.</summary>
+    internal bool EndsForShutdown { get; set; }
+
     /// <summary>The running work of the leader.</summary>
     internal InFlightWorkTracker Work { get; }
 
@@ -79,6 +85,20 @@ public sealed class LeadershipTerm
 
     /// <summary>Whether this node still leads at a moment after the call began.</summary>
     internal ValueTask<bool> IsHeldAsync() => Confirm?.Invoke(this) ?? new(!Lost.IsCancellationRequested);
+
+    /// <summary>Does the same, but returns false after a timeout.</summary>
+    internal async ValueTask<bool> ConfirmAsync(
+        TimeSpan timeout, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await IsHeldAsync().AsTask().WaitAsync(timeout, clock, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Whether no other node had been elected when the call began.</summary>
     internal ValueTask<bool> ProveAsync() => Prove?.Invoke(this) ?? IsHeldAsync();

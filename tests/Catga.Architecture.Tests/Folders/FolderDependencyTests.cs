@@ -13,7 +13,7 @@ public sealed class FolderDependencyTests
 
     [Theory]
     [MemberData(nameof(Projects))]
-    [Trait("Suite", "CI")]
+    [Trait("Suite", "Extended")]
     public void No_project_has_circular_dependencies_between_folders(string project) =>
         RuleAssert.Holds(FolderDependencyRule.CheckCircles(Draw(project)));
 

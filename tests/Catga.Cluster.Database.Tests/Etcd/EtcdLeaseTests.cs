@@ -24,6 +24,7 @@ public class EtcdLeaseTests(EtcdServer server) : LeaseContract
 }
 
 /// <summary>The same rules with gRPC, which a node uses if it has a certificate.</summary>
+[Trait("Suite", "Extended")]
 public sealed class EtcdGrpcLeaseTests(EtcdServer server) : EtcdLeaseTests(server)
 {
     protected override EtcdOptions Options => new() { CertificateFile = "only the HTTP client would read it" };

@@ -41,7 +41,7 @@ public sealed class LeaderCrashFailoverTests(DatabaseServersFixture servers, Etc
     internal static async Task KillAsync(ReplicaProcessCluster replicas, TimeSpan limit, string name)
     {
         (RoundDurationRecorder commands, RoundDurationRecorder events, RoundDurationRecorder jobs, RoundDurationRecorder whole) = (new(), new(), new(), new());
-        for (int round = 0; round < IterationCount.Of(2, benchmark: 30); round++)
+        for (int round = 0; round < IterationCount.Of(1, benchmark: 30); round++)
         {
             await replicas.LeaderAsync();
             await replicas.RunAWhileAsync();

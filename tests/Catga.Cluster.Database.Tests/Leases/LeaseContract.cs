@@ -1,5 +1,6 @@
-using Catga.Cluster.Leases;
 using Catga.Cluster.Engines;
+using Catga.Cluster.Leases;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Cluster.Database.Tests.Leases;
 
@@ -8,7 +9,7 @@ namespace Catga.Cluster.Database.Tests.Leases;
 /// </summary>
 public abstract class LeaseContract
 {
-    private const int Races = 30;
+    private static readonly int Races = IterationCount.Of(10, benchmark: 30);
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 

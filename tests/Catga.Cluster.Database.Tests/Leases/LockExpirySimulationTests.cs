@@ -93,7 +93,7 @@ public sealed class LockExpirySimulationTests
 
         public Voter Leader => _nodes.Voters[0];
 
-        public DistributedLock Held { get; private set; } = null!;
+        public LockLease Held { get; private set; } = null!;
 
         public bool HasRival { get; private set; }
 

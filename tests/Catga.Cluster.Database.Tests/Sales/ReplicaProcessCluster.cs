@@ -18,6 +18,7 @@ internal sealed class ReplicaProcessCluster : ProcessCluster<NodeProcess>
     private readonly CancellationTokenSource _finished = new();
     private readonly string _direct;
     private Task[] _clients = [];
+    private int _unconfirmed;
 
     /// <summary>Prepares the replicas.</summary>
     /// <param name="setup">How the replicas are set up.</param>
@@ -47,6 +48,8 @@ internal sealed class ReplicaProcessCluster : ProcessCluster<NodeProcess>
     }
 
     public int Confirmed => _confirmed.Count;
+
+    public int Unconfirmed => Volatile.Read(ref _unconfirmed);
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
@@ -158,6 +161,8 @@ internal sealed class ReplicaProcessCluster : ProcessCluster<NodeProcess>
         {
             if (await node.PostAsync($"/sales/{client}-{number}"))
                 _confirmed.Enqueue($"{client}-{number}");
+            else
+                Interlocked.Increment(ref _unconfirmed);
             await Poll.LastAsync(PauseOfClient);
         }
     }

@@ -42,7 +42,7 @@ public sealed class ForwardedCommandRetryTests
             .ForwardAsync<PlaceOrder, string>(new PlaceOrder("tea"), former, TestContext.Current.CancellationToken);
         await nodes.Leader.Parking.Arrived.InTimeAsync();
 
-        proxy.Break();
+        await proxy.DisposeAsync();
 
         Assert.Equal(ClusterErrorCodes.OutcomeUnknown, (await sending.InTimeAsync()).Error?.Code);
         Assert.Single(nodes.Leader.CallLog.Lines);

@@ -23,6 +23,21 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    public async Task Attempts_that_have_no_time_left_do_not_block_later_commands()
+    {
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
+        var transport = nodes.Follower.Services.GetRequiredService<Catga.Cluster.Forwarding.Sending.ICommandTransport>();
+
+        for (int attempt = 0; attempt < 3; attempt++)
+        {
+            var late = await transport.SendAsync(nodes.LeaderEndpoint, new(), TimeSpan.FromMilliseconds(-5), TestContext.Current.CancellationToken);
+            Assert.Equal(ClusterErrorCodes.NoLeader, late.Error?.Code);
+        }
+
+        Assert.Equal("ordered tea", (await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea"))).Value);
+    }
+
+    [Fact]
     public async Task An_error_from_the_handler_is_returned_unchanged()
     {
         await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
@@ -33,28 +48,28 @@ public sealed class ForwardingTests
     }
 
     [Fact]
-    public async Task An_exception_from_a_handler_is_logged_on_the_leader_and_its_message_is_not_returned()
+    public async Task An_exception_from_a_handler_arrives_with_its_type_message_and_stack_trace()
     {
         await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
-
-        CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("bomb"));
-
-        Assert.Equal("catga.handler_failed", result.Error?.Code);
-        Assert.DoesNotContain("secret", result.Error!.Message);
-        Assert.Contains(nodes.Leader.Log.Lines, line => line.Contains("The handler for the forwarded or submitted request"));
-    }
-
-    [Fact]
-    public async Task A_registered_exception_type_is_rethrown_to_the_caller()
-    {
-        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder => builder.Services
-            .AddForwardedException<InvalidOperationException, string>(
-                thrown => thrown.Message, message => new InvalidOperationException(message)));
 
         InvalidOperationException thrown = await Assert.ThrowsAsync<InvalidOperationException>(
             async () => await nodes.Follower.Mediator.SendAsync(new PlaceOrder("bomb")));
 
         Assert.Equal("A secret of the shop.", thrown.Message);
+        Assert.Contains("PlaceOrderHandler", thrown.StackTrace);
+    }
+
+    [Fact]
+    public async Task A_registered_conversion_decides_how_an_exception_arrives()
+    {
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder => builder.Services
+            .AddForwardedException<InvalidOperationException, string>(
+                thrown => thrown.Message[..8], message => new InvalidOperationException(message)));
+
+        InvalidOperationException thrown = await Assert.ThrowsAsync<InvalidOperationException>(
+            async () => await nodes.Follower.Mediator.SendAsync(new PlaceOrder("bomb")));
+
+        Assert.Equal("A secret", thrown.Message);
         Assert.Single(nodes.Leader.CallLog.Lines);
     }
 
@@ -79,12 +94,18 @@ public sealed class ForwardingTests
     {
         await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
         PlaceOrder order = new(item, Guid.NewGuid());
-        CatgaResult<string> first = await nodes.Follower.Mediator.SendAsync(order);
+        string first = await SendAsync();
 
         for (int resend = 0; resend < 2; resend++)
-            Assert.Equal(first, await nodes.Follower.Mediator.SendAsync(order));
+            Assert.Equal(first, await SendAsync());
 
         Assert.Equal(calls, nodes.Leader.CallLog.Lines.Length);
+
+        async Task<string> SendAsync()
+        {
+            CatgaResult<string> result = default;
+            return (await Record.ExceptionAsync(async () => result = await nodes.Follower.Mediator.SendAsync(order)))?.Message ?? $"{result}";
+        }
     }
 
     [Fact]
@@ -142,14 +163,15 @@ public sealed class ForwardingTests
     }
 
     [Fact]
-    public async Task A_retry_after_an_attempt_timeout_joins_the_running_command()
+    public async Task A_retry_after_a_broken_connection_joins_the_running_command()
     {
-        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(
-            builder => builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.200");
+        await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
+        await using TamperingProxy proxy = await TamperingProxy.BeforeAsync(nodes);
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
-        await Poll.UntilAsync(
-            "a second attempt", () => nodes.Follower.Log.Lines.Any(line => line.Contains("did not respond in time")));
+        await nodes.Leader.Parking.Arrived.InTimeAsync();
+        proxy.Break();
+        await Poll.UntilAsync("the attempt has failed", () => nodes.Follower.Log.Lines.Any(line => line.Contains("was forwarded to")));
 
         nodes.Leader.Parking.Open();
 
@@ -162,10 +184,10 @@ public sealed class ForwardingTests
     {
         await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder =>
         {
-            builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:00:00.200";
             builder.Configuration["Cluster:Forwarding:MaxRetries"] = "100";
             builder.Configuration["Cluster:HandOverTimeout"] = "00:01:00";
         });
+        await using TamperingProxy proxy = await TamperingProxy.BeforeAsync(nodes);
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> sending = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await nodes.Leader.Parking.Arrived.InTimeAsync();
@@ -179,7 +201,8 @@ public sealed class ForwardingTests
         Task<CatgaResult<Unit>> handingOver = nodes.Leader.Services.GetRequiredService<IClusterCoordinator>()
             .HandOverAsync(cancellationToken: TestContext.Current.CancellationToken).AsTask();
         int before = CountAttempts();
-        await Poll.UntilAsync("an attempt during the hand-over", () => CountAttempts() >= before + 2);
+        proxy.Break();
+        await Poll.UntilAsync("the attempt has failed", () => CountAttempts() > before);
         nodes.Leader.Parking.Open();
 
         Assert.Equal("ordered tea", (await sending.InTimeAsync()).Value);
@@ -228,7 +251,7 @@ public sealed class ForwardingTests
 
     [Fact]
     [Trait("Kind", "RealTime")]
-    public async Task The_deadline_is_forwarded_and_cancels_the_handler()
+    public async Task The_deadline_of_a_given_context_is_forwarded_and_cancels_the_handler()
     {
         await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync(builder =>
         {
@@ -240,7 +263,8 @@ public sealed class ForwardingTests
         await Poll.UntilAsync("a first command", async () => (await nodes.Follower.Mediator.SendAsync(new PlaceOrder("milk"))).IsSuccess);
         nodes.Leader.Parking.Close();
 
-        CatgaResult<string> result = await nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).InTimeAsync();
+        CatgaResult<string> result = await nodes.Follower.Services.GetRequiredService<IClusterForwarder>().ForwardAsync<PlaceOrder, string>(
+            new("tea"), nodes.LeaderEndpoint, new() { CommandId = Guid.NewGuid(), Timeout = TimeSpan.FromMilliseconds(500) }, Deadline.Token);
 
         Assert.Equal("catga.outcome_unknown", result.Error?.Code);
         Assert.Contains("Cluster:Forwarding:Timeout", result.Error?.Message);

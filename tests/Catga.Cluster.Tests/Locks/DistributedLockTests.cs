@@ -116,7 +116,7 @@ public sealed class DistributedLockTests : IAsyncDisposable
         LeadForLong(term: 3);
         await using DistributedLock? door = await TryAcquire("door", TimeSpan.Zero);
         await using DistributedLock? wall = await TryAcquire(new string('w', 1_000), TimeSpan.Zero);
-        await using DistributedLock? key =
+        await using LockLease? key =
             (await _node.Services.GetRequiredService<LockClient>().TryTakeAsync(["key"], CancellationToken.None))[0];
         Requests requests = _node.Services.GetRequiredService<Requests>();
         requests.Batches.Clear();
@@ -150,7 +150,7 @@ public sealed class DistributedLockTests : IAsyncDisposable
 
         await using DistributedLock? held = await TryAcquire("door", Minute);
 
-        await Poll.UntilAsync("the lock is renewed", () => !held!.IsOverdue);
+        await Poll.UntilAsync("the lock is renewed", () => !held!.Lease.IsOverdue);
         Assert.True(held!.IsValid);
     }
 
@@ -173,20 +173,33 @@ public sealed class DistributedLockTests : IAsyncDisposable
     public async Task A_new_leader_grants_no_lock_until_those_of_the_former_leader_have_expired()
     {
         LeadForLong(term: 3);
-        await using DistributedLock? held = await TryAcquire("door", TimeSpan.Zero);
+        CatgaResult<LockReply> held =
+            await _node.Mediator.SendAsync<LockRequest, LockReply>(new LockRequest(LockAction.Acquire, "door", Guid.NewGuid()));
         _node.Host.Loses();
         _node.Host.Leads(term: 5);
 
-        Assert.True(held!.IsValid);
         Assert.Null(await TryAcquire("door", TimeSpan.Zero));
         _node.Clock.Advance(TimeToLive - TimeSpan.FromMilliseconds(1));
-        Assert.False(held.IsValid);
         Assert.Null(await TryAcquire("door", TimeSpan.Zero));
         _node.Clock.Advance(TimeSpan.FromMilliseconds(1));
 
         await using DistributedLock? next = await TryAcquire("door", TimeSpan.Zero);
-        Assert.True(next!.FencingToken > held.FencingToken);
-        await Poll.UntilAsync("the holder is told of its loss", () => held.Lost.IsCancellationRequested);
+        Assert.True(next!.FencingToken.Value > held.Value.Token);
+    }
+
+    [Fact]
+    public async Task A_lock_on_the_node_that_granted_it_survives_a_leader_change()
+    {
+        LeadForLong(term: 3);
+        await using DistributedLock? held = await TryAcquire("door", TimeSpan.Zero);
+        _node.Host.Loses();
+        _node.Host.Leads(term: 5);
+        Requests requests = _node.Services.GetRequiredService<Requests>();
+
+        await PassUntilAsync(() => requests.Batches.Count >= 20);
+
+        Assert.True(held!.IsValid);
+        Assert.Null(await TryAcquire("door", TimeSpan.Zero));
     }
 
     [Fact]

@@ -134,7 +134,7 @@ public sealed class LockSimulationTests
             {
                 if (caller.Held is not null || caller.HasLeft)
                     return;
-                caller.Held = new DistributedLock("door", token, Options.TimeToRely, askedAt, caller, _clock, _clock);
+                caller.Held = new LockLease("door", token, Options.TimeToRely, askedAt, caller, _clock, _clock);
                 caller.Terms.Add(term);
                 _all.Add(caller);
             });
@@ -178,7 +178,7 @@ public sealed class LockSimulationTests
 
         public bool IsOfEarlierRelease { get; init; }
 
-        public DistributedLock? Held { get; set; }
+        public LockLease? Held { get; set; }
 
         public int PausedUntil { get; set; }
 

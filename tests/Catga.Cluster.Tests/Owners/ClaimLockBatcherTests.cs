@@ -72,12 +72,12 @@ public sealed class ClaimLockBatcherTests
 
         public Task NextRelease => throw new NotSupportedException();
 
-        public async Task<DistributedLock?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken)
+        public async Task<LockLease?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken)
         {
             Requests.Add(resources);
             if (Requests.Count == 1)
                 await FirstResponse.Task;
-            return new DistributedLock?[resources.Count];
+            return new LockLease?[resources.Count];
         }
 
         public Task<CatgaResult<KeyHoldersSnapshot>> ReadAsync(CancellationToken cancellationToken) =>
@@ -87,7 +87,7 @@ public sealed class ClaimLockBatcherTests
 
         public Task<CatgaResult<ClaimsOfNode[]>> ListClaimsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-        public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken)
+        public Task ReleaseAsync(IReadOnlyList<LockLease> locks, CancellationToken cancellationToken)
         {
             Releases.Add(locks.Count);
             return FirstResponse.Task;

@@ -27,7 +27,7 @@ public sealed class KeyClaimRequestBatchingTests
         await using NodeWithFakeRaft node = StartLeader();
         IBatchedLockClient locks = node.Services.GetRequiredService<IBatchedLockClient>();
         ClaimLockBatcher batcher = new(locks, TimeToLive, node.Clock);
-        DistributedLock held = (await batcher.TryTakeAsync(Keys[^1], TestToken).InTimeAsync())!;
+        LockLease held = (await batcher.TryTakeAsync(Keys[^1], TestToken).InTimeAsync())!;
         Task<CatgaResult<KeyHolder>>[] lookups = [.. Keys.Select(key => batcher.FindWantedAsync(key, TestToken))];
         await Poll.UntilAsync("the first lookup has arrived", () => _requests.Count<FindHolders>() > 0);
 
@@ -45,7 +45,7 @@ public sealed class KeyClaimRequestBatchingTests
     public async Task Overdue_locks_are_all_renewed_at_once_even_if_they_need_several_requests()
     {
         await using NodeWithFakeRaft node = StartLeader();
-        DistributedLock?[] held = await node.Services.GetRequiredService<IBatchedLockClient>()
+        LockLease?[] held = await node.Services.GetRequiredService<IBatchedLockClient>()
             .TryTakeAsync([.. Enumerable.Range(0, 2_500).Select(index => $"{index}")], TestToken);
         node.Services.GetRequiredService<LockClient>().Dispose(); // Stops the usual renewals.
         node.Clock.Advance(TimeToLive / 2);

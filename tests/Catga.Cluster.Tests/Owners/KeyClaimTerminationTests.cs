@@ -236,14 +236,14 @@ public sealed class KeyClaimTerminationTests : IDisposable
 
         public bool IsBatched => true;
 
-        public Task<DistributedLock?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken) =>
-            Task.FromResult<DistributedLock?[]>(
+        public Task<LockLease?[]> TryTakeAsync(IReadOnlyList<string> resources, CancellationToken cancellationToken) =>
+            Task.FromResult<LockLease?[]>(
             [
-                .. resources.Select(resource => new DistributedLock(
+                .. resources.Select(resource => new LockLease(
                     resource, new(1), TimeSpan.FromSeconds(5), Clock.GetTimestamp(), this, Clock, new FakeTimeProvider())),
             ]);
 
-        public Task ReleaseAsync(IReadOnlyList<DistributedLock> locks, CancellationToken cancellationToken) => Task.CompletedTask;
+        public Task ReleaseAsync(IReadOnlyList<LockLease> locks, CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task<CatgaResult<KeyHoldersSnapshot>> ReadAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -17,7 +17,7 @@ public sealed class ClusterTelemetryTests
         using MetricMeasurementRecorder measured = new(ClusterTelemetry.ForwardDuration);
         await using LeaderFollowerFixture nodes = await LeaderFollowerFixture.StartAsync();
 
-        _ = await nodes.Follower.Mediator.SendAsync(new Weigh(item));
+        _ = await Record.ExceptionAsync(async () => _ = await nodes.Follower.Mediator.SendAsync(new Weigh(item)));
 
         Assert.Contains(Of(outcome), measured.Taken.Select(taken => taken.Tags));
         Assert.All(measured.Taken, taken => Assert.True(taken.Value >= 0));

@@ -25,9 +25,15 @@ public sealed class LocalCommandValueLossWarningTests
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
     [InlineData(MediatorLibrary.Mediator)]
-    public async Task Many_small_items_count_towards_the_size(MediatorLibrary library) => Assert.Contains(
-        "Cluster:Forwarding:MaxRequestBytes",
-        Assert.Single(await SendAsync(library, Enumerable.Range(0, 100_000).Select(each => new Part { Name = "a small part" }).ToList())));
+    public async Task The_leader_rejects_a_command_of_many_small_items_that_is_too_large_to_forward(MediatorLibrary library)
+    {
+        await using HttpNodeWithFakeRaft node = await StartAsync<Holding<List<Part>>>(library);
+
+        CatgaResult<Unit> result = await node.Services.SendAsync(
+            library, new Holding<List<Part>>([.. Enumerable.Range(0, 100_000).Select(each => new Part { Name = "a small part" })]));
+
+        Assert.Equal(ClusterErrorCodes.TooLarge, result.Error?.Code);
+    }
 
     [Theory]
     [InlineData(MediatorLibrary.Catga)]
@@ -98,7 +104,11 @@ public sealed class LocalCommandValueLossWarningTests
     {
         HttpNodeWithFakeRaft node = await HttpNodeWithFakeRaft.StartAsync(
             FreePortFinder.Endpoints(1)[0],
-            builder => builder.Services.AddForwarded<T, Unit, Accepting<T>>(library));
+            builder =>
+            {
+                builder.Configuration["Cluster:Forwarding:MaxRequestBytes"] = "1000000";
+                builder.Services.AddForwarded<T, Unit, Accepting<T>>(library);
+            });
         node.Host.Leads(term: 1);
         return node;
     }

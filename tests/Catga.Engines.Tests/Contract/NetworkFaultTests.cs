@@ -64,19 +64,27 @@ public sealed class NetworkFaultTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_leader_whose_heartbeats_are_late_logs_why_its_work_restarts()
+    public async Task Late_heartbeats_hold_back_new_work_but_do_not_end_the_leadership()
     {
-        IClusterEngine[] engines = await Task.WhenAll(_endpoints.Select(endpoint => StartAsync(
-            endpoint, _endpoints, configure: node => node.RpcTimeout = node.RequestTimeout = Deadline.Default)));
-        await Poll.UntilAsync("a leader", () => engines.Any(engine => engine.Leadership is not null));
+        await Task.WhenAll(_endpoints.Select(endpoint => StartAsync(endpoint, _endpoints, configure: node =>
+            (node.RpcTimeout, node.RequestTimeout, node.Standby) = (Deadline.Default, Deadline.Default, endpoint == _endpoints[1]))));
+        IClusterCoordinator leader = await Poll.UntilAsync(() =>
+            _nodes.Select(node => node.Services.GetRequiredService<IClusterCoordinator>()).FirstOrDefault(node => node.IsLeader));
+        LeadershipTerm term = await leader.WaitForLeadershipAsync(Deadline.Token);
         TaskCompletionSource resumed = new();
 
         _beforeRequest = resumed.Task.WaitAsync;
-
         await Poll.UntilAsync(
             "the warning",
             () => _log.Lines.Any(line => line.Contains("Warning: ") && line.Contains("Cluster:ElectionTimeout")));
+        Task<CatgaResult<long>> work = leader.ExecuteIfLeaderAsync<long>((own, _) => new(own.Term), Deadline.Token).AsTask();
+        (bool led, bool hadRun) = (leader.IsLeader, work.IsCompleted);
+        _beforeRequest = static _ => Task.CompletedTask;
         resumed.SetResult();
+
+        Assert.Equal((false, false), (led, hadRun));
+        Assert.Equal(term.Term, (await work).Value);
+        Assert.False(term.Lost.IsCancellationRequested);
     }
 
     [Fact]

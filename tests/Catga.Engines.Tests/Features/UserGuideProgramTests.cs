@@ -121,6 +121,9 @@ public abstract class UserGuideProgramTests : IAsyncDisposable
         await CheckAsync((leader, _) => leader.Services.GetRequiredService<CriticalService>().ExecuteCriticalOperationAsync());
     }
 
+    /// <summary>The engine that the program gets, because this project references the package for DotNext.</summary>
+    protected abstract string Engine { get; }
+
     protected abstract void AddEngine(IServiceCollection services);
 
     protected abstract Task<Action<IServiceCollection>> PrepareStoreAsync();
@@ -159,6 +162,7 @@ public abstract class UserGuideProgramTests : IAsyncDisposable
             AddEngine(builder.Services.AddCatga().AddSingleton<IOrderRepository, OrdersInMemory>().AddSingleton<Stocktaking>());
             register(builder.Services.AddSingleton(_output));
         })));
+        Assert.All(_nodes, node => Assert.Equal(Engine, node.Services.GetRequiredService<Catga.Cluster.Engines.IClusterEngine>().GetType().Name));
         Array.ForEach(_nodes, node => started?.Invoke(node));
     }
 
@@ -175,9 +179,9 @@ public abstract class UserGuideProgramTests : IAsyncDisposable
 
     public sealed class OnEmbeddedRaft : UserGuideProgramTests
     {
-        protected override void AddEngine(IServiceCollection services)
-        {
-        }
+        protected override string Engine => "EmbeddedRaft";
+
+        protected override void AddEngine(IServiceCollection services) => services.AddReplicatedStore();
 
         protected override Task<Action<IServiceCollection>> PrepareStoreAsync() =>
             Task.FromResult<Action<IServiceCollection>>(services => services.AddReplicatedStore());
@@ -185,7 +189,11 @@ public abstract class UserGuideProgramTests : IAsyncDisposable
 
     public sealed class OnDotNext(EngineServersFixture servers) : UserGuideProgramTests
     {
-        protected override void AddEngine(IServiceCollection services) => services.AddDotNextEngine();
+        protected override string Engine => nameof(DotNextEngine);
+
+        protected override void AddEngine(IServiceCollection services)
+        {
+        }
 
         protected override async Task<Action<IServiceCollection>> PrepareStoreAsync()
         {

@@ -7,21 +7,18 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Catga.Engines.Tests.Values;
 
-/// <summary>The limits of forwarding do not apply to a command on the leader, so a single node warns of them.</summary>
+/// <summary>The limits of forwarding, on the leader and on a follower.</summary>
 [Trait("Kind", "Elections")]
 public sealed class ForwardingSizeAndTimeLimitTests(EngineServersFixture servers)
 {
     [Theory]
-    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes")]
-    [InlineData(2_000_000, 0, "Cluster:Forwarding:MaxRequestBytes", MediatorLibrary.Mediator)]
-    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes", MediatorLibrary.Mediator)]
-    [InlineData(0, 20_000_000, "Cluster:Forwarding:MaxReplyBytes")]
-    public async Task A_single_node_runs_a_command_that_is_too_large_to_forward_and_warns_once(
-        int sent, int answered, string setting, MediatorLibrary library = MediatorLibrary.Catga)
+    [InlineData(MediatorLibrary.Catga)]
+    [InlineData(MediatorLibrary.Mediator)]
+    public async Task A_single_node_returns_a_response_that_is_too_large_to_forward_and_warns_once(MediatorLibrary library)
     {
         await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => Add(builder, library));
         (ShopNode node, _) = await shop.ElectAsync();
-        PlaceOrder large = new("ann", "tea", new('n', sent), answered);
+        PlaceOrder large = new("ann", "tea", "", 2_000_000);
 
         CatgaResult<Receipt>[] orders =
         [
@@ -31,21 +28,7 @@ public sealed class ForwardingSizeAndTimeLimitTests(EngineServersFixture servers
         ];
 
         Assert.All(orders, order => Assert.True(order.IsSuccess, $"{order.Error}"));
-        Assert.Contains(setting, Assert.Single(node.Warnings, line => line.Contains(nameof(PlaceOrder))));
-    }
-
-    [Theory]
-    [InlineData(MediatorLibrary.Catga)]
-    [InlineData(MediatorLibrary.Mediator)]
-    public async Task A_single_node_runs_a_command_that_is_too_slow_to_forward_and_warns(MediatorLibrary library)
-    {
-        await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, ElectionEngineKind.Raft, 1, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
-        (ShopNode node, _) = await shop.ElectAsync();
-
-        CatgaResult<Unit> baked = await node.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(2.5)));
-
-        Assert.True(baked.IsSuccess, $"{baked.Error}");
-        Assert.Contains("Cluster:Forwarding:Timeout", Assert.Single(node.Warnings, line => line.Contains(nameof(Bake))));
+        Assert.Contains("Cluster:Forwarding:MaxReplyBytes", Assert.Single(node.Warnings, line => line.Contains(nameof(PlaceOrder))));
     }
 
     [Theory]
@@ -58,7 +41,7 @@ public sealed class ForwardingSizeAndTimeLimitTests(EngineServersFixture servers
         (_, ShopNode follower) = await shop.ElectAsync();
 
         CatgaResult<Receipt> sent = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", new('n', 2_000_000)));
-        CatgaResult<Receipt> answered = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", "", 20_000_000));
+        CatgaResult<Receipt> answered = await follower.Application.Services.SendAsync(library, new PlaceOrder("ann", "tea", "", 2_000_000));
 
         Assert.Contains("Cluster:Forwarding:MaxRequestBytes", sent.Error?.Message);
         Assert.Contains("Cluster:Forwarding:MaxReplyBytes", answered.Error?.Message);
@@ -69,20 +52,20 @@ public sealed class ForwardingSizeAndTimeLimitTests(EngineServersFixture servers
     [InlineData(ElectionEngineKind.Raft)]
     [InlineData(ElectionEngineKind.Database)]
     [InlineData(ElectionEngineKind.Raft, MediatorLibrary.Mediator)]
-    public async Task A_follower_reports_the_time_limit(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
+    public async Task An_accepted_command_can_outlast_the_forwarding_timeout(ElectionEngineKind engine, MediatorLibrary library = MediatorLibrary.Catga)
     {
         await using ShopTestCluster shop = await ShopTestCluster.StartAsync(servers, engine, 3, configure: (_, builder) => AllowTwoSeconds(Add(builder, library)));
         (_, ShopNode follower) = await shop.ElectAsync();
 
         CatgaResult<Unit> baked = await follower.Application.Services.SendAsync(library, new Bake(TimeSpan.FromSeconds(4)));
 
-        Assert.Equal(ClusterErrorCodes.OutcomeUnknown, baked.Error?.Code);
-        Assert.Contains("Cluster:Forwarding:Timeout", baked.Error!.Message);
+        Assert.Null(baked.Error);
     }
 
     // AddCatga() has already registered the handlers for Catga.
     private static WebApplicationBuilder Add(WebApplicationBuilder builder, MediatorLibrary library)
     {
+        builder.Configuration["Cluster:Forwarding:MaxRequestBytes"] = builder.Configuration["Cluster:Forwarding:MaxReplyBytes"] = "1000000";
         if (library == MediatorLibrary.Mediator)
             builder.Services.AddForwarded<PlaceOrder, Receipt, ReceiptHandler>(library).AddForwarded<Bake, Unit, BakeHandler>(library);
         return builder;

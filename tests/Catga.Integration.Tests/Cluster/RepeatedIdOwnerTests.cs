@@ -4,6 +4,7 @@ using Catga.Cluster;
 using Catga.Cluster.DotNext;
 using Catga.Integration.Tests.Applications.Users;
 using Catga.Service;
+using Catga.TestKit.Waiting;
 
 namespace Catga.Integration.Tests.Cluster;
 
@@ -21,6 +22,10 @@ public sealed class RepeatedIdOwnerTests : ApplicationTest
         WebApplication follower = await LaunchAsync(builder => builder.WithDatabase(database), "Cluster:Standby=true");
         WebApplication store = await LaunchAsync(builder => builder.Services.AddCatga().WithReplicatedStore());
         string other = NewPostgres();
+
+        // Two nodes that create one database at the same time collide.
+        await using (Office office = new(new DbContextOptionsBuilder<Office>().UseNpgsql(other).Options))
+            await office.Database.EnsureCreatedAsync(TestContext.Current.CancellationToken);
         string[] members = NewAddresses(2);
         WebApplication[] dotNext = await Task.WhenAll(members.Select((address, place) => LaunchAsync(
             builder =>
@@ -117,7 +122,7 @@ public sealed class RepeatedIdOwnerTests : ApplicationTest
             Map("/plain", id => new BookPlain(id));
             Map("/local", id => new BookLocally(id));
             await (hasDatabase ? StartAsync<Office>(app) : StartAsync(app));
-            await app.Services.GetRequiredService<IClusterCoordinator>().WaitForLeaderAsync(TestContext.Current.CancellationToken);
+            await app.Services.GetRequiredService<IClusterCoordinator>().WaitForLeaderAsync().InTimeAsync();
             return app;
 
             void Map(string path, Func<Guid, IRequest<string>> create) => app.MapPost($"{path}/{{id}}", async (Guid id, ISender sender) =>

@@ -271,7 +271,7 @@ public abstract class TimerContractTests(DatabaseServersFixture servers, StoreKi
     private static DateTimeOffset NowOf(TwoReplicaTestApplication site) => site.Replicas[0].GetRequiredService<TimeProvider>().GetUtcNow();
 }
 
-[Trait("Suite", "CI")]
+[Trait("Suite", "Extended")]
 public sealed class PostgresTimerTests(DatabaseServersFixture servers) : TimerContractTests(servers, StoreKind.Postgres);
 
 [Trait("Suite", "MariaDb")]

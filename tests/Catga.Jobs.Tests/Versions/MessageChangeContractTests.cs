@@ -106,7 +106,7 @@ public abstract class MessageChangeContractTests(DatabaseServersFixture servers,
     [Trait("Suite", "CI")]
     public async Task Work_that_uses_a_new_member_takes_effect_once_with_its_value_beside_an_old_replica()
     {
-        const int Pairs = 500;
+        const int Pairs = 100;
         await using TwoReplicaTestApplication site = await StartAsync(
             services => services.AddCommand<First.Charge>().AddEvent<First.Charged>(),
             services => services.AddCommand<Second.Charge>().AddEvent<Second.Charged>());

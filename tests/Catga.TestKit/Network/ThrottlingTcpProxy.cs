@@ -17,10 +17,15 @@ public sealed class ThrottlingTcpProxy : IDisposable
     private long _bytes;
 
     public ThrottlingTcpProxy(int targetPort)
+        : this(new IPEndPoint(IPAddress.Loopback, targetPort))
+    {
+    }
+
+    public ThrottlingTcpProxy(EndPoint target)
     {
         _listener.Start();
         Address = new Uri($"http://{_listener.LocalEndpoint}");
-        _ = AcceptAsync(targetPort);
+        _ = AcceptAsync(target);
     }
 
     public Uri Address { get; }
@@ -38,18 +43,20 @@ public sealed class ThrottlingTcpProxy : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    private async Task AcceptAsync(int targetPort)
+    private async Task AcceptAsync(EndPoint target)
     {
         while (true)
-            _ = ServeAsync(await _listener.AcceptSocketAsync(), targetPort);
+            _ = ServeAsync(await _listener.AcceptSocketAsync(), target);
     }
 
-    private async Task ServeAsync(Socket accepted, int targetPort)
+    private async Task ServeAsync(Socket accepted, EndPoint target)
     {
         using Socket client = accepted;
-        using Socket server = new(SocketType.Stream, ProtocolType.Tcp);
-        client.NoDelay = server.NoDelay = true;
-        await server.ConnectAsync(IPAddress.Loopback, targetPort);
+        using Socket server = new(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        client.NoDelay = true;
+        if (target is IPEndPoint)
+            server.NoDelay = true;
+        await server.ConnectAsync(target);
         await Task.WhenAny(PassAsync(client, server), PassAsync(server, client));
     }
 

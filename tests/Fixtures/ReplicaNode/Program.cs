@@ -45,7 +45,7 @@ if (builder.Configuration.GetValue<bool>("Invoices"))
 }
 
 if (setup is not (Setup.Relay or Setup.ServiceWithoutLeader))
-    services.AddForwardToLeaderBehavior<Sell, Unit>().AddSingletonTask<Watchman>();
+    services.AddForwardToLeaderBehavior<Sell, Unit>().AddForwardToLeaderBehavior<TakeSeat, Unit>().AddSingletonTask<Watchman>();
 if (setup is Setup.Kubernetes)
     services.AddHealthChecks().AddClusterHealthCheck();
 
@@ -59,4 +59,6 @@ app.MapPost("/sales/{text}", async (string text, ISender sender, CancellationTok
     (await sender.SendAsync(new Sell(text, usesTill), cancellationToken)).Match<IResult>(
         _ => TypedResults.Ok(),
         error => TypedResults.Text(error.ToString(), statusCode: StatusCodes.Status503ServiceUnavailable)));
+app.MapPost("/seats/{seat}", async (int seat, ISender sender, CancellationToken cancellationToken) =>
+    (await sender.SendAsync(new TakeSeat(seat), cancellationToken)).IsSuccess ? Results.Ok() : Results.StatusCode(503));
 app.Run();

@@ -14,7 +14,8 @@ namespace Catga.Cluster.Forwarding.Receiving;
 /// </summary>
 /// <remarks>
 /// The request is a JSON array of <see cref="ForwardedCommand"/>. The response has a line for each command, in order of
-/// completion: the line's signature, a space, and a <see cref="ForwardedCommandResponse"/> as JSON.
+/// completion: the line's signature, a space, and a <see cref="ForwardedCommandResponse"/> as JSON. Empty lines tell
+/// the sender that the remaining commands are still running.
 /// </remarks>
 internal sealed class CommandEndpoint(
     IncomingCommandDispatcher dispatcher,
@@ -23,6 +24,7 @@ internal sealed class CommandEndpoint(
     StoppingPeers stopping,
     IOptions<RaftClusterConfiguration> cluster,
     IOptions<MessageSerializerOptions> messageOptions,
+    TimeProvider clock,
     ILogger<CommandEndpoint> logger)
     : IStartupFilter
 {
@@ -31,8 +33,10 @@ internal sealed class CommandEndpoint(
     private static readonly TimeSpan ShortTime = TimeSpan.FromMilliseconds(20);
 
     // The extra 4 MiB allow for batched commands, and for the ids, users and traces beside their bodies.
-    private readonly long _maxRequestBytes =
-        int.Max(cluster.Value.Forwarding.MaxRequestBytes, messageOptions.Value.MaxPayloadBytes) + (4L * 1024 * 1024);
+    private readonly long _maxRequestBytes = long.Min(Array.MaxLength, (4L * 1024 * 1024) + int.Max(
+        CommandSize.MaxJsonBytes(cluster.Value.Forwarding.MaxRequestBytes), messageOptions.Value.MaxPayloadBytes));
+
+    private readonly TimeSpan _keepAliveInterval = cluster.Value.Forwarding.AttemptTimeout / 3;
 
     /// <summary>Adds the endpoint ahead of the application's middleware, especially authentication.</summary>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
@@ -114,10 +118,15 @@ internal sealed class CommandEndpoint(
 
         context.Response.ContentType = "text/plain; charset=utf-8";
         PipeWriter writer = context.Response.BodyWriter;
+        KeepAlive? keepAlive = Array.Exists(commands, each => each.HasNoDeadline)
+            ? new(writer, commands.Min(each => each.Timeout) / 3, _keepAliveInterval, clock)
+            : null;
         if (commands is [var only])
         {
             Task<ForwardedCommandResponse> answer = RunAsync(only, 0, context.RequestAborted);
             await BeginAsync(writer, answer, commands, context.RequestAborted).ConfigureAwait(false);
+            if (keepAlive is not null)
+                await keepAlive.WaitAsync(answer, context.RequestAborted).ConfigureAwait(false);
             Write(writer, await answer.ConfigureAwait(false), request);
             return;
         }
@@ -127,7 +136,10 @@ internal sealed class CommandEndpoint(
         await BeginAsync(writer, first, commands, context.RequestAborted).ConfigureAwait(false);
         for (int left = commands.Length; left > 0; left--)
         {
-            Write(writer, await answers.ReadAsync(context.RequestAborted).ConfigureAwait(false), request);
+            Task<ForwardedCommandResponse> next = answers.ReadAsync(context.RequestAborted).AsTask();
+            if (keepAlive is not null)
+                await keepAlive.WaitAsync(next, context.RequestAborted).ConfigureAwait(false);
+            Write(writer, await next.ConfigureAwait(false), request);
 
             // Flush now if no other response is ready, so that a slow command does not block a fast one.
             if (left > 1 && !answers.TryPeek(out _))

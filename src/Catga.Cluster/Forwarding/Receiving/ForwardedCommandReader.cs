@@ -31,10 +31,10 @@ internal sealed class ForwardedCommandReader(
 
         if (target is null)
             return ClusterErrors.UnknownMessage(command.Message);
-        return command.Body.Length <= _options.MaxRequestBytes
+        return CommandSize.Fits(command.Body.Span, _options.MaxRequestBytes)
             || command.Delivery is not null || target.Type.IsAssignableTo(typeof(ICarriesMessage))
             ? target
-            : ClusterErrors.TooLarge(command.Message, _options.MaxRequestBytes, "Cluster:Forwarding:MaxRequestBytes");
+            : CommandSize.Refuse(command.Message, _options.MaxRequestBytes);
     }
 
     /// <summary>Reads the message, either whole or not at all.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Catga.Background;
 using Catga.Execution;
 using Catga.Inbox;
 using Catga.Messaging;
@@ -27,6 +28,7 @@ internal sealed class ForwardedCommandRunner(
     private readonly Lock _lock = new();
     private readonly ResponseCache _nodeCache = new(term: 0, cluster.Value.Forwarding, clock);
     private readonly ResponseCache _ownerCache = new(term: 0, cluster.Value.Forwarding, clock);
+    private readonly SlotQueue _slots = new(cluster.Value.Forwarding.MaxConcurrentRequests, clock);
     private ResponseCache? _leaderCache;
     private int _runningCount;
 
@@ -43,18 +45,55 @@ internal sealed class ForwardedCommandRunner(
         ForwardedCommandResponse? response = null;
         try
         {
-            // 2. Check the concurrency limit and the recipient. When the other steps return, check the response's size.
-            if (Interlocked.Increment(ref _runningCount) > _options.MaxConcurrentRequests)
-                return response = responses.Overloaded();
+            // 2. Check the recipient and the concurrency limit. When the other steps return, check the response's size.
             if (command.Recipient is { } recipient && recipient != coordinator.NodeId)
                 return response = ForwardedResponseFactory.WrongNode(recipient, coordinator.NodeId);
-            return response =
-                responses.LimitSize(command, await AcceptAsync(command, cancellationToken).ConfigureAwait(false));
+            response = command switch
+            {
+                { HasNoDeadline: false } => await CountAsync(command, cancellationToken).ConfigureAwait(false),
+                { BegunTerm: null } => await QueueAsync(command, cancellationToken).ConfigureAwait(false),
+
+                // An earlier attempt can be running, and is canceled unless its sender finds it again.
+                _ => await AcceptAsync(command, cancellationToken).ConfigureAwait(false),
+            };
+            return response = responses.LimitSize(command, response);
+        }
+        finally
+        {
+            ForwardTrace.Complete(activity, response);
+        }
+    }
+
+    private async ValueTask<ForwardedCommandResponse> QueueAsync(
+        ForwardedCommand command, CancellationToken cancellationToken)
+    {
+        if (_slots.IsOverloaded)
+            return responses.Overloaded(mayRetry: false);
+
+        await _slots.TakeAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await AcceptAsync(command, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _slots.Release();
+        }
+    }
+
+    // A command with a deadline cannot wait in that queue. The commands in it may also need this one, such as a lock.
+    private async ValueTask<ForwardedCommandResponse> CountAsync(
+        ForwardedCommand command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return Interlocked.Increment(ref _runningCount) > _options.MaxConcurrentRequests
+                ? responses.Overloaded(mayRetry: true)
+                : await AcceptAsync(command, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
             Interlocked.Decrement(ref _runningCount);
-            ForwardTrace.Complete(activity, response);
         }
     }
 
@@ -67,16 +106,24 @@ internal sealed class ForwardedCommandRunner(
         var kind = ForwardedCommandKind.Of(command);
 
         // 4. Respond to a resent command that this node has started, even if it is no longer the leader or the owner.
-        // Without a transaction, no other node has the reply.
-        if (kind is { MayHaveRun: true, Reply: not ReplyStorage.Transaction, Role: not ReceiverRole.Node }
+        // The command can still be running. If it has no transaction, no other node has its reply either.
+        if (kind is { MayHaveRun: true, Role: not ReceiverRole.Node }
             && (kind.Role == ReceiverRole.Owner ? _ownerCache : Volatile.Read(ref _leaderCache))
                 ?.Find(command, caller.KeyAsSent(new(target, command.ToContext(), command.Body))) is { } started)
         {
-            return await started.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await started.WaitAsync(_options.Timeout, clock, cancellationToken).ConfigureAwait(false);
         }
 
         // 5. Redirect the sender if this node does not have the required role.
         ClusterStatus status = coordinator.Status;
+        if (kind.Role != ReceiverRole.Owner && target.NeedsLeader && status.UnconfirmedTerm is { } term)
+        {
+            TimeSpan limit = _options.AttemptTimeout / 2;
+            status = await term.ConfirmAsync(limit, clock, cancellationToken).ConfigureAwait(false)
+                ? status with { LeadershipTerm = term }
+                : coordinator.Status;
+        }
+
         KeyOwnershipSession? owner = kind.Role == ReceiverRole.Owner ? owned.Find(command.Owner!) : null;
         if (kind.Role == ReceiverRole.Owner && owner is null)
             return owned.FindRefusal(command.Owner!) ?? ForwardedResponseFactory.Redirect(command, status);
@@ -106,6 +153,7 @@ internal sealed class ForwardedCommandRunner(
             Owner = owner,
             History = command.RecordedSince is { } since ? new(since) : null,
             MayHaveRun = kind.MayHaveRun,
+            HasOwnLimit = !command.HasNoDeadline,
         };
         ResponseCache cache = GetCache(kind.Role, status.Term);
         InboxKey key = caller.KeyAsSent(received);
@@ -115,7 +163,7 @@ internal sealed class ForwardedCommandRunner(
     }
 
     /// <summary>Waits for the response of the cached command with the same ID, if it has the same content.</summary>
-    public static async ValueTask<ForwardedCommandResponse> AnswerAsync(
+    public async ValueTask<ForwardedCommandResponse> AnswerAsync(
         ForwardedCommand command, InboxKey key, CachedResponse? cached, CancellationToken cancellationToken)
     {
         if (cached is null) // No transaction, and an earlier attempt was in another term or may be forgotten.
@@ -126,11 +174,10 @@ internal sealed class ForwardedCommandRunner(
 
         return key.CheckDigest(cached.Key.Digest.Span) is { } reused
             ? ForwardedCommandResponse.NotExecuted(reused)
-            : await cached.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
+            : await cached.WaitAsync(_options.Timeout, clock, cancellationToken).ConfigureAwait(false);
     }
 
     // Not canceled with the request: the sender may have lost the connection, and may retry to get the response.
-    // The executor enforces the sender's timeout, and turns the handler's exceptions into outcomes.
     private async Task ExecuteAsync(
         ForwardedCommand command, ForwardedCommandKind kind, ReceivedCommand received, object message,
         CachedResponse cached, ResponseCache cache)
@@ -138,10 +185,7 @@ internal sealed class ForwardedCommandRunner(
         // 9. Run the handler. If this node loses its role before anything has changed, another node can run it.
         CommandOutcome<byte[]> outcome = received is { Target.NeedsLeader: true, Leadership: null }
             ? new(CommandOutcomeKind.NothingDone, RunningCommand.LeaderChanged)
-            : await executor.ExecuteAsync(
-                received,
-                (services, token) => SendAsync(command, received.Target, message, cached, services, token),
-                CancellationToken.None).ConfigureAwait(false);
+            : await HandleAsync(command, received, message, cached).ConfigureAwait(false);
         if (outcome.End == CommandOutcomeKind.NothingDone)
         {
             cache.Complete(cached, ForwardedResponseFactory.Redirect(command, coordinator.Status), ReplyRetention.None);
@@ -160,6 +204,24 @@ internal sealed class ForwardedCommandRunner(
         }
 
         cache.Complete(cached, response, retention);
+    }
+
+    // The executor enforces the sender's deadline, and turns the handler's exceptions into outcomes.
+    private async ValueTask<CommandOutcome<byte[]>> HandleAsync(
+        ForwardedCommand command, ReceivedCommand received, object message, CachedResponse cached)
+    {
+        try
+        {
+            return await executor.ExecuteAsync(
+                received,
+                (services, token) => SendAsync(command, received.Target, message, cached, services, token),
+                command.HasNoDeadline ? cached.Abandoned : CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            return new(CommandOutcomeKind.Unknown, ClusterErrors.OutcomeUnknown(
+                command.CommandId, "The handler was canceled, because its sender had stopped waiting."));
+        }
     }
 
     /// <summary>Sends the message through the mediator, with an HTTP context that has the sender's user.</summary>

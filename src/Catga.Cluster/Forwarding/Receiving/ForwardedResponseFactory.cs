@@ -17,9 +17,11 @@ internal sealed class ForwardedResponseFactory(
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly MessageSerializerOptions _messages = messageOptions.Value;
 
-    public ForwardedCommandResponse Overloaded() => ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
-        $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the "
-        + "limit set by Cluster:Forwarding:MaxConcurrentRequests."), mayRetry: true);
+    public ForwardedCommandResponse Overloaded(bool mayRetry) => ForwardedCommandResponse.NotExecuted(
+        CatgaError.Unavailable(
+            $"The node is already running {_options.MaxConcurrentRequests} forwarded requests, which is the limit set "
+            + "by Cluster:Forwarding:MaxConcurrentRequests. The command was not executed."),
+        mayRetry);
 
     public static ForwardedCommandResponse WrongNode(string recipient, string node) =>
         ForwardedCommandResponse.NotExecuted(CatgaError.Unavailable(
@@ -89,12 +91,22 @@ internal sealed class ForwardedResponseFactory(
     private ForwardedCommandResponse Failed(
         ForwardedCommand command, Exception failure, CatgaError error, bool hasLostKey)
     {
-        bool isRegistered = exceptions.TryWrite(failure, out string? name, out ReadOnlyMemory<byte> data);
-        if (!isRegistered)
+        (string? name, ReadOnlyMemory<byte> data, bool isForwarded) = (null, default, false);
+        try
+        {
+            isForwarded = exceptions.TryWrite(failure, command.Rethrows, out name, out data);
+        }
+        catch (Exception unwritable) when (unwritable is not OutOfMemoryException)
+        {
+            // The application's conversion has thrown, and the sender still needs a response.
+            failure = new AggregateException("The exception cannot be forwarded.", failure, unwritable);
+        }
+
+        if (!isForwarded)
             ForwardingLog.HandlerFailed(logger, failure, command.Message, command.CommandId);
 
         // A closed socket or an ended database session interrupts a handler with a driver-specific exception.
-        if (hasLostKey && !isRegistered && error.Code == CatgaErrorCodes.HandlerFailed)
+        if (hasLostKey && !isForwarded && error.Code == CatgaErrorCodes.HandlerFailed)
             return ForwardedCommandResponse.Unknown(command, "The owner lost its key while the handler ran.");
 
         // Without an origin, the response may reach a client, which must not see the details of the exception.
@@ -102,7 +114,7 @@ internal sealed class ForwardedResponseFactory(
         {
             Outcome = ForwardedOutcome.Failed,
             Exception = name,
-            Value = isRegistered ? data : (ReadOnlyMemory<byte>?)null,
+            Value = isForwarded ? data : (ReadOnlyMemory<byte>?)null,
             Error = command.Origin is not null ? error : new(error.Code, environment?.IsDevelopment() == true
                 ? failure.ToString()
                 : $"The handler failed. See the {command.Receiver}'s log for details."),

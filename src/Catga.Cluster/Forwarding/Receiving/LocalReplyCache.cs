@@ -68,8 +68,8 @@ internal sealed class LocalReplyCache(
         InboxKey key = caller.KeyAsSent(new(target, command.ToContext(), command.Body));
         if (!cache.TryBegin(command, key, out CachedResponse? cached))
         {
-            ForwardedCommandResponse answer = await ForwardedCommandRunner
-                .AnswerAsync(command, key, cached, cancellationToken).ConfigureAwait(false);
+            ForwardedCommandResponse answer =
+                await runner.AnswerAsync(command, key, cached, cancellationToken).ConfigureAwait(false);
 
             // The first command was withdrawn, because the leadership has changed.
             return answer is { Outcome: ForwardedOutcome.NotExecuted, MayRetry: true }
@@ -91,8 +91,10 @@ internal sealed class LocalReplyCache(
         catch (Exception failure)
         {
             CatgaError error = new(CatgaErrorCodes.HandlerFailed, $"The handler threw {failure.GetType().Name}.");
-            cache.Complete(
-                cached!, new() { Outcome = ForwardedOutcome.Failed, Error = error }, ReplyRetention.ForSends);
+            ForwardedCommandResponse response = cancellationToken.IsCancellationRequested
+                ? new() { Outcome = ForwardedOutcome.Failed, Error = error }
+                : responses.Describe(command, new(CommandOutcomeKind.Threw, error, Exception: failure), owner: null);
+            cache.Complete(cached!, response, ReplyRetention.ForSends);
             throw;
         }
     }

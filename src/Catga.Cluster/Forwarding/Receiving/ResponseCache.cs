@@ -149,33 +149,3 @@ internal sealed class ResponseCache(long term, ForwardingOptions options, TimePr
 
     private readonly record struct Expiration(Identity Command, long BegunAt, long EndedAt, int Bytes);
 }
-
-/// <summary>A command that was started on this node, and its response.</summary>
-/// <param name="key">Identifies the command, and contains a digest of its body.</param>
-/// <param name="begunAt">When the command started, on the monotonic clock.</param>
-internal sealed class CachedResponse(InboxKey key, long begunAt)
-{
-    private readonly TaskCompletionSource<ForwardedCommandResponse> _answer =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private List<Guid>? _sends;
-
-    public InboxKey Key => key;
-
-    public long BegunAt => begunAt;
-
-    /// <summary>Whether the handler has returned a success, or an error that a repeat would get again.</summary>
-    public bool IsFinal { get; set; }
-
-    /// <summary>The sends that have arrived while the command was running.</summary>
-    public IReadOnlyList<Guid> Sends => _sends ?? [];
-
-    public Task<ForwardedCommandResponse> Answer => _answer.Task;
-
-    public void AddSend(ForwardedCommand command)
-    {
-        if (command.SendId is { } send && !Answer.IsCompleted && !(_sends ??= []).Contains(send))
-            _sends.Add(send);
-    }
-
-    public void Complete(ForwardedCommandResponse answer) => _answer.TrySetResult(answer);
-}

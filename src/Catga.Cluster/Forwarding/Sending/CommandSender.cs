@@ -18,6 +18,9 @@ internal sealed class CommandSender(
     TimeProvider clock,
     ILogger<CommandSender> logger)
 {
+    // The receiver cannot respond before it has the whole command.
+    private const int UploadBytesPerSecond = 1024 * 1024;
+
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly ResiliencePipeline<ForwardedCommandResponse> _retries =
         CreateRetries(cluster.Value.Forwarding, clock);
@@ -182,6 +185,9 @@ internal sealed class CommandSender(
         }
 
         ForwardedCommand command = attempts.NextCommand(view);
+        if (command.Timeout <= TimeSpan.Zero)
+            return attempts.GiveUp("No leader accepted the command in time.");
+
         ForwardedCommandResponse response;
         if (attempts.Endpoint is { } leader)
         {
@@ -220,7 +226,8 @@ internal sealed class CommandSender(
         RetryState attempts, string endpoint, CancellationToken cancellationToken)
     {
         ForwardedCommand command = attempts.Command;
-        TimeSpan limit = command.Timeout < _options.AttemptTimeout ? command.Timeout : _options.AttemptTimeout;
+        TimeSpan attempt = _options.AttemptTimeout + TimeSpan.FromSeconds(command.Size / UploadBytesPerSecond);
+        TimeSpan limit = command.Timeout < attempt ? command.Timeout : attempt;
         ForwardedCommandResponse response =
             await attempts.Transport.SendAsync(endpoint, command, limit, cancellationToken).ConfigureAwait(false);
         ForwardingLog.Attempted(logger, command.Message, command.CommandId, endpoint, response.Outcome, response.Error);

@@ -47,7 +47,7 @@ internal sealed class CommandSerializer(
         {
             if (FindUnserializable(type, wrapped?.ResponseType ?? responseType) is { } unknown)
                 return unknown;
-            body = SizeLimitedJsonWriter.Write(request, JsonFor(name).GetTypeInfo(request.GetType()), limit);
+            body = CommandSize.Write(request, JsonFor(name).GetTypeInfo(request.GetType()), limit);
         }
         catch (Exception failure)
         {
@@ -56,7 +56,7 @@ internal sealed class CommandSerializer(
         }
 
         if (body is null)
-            return ClusterErrors.TooLarge(wrapped?.Name ?? name, limit, "Cluster:Forwarding:MaxRequestBytes");
+            return CommandSize.Refuse(wrapped?.Name ?? name, limit);
 
         Notify(wrapped?.Message ?? request);
         Activity? cause = Activity.Current is { IdFormat: ActivityIdFormat.W3C } current ? current : null;
@@ -73,10 +73,13 @@ internal sealed class CommandSerializer(
             Notes = Annotate(name, request, body),
             IsRepeatable = request is IIdempotentRequest,
             Timeout = context.Timeout,
+            HasNoDeadline = context.IsDirectSend && (wrapped is not null || !IsInternal(name)),
+            Rethrows = context.IsDirectSend,
             Caller = context.Caller,
             UserHash = context.User,
             Origin = context.Origin,
             Fence = commands.Context.Fence,
+            SendingRun = context.IsDirectSend && !IsInternal(name) ? DescribeSendingRun() : null,
             IsDelivery = context.IsDelivery,
             User = _options.SendsUser && context.Envelope is null
                 ? ForwardedUser.Of(FindUser(), _options.UserClaims)
@@ -95,7 +98,7 @@ internal sealed class CommandSerializer(
     }
 
     /// <summary>Reads the result from a node's response.</summary>
-    /// <exception cref="Exception">The handler threw an exception of a registered type.</exception>
+    /// <exception cref="Exception">The handler threw an exception that was forwarded.</exception>
     public CatgaResult<TResponse> Read<TResponse>(
         ForwardedCommand command, ForwardedCommandResponse answer, WrappedMessage? wrapped = null)
     {
@@ -152,6 +155,12 @@ internal sealed class CommandSerializer(
             ? _values.Annotate(JsonSerializer.SerializeToUtf8Bytes(wrapped.Message, contract), contract)
             : null;
     }
+
+    private string? DescribeSendingRun() => (commands.Context.Run ?? commands.Context.SendingRun) switch
+    {
+        IForwardedRun run => run.Describe(),
+        var other => other as string,
+    };
 
     private void Notify(object message)
     {

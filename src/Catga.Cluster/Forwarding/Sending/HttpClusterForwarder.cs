@@ -43,13 +43,15 @@ internal sealed class HttpClusterForwarder(
         object request, Destination destination, CommandContext? context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        context ??= CommandContext.Of(request, cluster.Value.Forwarding.Timeout, caller, clock);
+        context ??= CommandContext.Of(request, cluster.Value.Forwarding.Timeout, caller, clock, isDirectSend: true);
         if (serializer.Write(request, typeof(TResponse), context, out ForwardedCommand? command) is { } refusal)
             return refusal;
 
+        // A custom transport has one response for each request, so it cannot report that a command is still running.
+        command!.HasNoDeadline &= destination.Transport is null;
         if (destination.Owner is { } route)
-            (command!.Owner, command.SendId) = (route.Resource, Guid.NewGuid());
-        using Activity? activity = ForwardTrace.Start(command!.Message, ActivityKind.Client);
+            (command.Owner, command.SendId) = (route.Resource, Guid.NewGuid());
+        using Activity? activity = ForwardTrace.Start(command.Message, ActivityKind.Client);
         if (activity is { IdFormat: ActivityIdFormat.W3C })
             command = command with { TraceParent = activity.Id };
         long start = clock.GetTimestamp();

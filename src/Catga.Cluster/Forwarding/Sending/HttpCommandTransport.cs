@@ -22,17 +22,21 @@ internal sealed class HttpCommandTransport(
         string endpoint, ForwardedCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
         RequestBatcher node = Find(endpoint);
-        WaitingCommand waiting = new(command, limit);
-        node.Add(waiting);
-        try
+        WaitingCommand waiting = new(command, limit, _options.AttemptTimeout, clock);
+        if (limit > TimeSpan.Zero)
+            node.Add(waiting);
+        for (TimeSpan left = limit; left > TimeSpan.Zero && !cancellationToken.IsCancellationRequested;
+            left = waiting.TimeLeft)
         {
-            return await waiting.Task.WaitAsync(limit, clock, cancellationToken).ConfigureAwait(false);
+            await ((Task)waiting.Task.WaitAsync(left, clock, cancellationToken))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (waiting.Task.IsCompleted)
+                return await waiting.Task.ConfigureAwait(false);
         }
-        catch (Exception late) when (late is TimeoutException or OperationCanceledException)
-        {
-            return ForwardedCommandResponse.Missing(
-                command, $"{endpoint} did not respond in time.", mayHaveRun: !node.TryRemove(waiting), isLate: true);
-        }
+
+        waiting.Abandon();
+        bool wasSent = limit > TimeSpan.Zero && !node.TryRemove(waiting);
+        return ForwardedCommandResponse.Missing(command, $"{endpoint} did not respond in time.", wasSent, isLate: true);
     }
 
     /// <summary>Checks whether a node accepts commands from this one, without sending any.</summary>

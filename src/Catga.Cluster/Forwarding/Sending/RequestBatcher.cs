@@ -76,7 +76,7 @@ internal sealed class RequestBatcher(
             _startingCount++;
             int count = 0;
             for (int bytes = 0; count < Math.Min(_queue.Count, MaxBatchSize) && bytes < EnoughBytes; count++)
-                bytes += _queue[count].Command.Body.Length + (_queue[count].Command.User?.TextLength ?? 0);
+                bytes += _queue[count].Command.Size;
             batch = CollectionsMarshal.AsSpan(_queue)[..count].ToArray();
             _queue.RemoveRange(0, count);
 
@@ -96,7 +96,7 @@ internal sealed class RequestBatcher(
         using CancellationTokenSource limit = new(batch.Max(each => each.Limit), clock);
         if (connection.Peer is { } peer && stopping.TryBeginRequest(peer.Number))
         {
-            if (await ExchangeAsync(batch, peer, limit.Token).ConfigureAwait(false) is { } failure)
+            if (await ExchangeAsync(batch, peer, limit).ConfigureAwait(false) is { } failure)
                 FailRemaining(batch, failure);
             if (batch is [{ Answer: not null } alone])
                 alone.Execute(); // The connection is free again, so the sender can continue inline.
@@ -117,7 +117,7 @@ internal sealed class RequestBatcher(
     /// <summary>Sends a batch of commands, and reads their responses.</summary>
     /// <returns>Why responses are missing; null if each command has one, or is queued again.</returns>
     private async Task<NodeFailure?> ExchangeAsync(
-        WaitingCommand[] batch, KnownPeer peer, CancellationToken cancellationToken)
+        WaitingCommand[] batch, KnownPeer peer, CancellationTokenSource limit)
     {
         try
         {
@@ -126,7 +126,7 @@ internal sealed class RequestBatcher(
             {
                 ForwardedCommand[] commands = Array.ConvertAll(batch, each => each.Command);
                 (HttpResponseMessage response, string requestProof) =
-                    await connection.SendAsync(commands, peer, cancellationToken).ConfigureAwait(false);
+                    await connection.SendAsync(commands, peer, limit.Token).ConfigureAwait(false);
 
                 // Responses that arrive with the headers are read first, so that their senders can join the next batch.
                 reading = ReceiveAsync(response, requestProof);
@@ -152,7 +152,7 @@ internal sealed class RequestBatcher(
                     return Refuse(batch, response.StatusCode);
 
                 if (response.IsSuccessStatusCode)
-                    await ReadAnswersAsync(response, requestProof, batch, cancellationToken).ConfigureAwait(false);
+                    await ReadAnswersAsync(response, requestProof, batch, limit).ConfigureAwait(false);
                 return Array.TrueForAll(batch, each => each.Answer is not null) ? null : connection.Explain(response);
             }
         }
@@ -216,40 +216,53 @@ internal sealed class RequestBatcher(
     }
 
     private async Task ReadAnswersAsync(
-        HttpResponseMessage response,
-        string requestProof,
-        WaitingCommand[] batch,
-        CancellationToken cancellationToken)
+        HttpResponseMessage response, string requestProof, WaitingCommand[] batch, CancellationTokenSource limit)
     {
         _wasShared = batch.Length > 1;
         int maxLineLength = options.MaxReplyBytes + EnoughBytes;
-        Stream stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        Stream stream = await response.Content.ReadAsStreamAsync(limit.Token).ConfigureAwait(false);
         PipeReader lines = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: EnoughBytes));
         ReadResult read;
         long searched = 0; // The part of a long line in which there is no line end.
         do
         {
-            read = await lines.ReadAsync(cancellationToken).ConfigureAwait(false);
+            read = await lines.ReadAsync(limit.Token).ConfigureAwait(false);
             ReadOnlySequence<byte> rest = read.Buffer;
             while (rest.Slice(searched).PositionOf((byte)'\n') is { } end)
             {
-                ReadOnlySequence<byte> line = rest.Slice(0, end);
-                ForwardedCommandResponse answer =
-                    ReadAnswer(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), requestProof);
-                if (batch.Length > 1)
-                    Answer(batch[answer.Index], answer);
+                if (rest.Slice(0, end) is { IsEmpty: false } line)
+                    Deliver(batch, ReadAnswer(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), requestProof));
                 else
-                    batch[0].Answer = answer;
+                    Extend(batch, limit);
                 rest = rest.Slice(rest.GetPosition(1, end));
                 searched = 0;
             }
 
             searched = rest.Length;
+            if (!rest.IsEmpty)
+                Extend(batch, limit); // A large response is still arriving.
             if (rest.Length > maxLineLength)
                 throw new IOException("A response is larger than Cluster:Forwarding:MaxReplyBytes allows.");
             lines.AdvanceTo(rest.Start, rest.End);
         }
         while (!read.IsCompleted);
+    }
+
+    private void Extend(WaitingCommand[] batch, CancellationTokenSource limit)
+    {
+        foreach (WaitingCommand each in batch)
+        {
+            if (each.TryExtend())
+                limit.CancelAfter(options.AttemptTimeout);
+        }
+    }
+
+    private static void Deliver(WaitingCommand[] batch, ForwardedCommandResponse answer)
+    {
+        if (batch is [var alone])
+            alone.Answer = answer;
+        else
+            Answer(batch[answer.Index], answer);
     }
 
     // ReadFromJsonAsync cannot be used: each line has a signature of its raw bytes, which is verified first.
@@ -262,22 +275,4 @@ internal sealed class RequestBatcher(
             ? EnvelopeReader.ReadResponse(json)
             : throw new IOException("A response has an invalid signature.");
     }
-}
-
-/// <summary>A command that waits for its response.</summary>
-internal sealed class WaitingCommand(ForwardedCommand command, TimeSpan limit)
-    : TaskCompletionSource<ForwardedCommandResponse>, IThreadPoolWorkItem
-{
-    public ForwardedCommandResponse? Answer { get; set; }
-
-    /// <summary>Completes the waiting call. Its continuation runs on this thread.</summary>
-    public void Execute() => TrySetResult(Answer!);
-
-    /// <summary>The sender's context, for the HTTP client's span and the application's message handlers.</summary>
-    /// <remarks>Null for a command that records its reply: its request is not part of the sender's trace.</remarks>
-    public ExecutionContext? Context { get; } = command.RecordedSince is null ? ExecutionContext.Capture() : null;
-
-    public ForwardedCommand Command => command;
-
-    public TimeSpan Limit => limit;
 }

@@ -7,6 +7,9 @@ internal sealed class RetryState(
     private readonly long _start = clock.GetTimestamp();
     private readonly TimeSpan _timeout = command.Timeout;
 
+    // The time that the leader has spent on the command does not count toward the timeout.
+    private long _acceptedTicks;
+
     // The highest term seen. If two nodes report different leaders, the one with the higher term is right.
     private long _term;
 
@@ -56,7 +59,9 @@ internal sealed class RetryState(
     /// <summary>Where the next attempt goes; null when no other node is known to lead, or to own the key.</summary>
     public string? Endpoint { get; set; } = leader;
 
-    public TimeSpan TimeLeft => _timeout - clock.GetElapsedTime(_start);
+    public TimeSpan TimeLeft => _timeout + new TimeSpan(Volatile.Read(ref _acceptedTicks)) - Elapsed;
+
+    private TimeSpan Elapsed => clock.GetElapsedTime(_start);
 
     /// <summary>Treats the attempts as retries of an earlier call, whose outcome is unknown.</summary>
     public void Continue(OpenAttempt earlier)
@@ -93,6 +98,7 @@ internal sealed class RetryState(
         {
             Age = clock.GetElapsedTime(_firstSentAt ?? _start),
             Timeout = TimeLeft,
+            OnRunning = Command.HasNoDeadline ? RestartTimeout : null,
             RecordedSince = isRecorded && Command.BegunTerm is null ? view.CommitIndex : Command.RecordedSince,
         };
     }
@@ -163,6 +169,8 @@ internal sealed class RetryState(
         _cause = _cause is null ? null : ClusterErrors.ReasonIn(_cause);
         return reason == _cause ? unknown : unknown with { Error = AddCause(unknown.Error!) };
     }
+
+    private void RestartTimeout() => Volatile.Write(ref _acceptedTicks, Elapsed.Ticks);
 
     private CatgaError AddCause(CatgaError error) =>
         _cause is null ? error : error with { Message = $"{error.Message} The last failure was: {_cause}" };

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Serialization.Metadata;
 using Catga.Cluster.Leadership;
 using Catga.Dispatch;
 using Catga.Execution;
@@ -35,16 +36,15 @@ internal sealed class SerializationLossCheck(
             return CatgaError.Invalid($"{type.Name} was rejected because forwarding would change it. {changed}");
 
         Warn(type, inspector.Problems);
-        if (bytes > _options.MaxRequestBytes)
-            WarnOfLimit(type, $"It is about {bytes:F0} bytes", "MaxRequestBytes", _options.MaxRequestBytes);
-        return null;
+
+        // The estimate comes from a sample, so only the JSON itself can decide.
+        return bytes > _options.MaxRequestBytes / 2 && !Fits(request)
+            ? CommandSize.Refuse(wrapped?.Name ?? MessageNames.Of(type), _options.MaxRequestBytes)
+            : null;
     }
 
-    public void CheckLocalRun<TResponse>(
-        Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result, TimeSpan duration)
+    public void CheckLocalRun<TResponse>(Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result)
     {
-        if (duration > _options.Timeout && IsChecked(request))
-            WarnOfLimit(request, $"It took {duration}", "Timeout", _options.Timeout);
         if (result.IsSuccess && wrapped is not null)
             CheckResponse(request, wrapped.Response, wrapped.ResponseType);
         else if (result.IsSuccess && typeof(TResponse) != typeof(Unit))
@@ -61,6 +61,19 @@ internal sealed class SerializationLossCheck(
         Warn(request, inspector.Problems);
         if (bytes > _options.MaxReplyBytes)
             WarnOfLimit(request, $"Its response is about {bytes:F0} bytes", "MaxReplyBytes", _options.MaxReplyBytes);
+    }
+
+    private bool Fits(object request)
+    {
+        try
+        {
+            JsonTypeInfo contract = messageOptions.Value.Json.GetTypeInfo(request.GetType());
+            return CommandSize.Write(request, contract, _options.MaxRequestBytes) is not null;
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return true; // A follower reports why the request cannot be written.
+        }
     }
 
     private void Warn(Type request, List<string>? problems)

@@ -9,12 +9,11 @@ namespace Catga.Cluster.Leadership;
 internal interface IForwardabilityValidator
 {
     /// <summary>Checks a request before it runs or is sent.</summary>
-    /// <returns>An error if the request would change on its way; otherwise null.</returns>
+    /// <returns>An error if the request would change on its way, or is too large; otherwise null.</returns>
     CatgaError? CheckRequest(object request);
 
     /// <summary>Checks the result of a request that ran on its sender's node.</summary>
-    void CheckLocalRun<TResponse>(
-        Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result, TimeSpan duration);
+    void CheckLocalRun<TResponse>(Type request, WrappedMessage? wrapped, CatgaResult<TResponse> result);
 
     /// <summary>Checks whether a handler's response would survive forwarding.</summary>
     void CheckResponse(Type request, object? response, Type declared);

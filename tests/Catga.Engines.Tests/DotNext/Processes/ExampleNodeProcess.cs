@@ -10,6 +10,9 @@ internal sealed class ExampleNodeProcess(string endpoint, string log, IReadOnlyD
     /// <summary>The node's name in the cluster.</summary>
     public string Name => Address.Authority;
 
+    /// <summary>Lists the registered parcels; null if the cluster cannot read them now.</summary>
+    public async Task<string[]?> ListParcelsAsync() => (await GetAsync("/parcels"))?.Split('\n');
+
     /// <summary>Sends a command without retrying.</summary>
     /// <returns>The status code; null if the connection broke or could not be opened.</returns>
     public async Task<HttpStatusCode?> SendAsync(string path, IReadOnlyDictionary<string, string>? headers = null)

@@ -5,12 +5,12 @@ namespace Catga.Engines.Tests.DotNext.Processes;
 /// <summary>The example with three nodes, each a process of its own, and one printer.</summary>
 internal sealed class ExampleProcessCluster : ProcessCluster<ExampleNodeProcess>
 {
-    private ExampleProcessCluster(string engine)
+    private ExampleProcessCluster()
     {
         string[] endpoints = NewEndpoints(3);
         Dictionary<string, string> settings = new()
         {
-            ["Engine"] = engine,
+            ["Cluster__PersistentStatePath"] = Path.Combine(Folder, "state"),
             ["Printer"] = Printer,
             ["Cluster__Secret"] = Secret,
 
@@ -24,9 +24,9 @@ internal sealed class ExampleProcessCluster : ProcessCluster<ExampleNodeProcess>
 
     private string Printer => Path.Combine(Folder, "printer.txt");
 
-    public static async Task<ExampleProcessCluster> StartAsync(string engine = "dotnext")
+    public static async Task<ExampleProcessCluster> StartAsync()
     {
-        ExampleProcessCluster cluster = new(engine);
+        ExampleProcessCluster cluster = new();
         return await StartAsync(cluster, async () =>
         {
             foreach (ExampleNodeProcess node in cluster.Nodes)

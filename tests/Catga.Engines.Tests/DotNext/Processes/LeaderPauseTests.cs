@@ -8,12 +8,11 @@ public sealed class LeaderPauseTests
 {
     private const int Waiting = 16;
 
-    [Theory]
-    [InlineData("dotnext")]
+    [Fact]
     [Trait("Suite", "Scenario")]
-    public async Task A_paused_leader_rejects_commands_as_soon_as_it_resumes(string engine)
+    public async Task A_paused_leader_rejects_commands_as_soon_as_it_resumes()
     {
-        await using ExampleProcessCluster cluster = await ExampleProcessCluster.StartAsync(engine);
+        await using ExampleProcessCluster cluster = await ExampleProcessCluster.StartAsync();
         ExampleNodeProcess old = await cluster.LeaderAsync();
         old.Pause();
         await cluster.LeaderAsync(except: old);

@@ -7,8 +7,12 @@ namespace Catga.Integration.Tests.Applications.Users;
 
 // A service with logins.
 
+internal sealed record Purchase(Guid Id, string Item);
+
 internal sealed class Office(DbContextOptions<Office> options) : DbContext(options)
 {
+    public DbSet<Purchase> Purchases => Set<Purchase>();
+
     protected override void OnModelCreating(ModelBuilder model) => model.UseCatga();
 }
 

@@ -10,6 +10,7 @@ namespace Catga.Integration.Tests.EntityFrameworkCore.Transactions;
 /// seed.
 /// </summary>
 [HandlersOf(typeof(Ledger))]
+[Trait("Suite", "Extended")]
 public sealed class CallerModelTests : ApplicationTest
 {
     [Theory]

@@ -69,8 +69,6 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registr
         Assert.True(cell.Expected switch
         {
             "Thrown" => outcome.Failure == $"thrown {Locked}",
-            "Hidden" when origin == MessageOrigin.ForwardedSend =>
-                outcome.Failure == "catga.handler_failed: The handler failed. See the leader's log for details.",
             "Hidden" => !$"{outcome.Error}{outcome.Body}".Contains("vault", StringComparison.Ordinal)
                 && (origin.IsRun() ? outcome.IsRetried : outcome is { Status: 500 } or { Code: CatgaErrorCodes.HandlerFailed }),
             "Stored, and retried" when origin.IsRun() => outcome is { Failure: Locked, IsRetried: true },
@@ -262,8 +260,7 @@ public abstract class ExactlyOnceCommandContractTests(BankFixture banks, Registr
     private static bool CanWaitLong(SetUp setUp, MessageOrigin origin) => origin != MessageOrigin.OutboxEvent || setUp == SetUp.ReplicatedStore;
 
     private static bool HasLimit(SetUp setUp, MessageOrigin origin) => CanWaitLong(setUp, origin)
-        && !OriginsDocumentReader.Find(origin, Rule.TimeLimit).StartsWith("None", StringComparison.Ordinal)
-        && (setUp, origin) != (SetUp.DatabaseAlone, MessageOrigin.MappedEndpoint);
+        && !OriginsDocumentReader.Find(origin, Rule.TimeLimit).StartsWith("None", StringComparison.Ordinal);
 
     private static bool HasCluster(SetUp setUp, MessageOrigin _) => setUp != SetUp.DatabaseAlone;
 

@@ -11,7 +11,7 @@ public sealed partial class OriginsDocumentCompletenessTests
     /// <summary>The classes that call the executor, and the origins whose commands each class passes to it.</summary>
     private static readonly Dictionary<string, MessageOrigin[]> Callers = new(StringComparer.Ordinal)
     {
-        ["ClusterGate"] = [MessageOrigin.DirectSend, MessageOrigin.MappedEndpoint],
+        ["LeaderCommandRunner"] = [MessageOrigin.DirectSend, MessageOrigin.MappedEndpoint],
         ["ForwardedCommandRunner"] = [MessageOrigin.ForwardedSend, MessageOrigin.SendToOwner, MessageOrigin.BusCommandOnTheLeader],
         ["LocalCommandReceiver"] = [MessageOrigin.BusCommand, MessageOrigin.CustomSource],
         ["EventDeliveryDispatcher"] = [MessageOrigin.OutboxEvent, MessageOrigin.BusEvent],

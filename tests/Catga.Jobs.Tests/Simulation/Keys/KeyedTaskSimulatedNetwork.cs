@@ -1,5 +1,6 @@
 using Catga.Cluster;
 using Catga.Cluster.KeyedTasks;
+using Catga.Cluster.Leadership;
 using Catga.Cluster.Locks;
 using Catga.Jobs.Tests.Simulation.Worlds;
 
@@ -49,7 +50,17 @@ internal sealed class KeyedTaskSimulatedNetwork(KeyedTaskScenario scenario, Keye
 
     private ValueTask<CatgaResult<T>> AskLeaderAsync<T>(
         Func<LockService, ValueTask<CatgaResult<T>>> ask, CancellationToken cancellationToken) =>
-        CallAsync(scenario.Leader, node => ask(node.Services.GetRequiredService<LockService>()), cancellationToken);
+        CallAsync(
+            scenario.Leader,
+            async node =>
+            {
+                // This is what the cluster gate does for a forwarded request.
+                using IDisposable? admission = node.Services.GetRequiredService<OwnLeadershipTracker>().Current is { } term
+                    ? node.Services.GetRequiredService<LeadershipScope>().Enter(term)
+                    : null;
+                return await ask(node.Services.GetRequiredService<LockService>());
+            },
+            cancellationToken);
 
     // A request in flight still arrives after its sender has stopped waiting.
     private async ValueTask<CatgaResult<T>> CallAsync<T>(

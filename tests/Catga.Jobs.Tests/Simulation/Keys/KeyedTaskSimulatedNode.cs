@@ -34,6 +34,7 @@ internal sealed class KeyedTaskSimulatedNode : SimulatedClusterNode
             .AddSingleton<IClusterMessenger, KeyedTaskSimulatedNetwork>()
             .AddSingleton<IKeyFences>(new SimulatedFenceStore(scenario, this))
             .AddSingleton<CommandScope>()
+            .AddSingleton<LeadershipScope>()
             .AddSingleton<NodeLocks>()
             .AddSingleton<NodeReports>()
             .AddSingleton<DrainedNodes>()

@@ -35,4 +35,6 @@ namespace Probes;
 [JsonSerializable(typeof(Ship))]
 [JsonSerializable(typeof(Shipped))]
 [JsonSerializable(typeof(Weigh))]
+[JsonSerializable(typeof(Fail))]
+[JsonSerializable(typeof(Measure))]
 internal sealed partial class ProbeJson : JsonSerializerContext;

@@ -22,6 +22,7 @@ await ValidationProbes.RunAsync(runner);
 await ResultProbes.RunAsync(runner);
 await ValueProbes.RunAsync(runner);
 await WorkProbes.RunAsync(runner);
+await OutcomeProbes.RunAsync(runner);
 foreach (string code in warnings.Codes)
     Console.WriteLine($"warning {code}");
 
