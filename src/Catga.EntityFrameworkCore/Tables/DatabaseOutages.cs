@@ -40,11 +40,15 @@ internal sealed class DatabaseOutages(DatabaseScopes scopes, Type contextType, I
     };
 
     /// <summary>Probes the database once, and returns whether it has responded in time.</summary>
-    internal async Task<bool> RespondsAsync()
+    /// <returns>Null if no connection became available, which a busy pool causes too.</returns>
+    internal async Task<bool?> RespondsAsync()
     {
-        long start = TimeProvider.System.GetTimestamp();
-        return await ProbeAsync().ConfigureAwait(false) is null
-            && TimeProvider.System.GetElapsedTime(start) < ProbeTimeout * 0.9;
+        long? openedAt = null;
+        Exception? failure = await ProbeAsync(() => openedAt = TimeProvider.System.GetTimestamp(), ProbeTimeout * 2)
+            .ConfigureAwait(false);
+        return failure is not null && IsLostConnection(failure) ? false
+            : openedAt is { } start ? failure is null && TimeProvider.System.GetElapsedTime(start) < ProbeTimeout
+            : null;
     }
 
     public void Dispose() => _stopped.Cancel();
@@ -65,14 +69,14 @@ internal sealed class DatabaseOutages(DatabaseScopes scopes, Type contextType, I
     }
 
     /// <summary>Returns why the database does not respond; null if it does, or if the probe cannot tell.</summary>
-    private async Task<Exception?> ProbeAsync()
+    private async Task<Exception?> ProbeAsync(Action? onOpened = null, TimeSpan? timeout = null)
     {
-        using CancellationTokenSource limit = new(ProbeTimeout);
+        using CancellationTokenSource limit = new(timeout ?? ProbeTimeout);
         try
         {
             AsyncServiceScope scope = scopes.Open(contextType, out DbContext context);
             await using (scope.ConfigureAwait(false))
-                await QueryAsync(context.Database.GetDbConnection(), limit.Token).ConfigureAwait(false);
+                await QueryAsync(context.Database.GetDbConnection(), onOpened, limit.Token).ConfigureAwait(false);
             return null;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
@@ -85,7 +89,7 @@ internal sealed class DatabaseOutages(DatabaseScopes scopes, Type contextType, I
         }
     }
 
-    private static async Task QueryAsync(DbConnection connection, CancellationToken cancellationToken)
+    private static async Task QueryAsync(DbConnection connection, Action? onOpened, CancellationToken cancellationToken)
     {
         if (connection.State != System.Data.ConnectionState.Closed)
             return; // The application owns the connection.
@@ -93,6 +97,7 @@ internal sealed class DatabaseOutages(DatabaseScopes scopes, Type contextType, I
         await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            onOpened?.Invoke();
             using DbCommand command = connection.CreateCommand();
             command.CommandText = "SELECT 1";
             await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);

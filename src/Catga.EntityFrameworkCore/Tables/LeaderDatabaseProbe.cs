@@ -17,9 +17,12 @@ internal static class LeaderDatabaseProbe
         for (int failures = 0; ;)
         {
             await Task.Delay(Interval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            bool hasFailed = cluster.Members.Count > 1
-                && !await database.RespondsAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-            failures = hasFailed ? failures + 1 : 0;
+            bool? responds = cluster.Members.Count > 1
+                ? await database.RespondsAsync().WaitAsync(cancellationToken).ConfigureAwait(false)
+                : true;
+
+            // Without an earlier failure, a missing connection only shows that the leader is busy.
+            failures = (responds ?? failures == 0) ? 0 : failures + 1;
             if (failures >= FailuresUntilHandOver)
                 term.Resign?.Invoke("its database does not respond in time");
         }

@@ -94,6 +94,7 @@ internal sealed class CommitFenceInterceptor(
     // With MultipleActiveResultSets, an application can save while it reads, but no transaction can begin then.
     private static bool CanBeginTransaction(DbContext context) =>
         System.Transactions.Transaction.Current is null
+        && System.Transactions.TransactionsDatabaseFacadeExtensions.GetEnlistedTransaction(context.Database) is null
         && !(context.Dialect() is SqlServerDialect
             && SqlServerDialect.HasMars(context.Database.GetDbConnection().ConnectionString));
 

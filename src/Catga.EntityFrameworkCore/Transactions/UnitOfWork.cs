@@ -30,15 +30,13 @@ internal sealed class UnitOfWork(
     private Func<Task>? _onStarted;
     private Type? _runningAttempt;
     private bool _hasEvents;
-    private TransactionLocks? _locks;
     private LockHandOff? _handOff;
 
     internal UnitOfWorkState State => _state;
 
     public TransactionLocks? Locks => _state == UnitOfWorkState.Ended
         ? null
-        : LazyInitializer.EnsureInitialized(ref _locks, () => new(
-            _outer?.Locks, LazyInitializer.EnsureInitialized(ref _handOff, () => new(this)).AddAsync));
+        : LazyInitializer.EnsureInitialized(ref _handOff, () => new(this, _outer?.Locks)).Locks;
 
     internal TransactionBoundary Boundary => boundary;
 
@@ -163,7 +161,7 @@ internal sealed class UnitOfWork(
     }
 
     /// <inheritdoc cref="TransactionLocks.FindLoss"/>
-    internal CatgaError? FindLostLock() => _locks?.FindLoss();
+    internal CatgaError? FindLostLock() => _handOff?.Locks.FindLoss();
 
     public async ValueTask DisposeAsync()
     {
@@ -174,8 +172,8 @@ internal sealed class UnitOfWork(
         }
         finally
         {
-            if (_locks is not null)
-                await _locks.EndAsync().ConfigureAwait(false);
+            if (_handOff is not null)
+                await _handOff.Locks.EndAsync().ConfigureAwait(false);
         }
     }
 

@@ -9,13 +9,20 @@ namespace Catga.Cluster;
 /// </remarks>
 /// <param name="outer">The locks of the transaction whose handler has begun this one; null if there is none.</param>
 /// <param name="onAcquired">Makes the transaction see everything that former holders of a lock have committed.</param>
-internal sealed class TransactionLocks(TransactionLocks? outer, Func<string, CancellationToken, Task> onAcquired)
+/// <param name="tryForget">Whether the transaction has done nothing yet, and so needs no disposed lock.</param>
+internal sealed class TransactionLocks(
+    TransactionLocks? outer, Func<string, CancellationToken, Task> onAcquired, Func<string, bool>? tryForget = null)
 {
     private readonly Lock _lock = new();
     private readonly KeyedAsyncLock<string> _turns = new();
     private readonly Dictionary<string, DistributedLock> _kept = new(StringComparer.Ordinal);
     private readonly HashSet<string> _inUse = new(StringComparer.Ordinal);
     private bool _hasEnded;
+    private int _acquiringCount;
+    private volatile bool _hasParallelCallers;
+
+    /// <summary>Whether tasks of the handler have acquired locks at the same time.</summary>
+    internal bool HasParallelCallers => _hasParallelCallers;
 
     /// <summary>Acquires a lock that this transaction already keeps, or else asks the cluster for it.</summary>
     internal async ValueTask<DistributedLock?> TryAcquireAsync(
@@ -28,9 +35,15 @@ internal sealed class TransactionLocks(TransactionLocks? outer, Func<string, Can
         // The parallel tasks of one handler still exclude each other.
         KeyedAsyncLock<string>.Ticket turn = _turns.Enqueue(resource);
         DistributedLock? lent = null;
+        if (Interlocked.Increment(ref _acquiringCount) > 1)
+            _hasParallelCallers = true;
         try
         {
             if (!await turn.WaitAsync(timeout, clock, cancellationToken).ConfigureAwait(false))
+                return null;
+
+            // Another holder may have it by now. It stays in the list, and so prevents the commit.
+            if (HasLost(resource))
                 return null;
 
             // The outer transaction waits for this one, so its lock could never become free.
@@ -54,6 +67,7 @@ internal sealed class TransactionLocks(TransactionLocks? outer, Func<string, Can
         }
         finally
         {
+            Interlocked.Decrement(ref _acquiringCount);
             if (lent is null)
                 turn.Dispose();
         }
@@ -91,6 +105,12 @@ internal sealed class TransactionLocks(TransactionLocks? outer, Func<string, Can
             return _kept.ContainsKey(resource) || outer?.Keeps(resource) == true;
     }
 
+    private bool HasLost(string resource)
+    {
+        lock (_lock)
+            return _kept.GetValueOrDefault(resource) is { IsValid: false };
+    }
+
     private DistributedLock? Resume(string resource)
     {
         lock (_lock)
@@ -120,8 +140,9 @@ internal sealed class TransactionLocks(TransactionLocks? outer, Func<string, Can
             lock (_lock)
             {
                 _inUse.Remove(held.Resource);
-                if (!_hasEnded)
+                if (!_hasEnded && tryForget?.Invoke(held.Resource) != true)
                     return;
+                _kept.Remove(held.Resource);
             }
 
             await held.DisposeAsync().ConfigureAwait(false);

@@ -80,6 +80,34 @@ public sealed class LockInTransactionTests : ApplicationTest
             .ToListAsync(TestContext.Current.CancellationToken));
     }
 
+    [Theory]
+    [InlineData("in parallel", "20 held")]
+    [InlineData("while reading", "2 held")]
+    [InlineData("after its loss", "Nothing was saved, because the lock 'seat' was lost before the commit. Try again.")]
+    public async Task A_handler_can_acquire_locks_at_any_time(string time, string expected)
+    {
+        await using TestCluster cluster = await LaunchAsync("database");
+        await using AsyncServiceScope scope = cluster.Followers[0].Services.CreateAsyncScope();
+
+        CatgaResult<string> result = await scope.ServiceProvider.GetRequiredService<ISender>()
+            .SendAsync(new Acquire(time, () => cluster.Clock.Advance(TimeSpan.FromMinutes(10)))).InTimeAsync();
+
+        Assert.Equal(expected, result.Match(text => text, error => error.Message));
+    }
+
+    [Fact]
+    public async Task A_transaction_that_has_done_nothing_does_not_keep_a_lock()
+    {
+        await using TestCluster cluster = await LaunchAsync("database");
+        Task<CatgaResult<Unit>> calling = cluster.Leader.Services.GetRequiredService<ISender>().SendAsync(new Call()).InTimeAsync();
+        await _pause.Reached.Task.InTimeAsync();
+
+        string sale = await SellAsync(cluster.Leader, new(UsesLeaderLock: false, TimeSpan.Zero));
+        _pause.Ended.SetResult();
+
+        Assert.Equal(("sold", null), (sale, (await calling).Error));
+    }
+
     private static async Task<string> SellAsync(TestNode node, Sell sell)
     {
         await using AsyncServiceScope scope = node.Services.CreateAsyncScope();
@@ -183,6 +211,55 @@ public sealed class LockInTransactionTests : ApplicationTest
         {
             await using DistributedLock? held = await locks.TryAcquireAsync("seat", Forever, cancellationToken);
             return await seat.TryTakeAsync() ? "sold" : "taken";
+        }
+    }
+
+    internal sealed record Acquire(string Time, Action LoseLocks) : ICommand<string>;
+
+    internal sealed class AcquireHandler(IClusterLocks locks, Office office) : IRequestHandler<Acquire, string>
+    {
+        public async ValueTask<CatgaResult<string>> HandleAsync(Acquire request, CancellationToken cancellationToken)
+        {
+            List<bool> held = [];
+            office.AddRange(new Purchase(Guid.NewGuid(), "tea"), new Purchase(Guid.NewGuid(), "milk"));
+            await office.SaveChangesAsync(cancellationToken);
+            if (request.Time == "in parallel")
+            {
+                held.AddRange(await Task.WhenAll(Enumerable.Range(0, 20).Select(seat => HoldAsync($"seat {seat}"))));
+            }
+            else if (request.Time == "while reading")
+            {
+                await foreach (Purchase purchase in office.Purchases.AsAsyncEnumerable())
+                    held.Add(await HoldAsync(purchase.Item));
+            }
+            else
+            {
+                await HoldAsync("seat");
+                request.LoseLocks();
+                Assert.False(await HoldAsync("seat"));
+            }
+
+            return $"{held.Count(each => each)} held";
+
+            async Task<bool> HoldAsync(string resource)
+            {
+                await using DistributedLock? one = await locks.TryAcquireAsync(resource, Forever, cancellationToken);
+                return one is not null;
+            }
+        }
+    }
+
+    internal sealed record Call : ICommand;
+
+    [Transactional]
+    internal sealed class CallHandler(IClusterLocks locks, Pause pause) : IRequestHandler<Call>
+    {
+        public async ValueTask<CatgaResult<Unit>> HandleAsync(Call request, CancellationToken cancellationToken)
+        {
+            await (await locks.TryAcquireAsync("seat", Forever, cancellationToken))!.DisposeAsync();
+            pause.Reached.SetResult();
+            await pause.Ended.Task;
+            return Unit.Value;
         }
     }
 }

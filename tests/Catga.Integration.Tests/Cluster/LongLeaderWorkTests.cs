@@ -66,6 +66,22 @@ public sealed class LongLeaderWorkTests : ApplicationTest
     }
 
     [Fact]
+    public async Task New_commands_wait_for_a_hand_over_that_takes_longer_than_the_forwarding_timeout()
+    {
+        await using TestCluster cluster = await LaunchAsync(services => services.AddSingletonTask<ImportTask>());
+        (TestNode leader, TestNode follower) = (cluster.Leader, cluster.Followers[0]);
+        await _work.Started.Task.InTimeAsync();
+        Task stopped = leader.Services.GetRequiredService<IHost>().StopAsync(TestContext.Current.CancellationToken);
+        await UntilAsync("the hand-over has begun", () => !CoordinatorOf(leader).IsLeader);
+
+        Task<CatgaResult<Unit>[]> sent = Task.WhenAll(SendAsync(leader, new Import()), SendAsync(follower, new Import()));
+        await _work.LastAsync(cluster, TimeSpan.FromSeconds(20));
+        await cluster.RunUntilAsync(() => sent.IsCompleted && stopped.IsCompleted, Step, Deadline.Default);
+
+        Assert.All(await sent, result => Assert.Null(result.Error));
+    }
+
+    [Fact]
     public async Task The_lock_of_a_stopping_leader_stays_with_its_holder()
     {
         await using TestCluster cluster = await LaunchAsync(

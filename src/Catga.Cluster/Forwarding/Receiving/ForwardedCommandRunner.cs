@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Catga.Background;
+using Catga.Cluster.Leadership;
 using Catga.Execution;
 using Catga.Inbox;
 using Catga.Messaging;
@@ -15,6 +16,7 @@ namespace Catga.Cluster.Forwarding.Receiving;
 internal sealed class ForwardedCommandRunner(
     ForwardedCommandReader reader,
     IClusterCoordinator coordinator,
+    LeaderWaitQueue leaderWait,
     OwnedKeys owned,
     RecordedReplyPolicy recordedReplies,
     CommandExecutor executor,
@@ -114,8 +116,15 @@ internal sealed class ForwardedCommandRunner(
             return await started.WaitAsync(_options.Timeout, clock, cancellationToken).ConfigureAwait(false);
         }
 
-        // 5. Redirect the sender if this node does not have the required role.
+        // 5. Redirect the sender if this node does not have the required role. During a hand-over, there is no other
+        // leader yet. The command then waits here, where the sender's timeout does not apply.
         ClusterStatus status = coordinator.Status;
+        if (kind.Role == ReceiverRole.Leader && command.HasNoDeadline
+            && await leaderWait.WaitForHandOverAsync(status, cancellationToken).ConfigureAwait(false))
+        {
+            status = coordinator.Status;
+        }
+
         if (kind.Role != ReceiverRole.Owner && target.NeedsLeader && status.UnconfirmedTerm is { } term)
         {
             TimeSpan limit = _options.AttemptTimeout / 2;

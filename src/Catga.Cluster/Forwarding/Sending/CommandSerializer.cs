@@ -91,10 +91,9 @@ internal sealed class CommandSerializer(
             TraceParent = cause?.Id,
             TraceState = cause?.TraceStateString,
         };
-        if (FindTooLarge(written) is { } tooLarge)
-            return tooLarge;
-        command = written;
-        return null;
+        CatgaError? tooLarge = FindTooLarge(written);
+        command = tooLarge is null ? written : null;
+        return tooLarge;
     }
 
     /// <summary>Reads the result from a node's response.</summary>

@@ -110,7 +110,9 @@ internal sealed class ClusterGate(
                         start = clock.GetTimestamp(); // The former leader has spent that time on the handler.
                     break;
                 case GateStep.WaitForLeader:
-                    if (await queue.WaitAsync(left, cancellationToken).ConfigureAwait(false) is null)
+                    if (await queue.WaitForHandOverAsync(status, cancellationToken).ConfigureAwait(false))
+                        start = clock.GetTimestamp();
+                    else if (await queue.WaitAsync(left, cancellationToken).ConfigureAwait(false) is null)
                         return ClusterErrors.NoLeader(status.NoLeaderReason);
                     break;
                 case GateStep.RefuseForLostState:

@@ -7,6 +7,35 @@ internal sealed class LeaderWaitQueue(IClusterCoordinator coordinator, int capac
 {
     private int _waitingCount;
 
+    /// <summary>Waits while this node finishes its work before a hand-over, which has its own time limit.</summary>
+    /// <returns>False if there is no hand-over, or if too many requests are already waiting.</returns>
+    public async ValueTask<bool> WaitForHandOverAsync(ClusterStatus status, CancellationToken cancellationToken)
+    {
+        if (status is not { LeaderEndpoint: null, OngoingTerm: { Ending.IsCancellationRequested: true } term }
+            || term.Lost.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(term.Lost, cancellationToken);
+        try
+        {
+            if (Interlocked.Increment(ref _waitingCount) > capacity)
+                return false;
+
+            await coordinator.WaitForLeaderAsync(either.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return term.Lost.IsCancellationRequested;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingCount);
+        }
+    }
+
     /// <summary>Waits at most <paramref name="timeout"/> until a leader is known.</summary>
     /// <returns>
     /// A status that identifies the leader; null after a timeout, or if too many requests are already waiting.
