@@ -115,16 +115,15 @@ public sealed class ForwardedCommandBatchingTests
             // The test completes the command, so no timeout may end it first.
             LeaderFollowerFixture.Impatient(builder);
             builder.Configuration["Cluster:Forwarding:AttemptTimeout"] = "00:01:00";
-            builder.Configuration["Cluster:HandOverTimeout"] = "00:01:00";
+            builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMinutes(5));
         });
         nodes.Leader.Parking.Close();
         Task<CatgaResult<string>> begun = nodes.Follower.Mediator.SendAsync(new PlaceOrder("tea")).AsTask();
         await nodes.Leader.Parking.Arrived.InTimeAsync();
         Task stopping = nodes.Leader.StopAsync();
 
-        CatgaResult<Unit> late = await nodes.Follower.Mediator.SendAsync(new Restock(1)).InTimeAsync();
-        while (late.Error?.Code != ClusterErrorCodes.NoLeader)
-            late = await nodes.Follower.Mediator.SendAsync(new Restock(1)).InTimeAsync();
+        IClusterCoordinator leader = nodes.Leader.Services.GetRequiredService<IClusterCoordinator>();
+        await Poll.UntilAsync("the hand-over has begun", () => !leader.IsLeader);
         nodes.Leader.Parking.Open();
 
         Assert.Equal("ordered tea", (await begun.InTimeAsync()).Value);

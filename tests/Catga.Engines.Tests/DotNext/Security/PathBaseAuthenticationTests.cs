@@ -2,6 +2,7 @@ using System.Net;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.DotNext;
 using Catga.TestKit.Network;
+using Catga.TestKit.Waiting;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Http;
 using Microsoft.AspNetCore.Builder;
@@ -85,7 +86,12 @@ public sealed class PathBaseAuthenticationTests
             builder.Configuration["Cluster:AllowedPort"] = $"{_ports[0]}";
         builder.Services.UseConsensusOnlyLog().UseInMemoryConfigurationStorage();
         builder.JoinCluster((HttpClusterMemberConfiguration member, IConfiguration _, IHostEnvironment _) =>
-            (member.PublicEndPoint, member.ColdStart) = (new Uri($"http://127.0.0.1:{_ports[0]}"), true));
+        {
+            (member.PublicEndPoint, member.ColdStart) = (new Uri($"http://127.0.0.1:{_ports[0]}"), true);
+
+            // By default, the signing client must connect within the election timeout, which a busy machine can miss.
+            member.RpcTimeout = member.RequestTimeout = Deadline.Default;
+        });
         builder.Services.UseDotNextCluster().AddCatgaCluster();
 
         WebApplication node = builder.Build();
