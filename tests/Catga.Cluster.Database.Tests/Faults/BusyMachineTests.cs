@@ -29,6 +29,7 @@ public sealed partial class BusyMachineTests(DatabaseServersFixture servers)
         await replicas.StartAsync();
         await Poll.UntilAsync(() => replicas.Confirmed > 200);
         (int confirmed, int failed, int earlierStarts) = (replicas.Confirmed, replicas.Unconfirmed, ReadTermsOfTask().Length);
+        Assert.NotEqual(0, earlierStarts);
 
         await using (CpuLoadGenerator.Start(4))
             await Poll.LastAsync(TimeSpan.FromMinutes(5));
