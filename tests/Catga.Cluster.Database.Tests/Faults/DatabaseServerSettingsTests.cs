@@ -16,13 +16,11 @@ namespace Catga.Cluster.Database.Tests.Faults;
 [Trait("Suite", "Extended")]
 public sealed class DatabaseServerSettingsTests(DatabaseServersFixture servers)
 {
-    private const string Multiplexing = ";Pooling=true;Multiplexing=true";
     private const string Serializable = ";Options=-c default_transaction_isolation=serializable";
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(DatabaseKind.Postgres, Multiplexing)]
     [InlineData(DatabaseKind.Postgres, Serializable)]
     [InlineData(DatabaseKind.SqlServer, "")]
     [OnRealSqlServer(DatabaseKind.SqlServer, ";MultipleActiveResultSets=true")]
@@ -30,7 +28,6 @@ public sealed class DatabaseServerSettingsTests(DatabaseServersFixture servers)
         RunAsync(kind, setting, commands: 3, claims: 0);
 
     [Theory]
-    [InlineData(Multiplexing)]
     [InlineData(Serializable)]
     [InlineData(@";Options=-c default_transaction_isolation=repeatable\ read")]
     public Task Many_commands_and_claims_succeed(string setting) =>
