@@ -35,7 +35,7 @@ internal sealed class DotNextLeadership(long term, TimeSpan leaseTime, Cancellat
         }
     }
 
-    /// <summary>Whether no other node can have been elected. Each read checks the clock.</summary>
+    /// <summary>Whether the lease is still valid, which rules out another leader. Reads the clock.</summary>
     public bool IsConfirmed
     {
         get

@@ -56,7 +56,7 @@ internal sealed class RunCommandSender(
         if (command is null && UnreadableValueException.In(outcome.Exception) is { } refusal)
             return unreadable.Postpone(run, refusal);
 
-        // A command that the handler has sent can have asked for the hold on another node.
+        // The hold may come from a nested command that ran on another node.
         TimeSpan? hold = CurrentRun.FindHold((outcome.Exception as CatgaException)?.Error ?? outcome.Result.Error);
         active.Hold ??= hold;
         bool isHeld = hold is not null;

@@ -4,7 +4,7 @@ namespace Catga.Cluster.Leadership;
 
 /// <summary>Finds out from the running work what a request may do without a new decision.</summary>
 /// <remarks>
-/// A command that was forwarded, or that gets a scope of its own, is admitted before it enters its chain. Its
+/// A forwarded command, or one that runs in a separate scope, is admitted before its pipeline starts. Its
 /// <see cref="RunningCommand"/> carries that admission to the gate.
 /// </remarks>
 internal sealed class AdmissionReader(
