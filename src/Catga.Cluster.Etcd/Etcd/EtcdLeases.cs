@@ -1,6 +1,8 @@
-using System.Text;
 using System.Text.Json;
 using Catga.Cluster.Leases;
+using Etcdserverpb;
+using Google.Protobuf;
+using Mvccpb;
 
 namespace Catga.Cluster.Database.Etcd;
 
@@ -8,24 +10,24 @@ namespace Catga.Cluster.Database.Etcd;
 internal sealed class EtcdLeases(EtcdClient etcd, string cluster, ILogger<EtcdLeases> logger) : ILeaseStore
 {
     private readonly Dictionary<string, LeaseRevision> _stamps = new(StringComparer.Ordinal);
-    private long _nextCheck;
 
-    /// <summary>How many old revisions cause a warning. Three idle nodes write this many in about five days.</summary>
-    public long MaxRevisions { get; init; } = 500_000;
+    /// <summary>For how many renewals etcd keeps its history at least. An idle leader needs a day for them.</summary>
+    public long KeptRenewals { get; init; } = 50_000;
 
-    // The character '0' follows '/' in byte order, so the range covers exactly the keys with the prefix.
-    private RangeRequest Range => new(Bytes($"{cluster}/"), Bytes($"{cluster}0"));
+    private EtcdHistory History => field ??= new(etcd, KeyOf(LeaseRecord.Leader), KeptRenewals, logger);
 
     public async Task<IReadOnlyList<LeaseRecord>> ReadAsync(CancellationToken cancellationToken)
     {
-        RangeReply reply = await etcd.ReadAsync(Range, cancellationToken).ConfigureAwait(false);
-        await CheckHistoryAsync(reply.Header.Revision, cancellationToken).ConfigureAwait(false);
+        // The character '0' follows '/' in byte order, so the range covers exactly the keys with the prefix.
+        RangeRequest range = new() { Key = KeyOf(""), RangeEnd = ByteString.CopyFromUtf8($"{cluster}0") };
+        RangeResponse reply = (await etcd.ReadAsync(range, cancellationToken).ConfigureAwait(false))!;
+        await History.LimitAsync(reply, cancellationToken).ConfigureAwait(false);
         List<LeaseRecord> records = [];
-        foreach (KeyValue pair in reply.Kvs ?? [])
+        foreach (KeyValue pair in reply.Kvs)
         {
             // The range of the cluster "shop" also contains the keys of "shop/europe", so compare the whole key.
             LeaseRecord record = Read(pair);
-            if (!pair.Key.AsSpan().SequenceEqual(KeyOf(record.Name)))
+            if (pair.Key != KeyOf(record.Name))
                 continue;
 
             _stamps[record.Name] = new LeaseRevision(record.Version, record.Holder, pair.ModRevision);
@@ -54,52 +56,41 @@ internal sealed class EtcdLeases(EtcdClient etcd, string cluster, ILogger<EtcdLe
             revision = stamp.Revision;
         }
 
-        byte[]? value = next is null ? null : JsonSerializer.SerializeToUtf8Bytes(next, LeaseJson.Default.LeaseRecord);
-        TransactionReply reply =
-            await etcd.ChangeAsync(KeyOf(name), revision, value, cancellationToken).ConfigureAwait(false);
+        ByteString key = KeyOf(name);
+        RequestOp change = next is null
+            ? new() { RequestDeleteRange = new() { Key = key } }
+            : new() { RequestPut = new() { Key = key, Value = Write(next) } };
+        TxnRequest request = new()
+        {
+            Compare = { new Compare { Target = Compare.Types.CompareTarget.Mod, Key = key, ModRevision = revision } },
+            Success = { change },
+        };
+        TxnResponse reply = await etcd.ChangeAsync(request, cancellationToken).ConfigureAwait(false);
         if (reply.Succeeded && next is not null)
             _stamps[name] = new LeaseRevision(next.Version, next.Holder, reply.Header.Revision);
         return reply.Succeeded;
     }
 
-    // Each renewal adds a revision. Compaction affects all keys in etcd, so it is left to the operator.
-    private async Task CheckHistoryAsync(long revision, CancellationToken cancellationToken)
-    {
-        if (revision <= MaxRevisions || revision < _nextCheck)
-            return;
-
-        _nextCheck = revision + (MaxRevisions / 10);
-        try
-        {
-            await etcd.ReadAsync(Range with { Revision = revision - MaxRevisions }, cancellationToken)
-                .ConfigureAwait(false);
-            LeaseLog.HistoryGrows(logger, MaxRevisions);
-        }
-        catch (EtcdException refusal) when (refusal.IsCompacted)
-        {
-            // Old revisions are being compacted, so no warning is needed.
-        }
-    }
+    private static ByteString Write(LeaseRecord record) =>
+        ByteString.CopyFrom(JsonSerializer.SerializeToUtf8Bytes(record, LeaseJson.Default.LeaseRecord));
 
     private static LeaseRecord Read(KeyValue pair)
     {
         try
         {
-            return JsonSerializer.Deserialize(pair.Value ?? [], LeaseJson.Default.LeaseRecord)
+            return JsonSerializer.Deserialize(pair.Value.Span, LeaseJson.Default.LeaseRecord)
                 ?? throw new JsonException();
         }
         catch (JsonException failure)
         {
             throw new InvalidOperationException(
-                $"The etcd key {Encoding.UTF8.GetString(pair.Key)} is not a Catga lease. Give the cluster a name that "
+                $"The etcd key {pair.Key.ToStringUtf8()} is not a Catga lease. Give the cluster a name that "
                 + "is not a prefix of other keys.",
                 failure);
         }
     }
 
-    private byte[] KeyOf(string name) => Bytes($"{cluster}/{name}");
-
-    private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
+    private ByteString KeyOf(string name) => ByteString.CopyFromUtf8($"{cluster}/{name}");
 
     /// <summary>The revision in which a lease was changed to this version.</summary>
     private sealed record LeaseRevision(long Version, string Holder, long Revision);

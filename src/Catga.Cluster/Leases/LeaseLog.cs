@@ -25,9 +25,9 @@ internal static partial class LeaseLog
     internal static partial void NameIsTaken(ILogger logger, string nodeId, string machine, string endpoint);
 
     [LoggerMessage(EventId = 4304, Level = LogLevel.Warning,
-        Message = "Etcd keeps more than {Count} old revisions, and each lease renewal adds one. Without compaction, it "
-            + "fills up and rejects all writes. Start etcd with --auto-compaction-retention=1h")]
-    internal static partial void HistoryGrows(ILogger logger, long count);
+        Message = "Catga cannot compact etcd, which will fill up and then reject all writes. {Reason} Start etcd with "
+            + "--auto-compaction-retention=1h")]
+    internal static partial void HistoryGrows(ILogger logger, string reason);
 
     [LoggerMessage(EventId = 4305, Level = LogLevel.Warning,
         Message = "The database rejected a commit from this leader because the 'leader' row in CatgaFences was deleted "

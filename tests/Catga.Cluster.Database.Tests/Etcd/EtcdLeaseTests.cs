@@ -6,11 +6,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Catga.Cluster.Database.Tests.Etcd;
 
-public class EtcdLeaseTests(EtcdServer server) : LeaseContract
+public sealed class EtcdLeaseTests(EtcdServer server) : LeaseContract
 {
     private string _cluster = "";
-
-    protected virtual EtcdOptions Options => new();
 
     protected override Task CreateAsync()
     {
@@ -20,12 +18,5 @@ public class EtcdLeaseTests(EtcdServer server) : LeaseContract
     }
 
     private protected override Task<ILeaseStore> OpenAsync() => Task.FromResult<ILeaseStore>(
-        new EtcdLeases(new EtcdClient(server.CreateClient, [], Options), _cluster, NullLogger<EtcdLeases>.Instance));
-}
-
-/// <summary>The same rules with gRPC, which a node uses if it has a certificate.</summary>
-[Trait("Suite", "Extended")]
-public sealed class EtcdGrpcLeaseTests(EtcdServer server) : EtcdLeaseTests(server)
-{
-    protected override EtcdOptions Options => new() { CertificateFile = "only the HTTP client would read it" };
+        new EtcdLeases(new EtcdClient(server.CreateClient, [], new()), _cluster, NullLogger<EtcdLeases>.Instance));
 }

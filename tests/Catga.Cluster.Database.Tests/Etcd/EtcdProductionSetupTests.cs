@@ -62,13 +62,22 @@ public sealed class EtcdProductionSetupTests
 
         await using SingleNodeTestHost stranger = await StartAsync(etcd, FilesOf(etcd, "stranger"));
         await using SingleNodeTestHost withoutAuthority = await StartAsync(etcd, FilesOf(etcd, "shop")[1..]);
-        await using SingleNodeTestHost withHandler = new(services => services.AddEtcdEngine(etcd.Addresses[0], "shop")
-            .AddHttpClient("CatgaEtcd").ConfigurePrimaryHttpMessageHandler(() => etcd.CreateHandler("shop")));
-        await withHandler.StartAsync();
 
         Assert.Contains(Problem, await stranger.LogsAsync("permission denied"));
         Assert.Contains(Problem, await withoutAuthority.LogsAsync("remote certificate is invalid"));
-        Assert.Contains("CommonName", await withHandler.LogsAsync("Cluster:Etcd:CertificateFile"));
+    }
+
+    [Fact]
+    public async Task A_node_leads_with_a_client_certificate_in_its_own_handler()
+    {
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync(usesTls: true);
+        await etcd.RequireUsersAsync();
+        await using SingleNodeTestHost node = new(services => services.AddEtcdEngine(etcd.Addresses[0], "shop")
+            .AddHttpClient("CatgaEtcd").ConfigurePrimaryHttpMessageHandler(() => etcd.CreateHandler("shop")));
+
+        await node.StartAsync();
+
+        await node.LeadsAsync();
     }
 
     [Theory]

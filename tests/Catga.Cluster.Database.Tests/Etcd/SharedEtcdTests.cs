@@ -2,12 +2,14 @@ using System.Collections.Concurrent;
 using Catga.Cluster.Database.Etcd;
 using Catga.Cluster.Database.Tests.Leases;
 using Catga.Cluster.Database.Tests.Notes;
+using Catga.Cluster.Leases;
 using Catga.TestKit.Engines;
+using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 
 namespace Catga.Cluster.Database.Tests.Etcd;
 
-/// <summary>An etcd that others use too, so that Catga must leave its history and its other keys alone.</summary>
+/// <summary>An etcd that others use too, so that Catga must keep its recent history and its other keys.</summary>
 public sealed class SharedEtcdTests
 {
     private const int History = 20;
@@ -16,23 +18,37 @@ public sealed class SharedEtcdTests
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 0)]
-    public async Task The_log_asks_for_compaction_if_nobody_removes_old_revisions(bool isCompacted, int warnings)
+    [Fact]
+    public async Task Renewals_do_not_fill_an_etcd_that_nobody_compacts()
     {
         await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync();
-        for (int change = 0; change <= History; change++)
-            await etcd.PutAsync("other", $"{change}");
-        if (isCompacted)
-            await etcd.PostAsync("kv/compaction", new { revision = History });
+        await etcd.PutAsync("other", "kept");
         EtcdLeases leases = Open(etcd, "shop");
 
-        await leases.ReadAsync(TestToken);
-        await leases.ReadAsync(TestToken);
+        LeaseRecord? held = null;
+        for (int version = 1; version <= 10 * History; version++)
+        {
+            LeaseRecord next = new() { Name = LeaseRecord.Leader, Version = version, Epoch = 1, Holder = "a", Milliseconds = 1 };
+            Assert.True(await leases.TryChangeAsync(held, next, TestToken));
+            held = Assert.Single(await leases.ReadAsync(TestToken));
+        }
 
-        Assert.Equal(warnings, _log.Count(line => line.Contains("--auto-compaction-retention", StringComparison.Ordinal)));
-        await etcd.PostAsync("kv/range", new { key = "other"u8.ToArray(), revision = isCompacted ? History : 2 });
+        Assert.Null(await ReadOtherAsync(etcd, revision: 8 * History));
+        Assert.Equal("kept", await ReadOtherAsync(etcd, revision: (9 * History) + 2));
+        Assert.Empty(_log);
+    }
+
+    [Fact]
+    public async Task The_changes_of_another_program_cause_no_compaction()
+    {
+        await using EtcdTestCluster etcd = await EtcdTestCluster.StartAsync();
+        await new LeaseElectionTestCluster(Open(etcd, "shop")).ElectAsync();
+        for (int change = 0; change < 4 * History; change++)
+            await etcd.PutAsync("other", $"{change}");
+
+        await Open(etcd, "shop").ReadAsync(TestToken);
+
+        Assert.Equal("", await ReadOtherAsync(etcd, revision: 1));
     }
 
     [Fact]
@@ -55,11 +71,14 @@ public sealed class SharedEtcdTests
         Assert.StartsWith("The etcd key shop/colour is not a Catga lease.", refusal.Message);
     }
 
-    private EtcdLeases Open(EtcdTestCluster etcd, string cluster) => new(
-        new EtcdClient(() => new(etcd.CreateHandler("shop")) { BaseAddress = new Uri(etcd.Addresses[0]) }, [], new()),
-        cluster,
-        new LoggerFactory([new RecordingLogger(_log)]).CreateLogger<EtcdLeases>())
-    {
-        MaxRevisions = History,
-    };
+    private static EtcdClient Connect(EtcdTestCluster etcd) =>
+        new(() => new(etcd.CreateHandler("shop")) { BaseAddress = new Uri(etcd.Addresses[0]) }, [], new());
+
+    private static async Task<string?> ReadOtherAsync(EtcdTestCluster etcd, long revision) =>
+        await Connect(etcd).ReadAsync(new() { Key = ByteString.CopyFromUtf8("other"), Revision = revision }, TestToken) is { } found
+            ? found.Kvs.SingleOrDefault()?.Value.ToStringUtf8() ?? ""
+            : null;
+
+    private EtcdLeases Open(EtcdTestCluster etcd, string cluster) =>
+        new(Connect(etcd), cluster, new LoggerFactory([new RecordingLogger(_log)]).CreateLogger<EtcdLeases>()) { KeptRenewals = History };
 }
