@@ -145,15 +145,11 @@ internal sealed class ProcessLivenessMonitor(
         TableStatements fences = new(context, typeof(FenceRow));
         foreach (HeartbeatRow row in owned)
         {
-            // If the process only timed out, its leases have not been renewed for just as long, and have expired.
-            if (hasEnded)
-            {
-                (string, object?)[] held = [(nameof(FenceRow.Resource), row.Work), (nameof(FenceRow.Token), row.Token)];
-                await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
-                    .ConfigureAwait(false);
-                leases.GetValueOrDefault(row.Work)?.RecordFreed();
-            }
-
+            // A renewal that waited for one of those sessions succeeds now, and would extend the lease.
+            (string, object?)[] held = [(nameof(FenceRow.Resource), row.Work), (nameof(FenceRow.Token), row.Token)];
+            await fences.Update([(nameof(FenceRow.HeldUntil), null)], held).RunAsync(cancellationToken)
+                .ConfigureAwait(false);
+            leases.GetValueOrDefault(row.Work)?.RecordFreed();
             await fences.Delete((nameof(FenceRow.Resource), row.Name)).RunAsync(cancellationToken)
                 .ConfigureAwait(false);
         }

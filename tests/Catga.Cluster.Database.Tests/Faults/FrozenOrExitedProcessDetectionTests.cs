@@ -125,6 +125,23 @@ public sealed class FrozenOrExitedProcessDetectionTests(DatabaseServersFixture s
 
     [Theory]
     [MemberData(nameof(Leases))]
+    public async Task A_renewal_that_arrives_after_its_process_has_frozen_does_not_extend_the_lease(DatabaseConnectionKind route, string work)
+    {
+        await StartAsync(route);
+        FencingToken token = (await LeaseOf(0, work).TryTakeAsync(TestToken))!.Value;
+        await PassAsync(1, 0);
+        await PassAsync(RoundsOfALease - 1, 1);
+
+        Assert.Equal(1, await ReadAsync(database => database.Set<FenceRow>()
+            .Where(row => row.Resource == work && row.Token == token.Value)
+            .ExecuteUpdateAsync(row => row.SetProperty(to => to.HeldUntil, DateTime.UnixEpoch), TestToken)));
+        await PassAsync(2, 1);
+
+        Assert.NotNull(await LeaseOf(1, work).TryTakeAsync(TestToken));
+    }
+
+    [Theory]
+    [MemberData(nameof(Leases))]
     [Trait("Suite", "CI")]
     public async Task A_lease_that_is_renewed_stays_with_its_process(DatabaseConnectionKind route, string work)
     {
