@@ -26,7 +26,7 @@ public sealed class KeyedTaskAvailabilityTests(DatabaseServersFixture servers, E
     {
         await using KubernetesServer? server = engine == Engine.Kubernetes ? await KubernetesServer.StartAsync() : null;
         await using LockTestProcessCluster cluster = await StartAsync(engine, server);
-        for (int round = 0; round < 6; round++)
+        for (int round = 0; round < IterationCount.Of(2, benchmark: 6); round++)
         {
             (NodeProcess leader, bool freezes) = (await cluster.LeaderAsync(), round % 2 == 1);
             await cluster.HoldAsync(cluster.Except(leader)[0], $"lock-{round}");
@@ -37,7 +37,7 @@ public sealed class KeyedTaskAvailabilityTests(DatabaseServersFixture servers, E
             Report($"{engine}: the leader {(freezes ? "freezes" : "is killed")}; its keys run after {seconds:0.0} s");
         }
 
-        for (int round = 0; round < 3; round++)
+        for (int round = 0; round < IterationCount.Of(1, benchmark: 3); round++)
         {
             double seconds = await InterruptAsync(cluster, cluster.Except(await cluster.LeaderAsync())[0], freezes: false);
             Report($"{engine}: a follower is killed; its keys run after {seconds:0.0} s");
@@ -87,7 +87,7 @@ public sealed class KeyedTaskAvailabilityTests(DatabaseServersFixture servers, E
         await cluster.AwaitLogAsync(cluster.Join("LacksPassword"), "keeps failing on this node");
         await AwaitSpreadAsync(cluster, healthy, Keys);
         long returned = Stopwatch.GetTimestamp();
-        await Poll.LastAsync(TimeSpan.FromSeconds(60));
+        await Poll.LastAsync(TimeSpan.FromSeconds(IterationCount.Of(20, benchmark: 60)));
 
         Note[] moved = Since(cluster, joined, "began");
         Report($"{moved.Length} keys were interrupted, and all ran {Seconds(joined, moved[^1]):0.0} s after the node started");

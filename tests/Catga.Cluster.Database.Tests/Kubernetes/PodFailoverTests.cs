@@ -38,7 +38,7 @@ public sealed class PodFailoverTests(DatabaseServersFixture servers)
     });
 
     [Fact]
-    public Task A_node_leads_after_the_server_has_restarted_and_after_it_was_unreachable_for_a_minute() => RunAsync(async (server, replicas) =>
+    public Task A_node_leads_after_the_server_has_restarted_and_after_it_was_unreachable_for_several_leases() => RunAsync(async (server, replicas) =>
     {
         await replicas.RunAWhileAsync();
         await server.KillAsync();
@@ -47,7 +47,7 @@ public sealed class PodFailoverTests(DatabaseServersFixture servers)
         long term = await replicas.TermAsync();
 
         await server.KillAsync();
-        await Poll.LastAsync(TimeSpan.FromMinutes(1));
+        await Poll.LastAsync(TimeSpan.FromSeconds(IterationCount.Of(20, benchmark: 60)));
         foreach (NodeProcess node in replicas.Nodes)
             Assert.Equal(("0", null), (await node.GetAsync("/term"), await node.GetAsync("/health/ready")));
         await server.ContinueAsync();

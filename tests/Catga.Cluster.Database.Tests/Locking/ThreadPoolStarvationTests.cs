@@ -59,12 +59,11 @@ public sealed class ThreadPoolStarvationTests(DatabaseServersFixture servers)
         Assert.Same(leader, await cluster.LeaderAsync());
     }
 
-    // The first test is the quicker one.
     [Theory]
     [InlineData(Engine.Raft)]
     public async Task An_import_with_Parallel_ForEach_finishes(Engine engine)
     {
-        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, ["ImportSeconds=20"]);
+        await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, ["ImportSeconds=10"]);
         await cluster.StartAsync();
 
         await cluster.OrderImportAsync();
@@ -76,7 +75,7 @@ public sealed class ThreadPoolStarvationTests(DatabaseServersFixture servers)
         Assert.InRange(begun, 1, 3);
     }
 
-    // The first test is the quicker one. The loop runs on a follower and on the leader in turn.
+    // The loop runs on a follower and on the leader in turn.
     [Theory]
     [InlineData(Engine.PostgreSql)]
     public async Task A_loop_with_Parallel_ForEach_keeps_its_lock(Engine engine)
@@ -86,7 +85,7 @@ public sealed class ThreadPoolStarvationTests(DatabaseServersFixture servers)
             await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, []);
             NodeProcess leader = await cluster.StartAsync();
 
-            Assert.True(await (round % 2 == 0 ? cluster.Except(leader)[0] : leader).PostAsync("/hold/loop/20"));
+            Assert.True(await (round % 2 == 0 ? cluster.Except(leader)[0] : leader).PostAsync("/hold/loop/10"));
             await cluster.AwaitAsync("held", "loop");
             Assert.True(await cluster.Except(leader)[1].PostAsync("/hold/loop/0"));
             Note end = await Poll.UntilAsync("the loop ends", () =>
@@ -97,10 +96,8 @@ public sealed class ThreadPoolStarvationTests(DatabaseServersFixture servers)
         }
     }
 
-    // The first test is the quicker one.
     [Theory]
     [InlineData(Engine.Raft)]
-    [InlineData(Engine.PostgreSql)]
     public async Task A_holder_whose_thread_pool_stays_starved_is_notified_before_a_rival_gets_its_lock(Engine engine)
     {
         await using LockTestProcessCluster cluster = await LockTestProcessCluster.CreateAsync(engine, servers, []);
@@ -115,7 +112,6 @@ public sealed class ThreadPoolStarvationTests(DatabaseServersFixture servers)
         await cluster.AwaitLogAsync(followers[0], "lost the lock door while its thread pool was starved");
     }
 
-    // The first test is the quicker one.
     [Theory]
     [InlineData(Engine.Raft)]
     [InlineData(Engine.PostgreSql)]

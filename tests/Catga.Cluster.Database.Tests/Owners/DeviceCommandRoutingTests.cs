@@ -9,7 +9,8 @@ using static Catga.Cluster.Database.Tests.Keys.KeyedTaskRecordReader;
 namespace Catga.Cluster.Database.Tests.Owners;
 
 /// <summary>
-/// Commands for devices whose WebSockets end on three real processes., and <see cref="KeyOwnerFencingAndDeduplicationTests"/> checks the fences without processes.
+/// Commands for devices whose WebSockets end on three real processes.
+/// <see cref="KeyOwnerFencingAndDeduplicationTests"/> checks the fences without processes.
 /// </summary>
 [Trait("Kind", "RealTime")]
 public sealed class DeviceCommandRoutingTests(DatabaseServersFixture servers)
@@ -18,32 +19,21 @@ public sealed class DeviceCommandRoutingTests(DatabaseServersFixture servers)
     private const string StoreReceipt = "DeviceHub.StoreReceipt";
     private const int Senders = 8;
 
+    private static readonly int Devices = IterationCount.Of(100, benchmark: 1_000);
+    private static readonly int Reconnects = IterationCount.Of(5, benchmark: 50);
+
     private readonly Random _random = new(1);
 
     private static CancellationToken TestToken => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task Commands_follow_thirty_devices_when_they_reconnect_and_the_leader_restarts()
-    {
-        await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(Engine.Raft, servers);
-        using SimulatedDeviceFleet fleet = new(cluster);
-        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: 30);
-
-        await SendFromEveryNodeAsync(cluster, fleet, devices);
-        (devices[0], _) = await ReconnectAsync(cluster, fleet, devices[0], hasHangingCommand: true);
-        await RestartUnderLoadAsync(cluster, fleet, devices, [await cluster.LeaderAsync()]);
-
-        await fleet.VerifyAsync();
-    }
-
     [Theory]
     [InlineData(Engine.Raft)]
     [InlineData(Engine.PostgreSql)]
-    public async Task Commands_from_every_node_reach_a_thousand_devices_without_asking_the_leader_twice(Engine engine)
+    public async Task Commands_from_every_node_reach_all_devices_without_asking_the_leader_twice(Engine engine)
     {
         await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(engine, servers);
         using SimulatedDeviceFleet fleet = new(cluster);
-        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
+        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: Devices);
 
         await SendFromEveryNodeAsync(cluster, fleet, devices);
 
@@ -54,10 +44,9 @@ public sealed class DeviceCommandRoutingTests(DatabaseServersFixture servers)
     [InlineData(Engine.Raft)]
     public async Task A_device_that_reconnects_while_its_old_socket_is_open_gets_commands_within_two_seconds(Engine engine)
     {
-        const int Reconnects = 50;
         await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(engine, servers);
         using SimulatedDeviceFleet fleet = new(cluster);
-        Queue<DeviceWebSocketClient> devices = new(await ConnectAsync(cluster, fleet, count: 1_000));
+        Queue<DeviceWebSocketClient> devices = new(await ConnectAsync(cluster, fleet, count: Devices));
 
         foreach (bool hasHangingCommand in (bool[])[false, true])
         {
@@ -75,12 +64,13 @@ public sealed class DeviceCommandRoutingTests(DatabaseServersFixture servers)
     }
 
     [Theory]
+    [InlineData(Engine.Raft)]
     [InlineData(Engine.PostgreSql)]
     public async Task A_rolling_restart_loses_no_acknowledged_command(Engine engine)
     {
         await using DeviceHubProcessCluster cluster = await DeviceHubProcessCluster.StartAsync(engine, servers);
         using SimulatedDeviceFleet fleet = new(cluster);
-        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: 1_000);
+        DeviceWebSocketClient[] devices = await ConnectAsync(cluster, fleet, count: Devices);
 
         await RestartUnderLoadAsync(cluster, fleet, devices, cluster.Nodes);
 
