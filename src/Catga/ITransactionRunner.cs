@@ -24,3 +24,9 @@ public interface ITransactionRunner
         TState state,
         CancellationToken cancellationToken);
 }
+
+/// <summary>The state with which a request's behavior calls <see cref="ITransactionRunner"/>.</summary>
+internal interface IHasRequest
+{
+    object? Request { get; }
+}

@@ -41,7 +41,12 @@ public sealed class TransactionalBehavior<TRequest, TResponse> : IPipelineBehavi
         where TNext : struct, INext<TRequest, TResponse> =>
         _transactions.RunAsync(
             typeof(TRequest),
-            static (state, cancellationToken) => state.next.InvokeAsync(state.request, cancellationToken),
-            (request, next),
+            static (call, cancellationToken) => call.Next.InvokeAsync(call.Request, cancellationToken),
+            new Call<TNext>(request, next),
             cancellationToken);
+
+    private readonly record struct Call<TNext>(TRequest Request, TNext Next) : IHasRequest
+    {
+        object? IHasRequest.Request => Request;
+    }
 }

@@ -22,7 +22,7 @@ internal sealed class LostChangesPolicy(
     /// <summary>Receives the warnings that are logged only once. They never change an outcome.</summary>
     internal LogOnceLogger Warnings { get; } = new(logger);
 
-    /// <summary>The members of each type that <see cref="PrematureKeyCopyDetector"/> checks.</summary>
+    /// <summary>The members of each type that can hold the key of an entity.</summary>
     internal ConcurrentDictionary<Type, PropertyInfo[]> IdMembers { get; } = [];
 
     internal EntityFrameworkOptions Options => options.Value;
@@ -34,45 +34,11 @@ internal sealed class LostChangesPolicy(
         + "or because its JSON column was outdated. If a service keeps the entity, load it before you send the "
         + "command, or query it again. Resolve a conflict in the handler, or send the command again."));
 
-    internal static InvalidOperationException DescribeCleared(Type request, Type entity) => new(
-        $"The handler of {request.Name} has cleared the change tracker, which contained a nested command's unsaved "
-        + $"change to a {entity.Name}. Nothing was saved. Call SaveChangesAsync before ChangeTracker.Clear.");
-
-    internal static InvalidOperationException DescribeClearedByNested(Type nested, Type entity) => new(
-        $"The handler of {nested.Name} has cleared the change tracker, which contained its sender's unsaved change to "
-        + $"a {entity.Name}. Nothing was saved. Call SaveChangesAsync before you send {nested.Name}.");
-
-    internal static InvalidOperationException DescribeChangeInGet(Type request) => new(WarningFilter.Format(
-        WarningCode.TransactionalGet,
-        $"The handler of {request.Name} has changed an entity during a GET request, so nothing was saved. If the "
-        + "change is only for display, make the request an IQuery<T>. To save it, make the request an ICommand<T>."));
-
-    internal static InvalidOperationException DescribeEmptyKey(Type request, Type entity, string place) =>
-        new(WarningFilter.Format(
-            WarningCode.EmptyGeneratedKey,
-            $"The handler of {request.Name} has added a {entity.Name} whose key is generated on save, but {place} has "
-            + "copied that key while it was empty. Call SaveChangesAsync before you read the key or add a domain "
-            + "event, or assign the key yourself."));
-
     internal static InvalidOperationException DescribeSchedulerNotEnlisted() => new(WarningFilter.Format(
         WarningCode.SchedulerNotEnlisted,
         "IJobScheduler is called in a TransactionScope, but the connection string turns off enlistment, so a rollback "
         + "would not undo the call. Remove Enlist=false, begin the transaction on the context, or make the call in a "
         + "scope with TransactionScopeOption.Suppress."));
-
-    internal static InvalidOperationException DescribeKeptAttempt(Type request) => new(WarningFilter.Format(
-        WarningCode.FailedAttemptCommitted,
-        $"The handler of {request.Name} did not succeed, but a behavior returned a success, and the failed attempt "
-        + "cannot be undone alone. Nothing was saved. Await each call of next before you continue. On SQL Server, "
-        + "turn off MultipleActiveResultSets."));
-
-    internal static InvalidOperationException DescribeIgnoredEventFailure(Type request, Exception failure) => new(
-        WarningFilter.Format(
-            WarningCode.DomainEventFailureIgnored,
-            $"The handler of {request.Name} or one of its behaviors has caught the exception of a domain event "
-            + "handler, so the event would be half handled. Nothing was saved. Let the exception propagate, or catch "
-            + "it in the event handler."),
-        failure);
 
     internal KeyCopies KeyCopies { get; } = new(inspector);
 

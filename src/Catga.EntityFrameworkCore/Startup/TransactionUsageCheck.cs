@@ -219,7 +219,7 @@ internal sealed class TransactionUsageCheck(
                     BorrowedConnection.CanBorrow(other, own)
                         ? "It sets up its connections differently, so the handlers must save it. If that setup does "
                             + "not limit its privileges, set Catga:Database:SharesDespiteInterceptors to true."
-                        : $"It has a different connection string. {SecondaryContextEnlistment.SharingRemedy}");
+                        : $"It has a different connection string. {OutsideContextGuard.SharingRemedy}");
             }
             catch (Exception failure) when (failure is not OutOfMemoryException)
             {

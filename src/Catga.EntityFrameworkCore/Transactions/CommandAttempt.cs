@@ -42,7 +42,7 @@ internal sealed class CommandAttempt<TResponse>(
 
     /// <summary>Whether a transaction that has not begun can be left out.</summary>
     private bool HasNothingToStore => work is { State: UnitOfWorkState.NotStarted, Messages.Count: 0 }
-        && command is null && shared.Commands.Leadership is null && !work.Secondaries.HaveChanges;
+        && command is null && shared.Commands.Leadership is null && !work.Contexts.HaveChanges;
 
     internal async Task<CatgaResult<TResponse>> RunAsync(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
@@ -54,9 +54,8 @@ internal sealed class CommandAttempt<TResponse>(
         CatgaResult<TResponse> result = default;
         try
         {
-            using SecondaryContextEnlistment secondaries = work.Secondaries;
-            secondaries.OnContextJoined = (Action<DbContext>)caller.Keep + work.Logins.Watch;
-            work.Logins.Watch(_context);
+            using TransactionContexts contexts = work.Contexts;
+            contexts.OnJoined = caller.Keep;
             await using (work.ConfigureAwait(false))
                 result = await HandleAndCommitAsync(handler, cancellationToken).ConfigureAwait(false);
         }
@@ -94,7 +93,8 @@ internal sealed class CommandAttempt<TResponse>(
         {
             bool isCommitted = result.FindError(_request) is null;
             work.NotifyEnded(isCommitted);
-            await KeepFailedLoginsAsync(isCommitted).ConfigureAwait(false);
+            await work.Guards.OnEndedAsync(isCommitted ? TransactionOutcome.Committed : Commit.OutcomeOfFailure)
+                .ConfigureAwait(false);
         }
 
         if (result.FindError(_request) is not { } error)
@@ -125,19 +125,6 @@ internal sealed class CommandAttempt<TResponse>(
         }
     }
 
-    // A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
-    private async Task KeepFailedLoginsAsync(bool isCommitted)
-    {
-        try
-        {
-            await work.Logins.KeepAsync(isCommitted).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (isCommitted)
-        {
-            shared.LostChanges.ReportUncountedLogin(failure, _request);
-        }
-    }
-
     private async Task<CatgaResult<TResponse>> HandleAndCommitAsync(
         Func<CancellationToken, ValueTask<CatgaResult<TResponse>>> handler, CancellationToken cancellationToken)
     {
@@ -148,7 +135,7 @@ internal sealed class CommandAttempt<TResponse>(
 
             // The attempt before may have failed because another transaction has changed a row of the caller.
             if (IsRepeat)
-                await work.Secondaries.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
+                await work.Contexts.ReloadAsync(keepsVersioned: true, cancellationToken).ConfigureAwait(false);
 
             Result = await FindOrHandleAsync(handler, cancellationToken).ConfigureAwait(false);
             if (Result.FindError(_request) is not null)

@@ -4,6 +4,7 @@ using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
 using Catga.Execution;
+using Catga.ResultTypes;
 using Microsoft.EntityFrameworkCore;
 
 namespace Catga.EntityFrameworkCore.Transactions;
@@ -27,12 +28,15 @@ internal sealed class CommitPipeline(
 
     private readonly DbContext _context = work.Context;
     private readonly long _start = Stopwatch.GetTimestamp();
-    private readonly int _earlierConflicts = work.Scope.ConflictCount;
     private bool _isBatched;
     private object? _response;
+    private OutboxRow[] _messages = [];
 
     /// <summary>The row that shows whether the commit has succeeded; null while it certainly has not.</summary>
     internal ReplyRow? Marker { get; set; }
+
+    /// <summary>What has become of the transaction if the attempt has failed.</summary>
+    internal TransactionOutcome OutcomeOfFailure { get; private set; } = TransactionOutcome.RolledBack;
 
     /// <summary>Ends the run, unless its row is in another database, or the application commits.</summary>
     internal Func<object?, ValueTask<bool>>? EndRun { get; } =
@@ -44,27 +48,19 @@ internal sealed class CommitPipeline(
     /// <summary>Returns null if the transaction is committed.</summary>
     internal async Task<CatgaError?> RunAsync<TResponse>(TResponse response, CancellationToken cancellationToken)
     {
-        _response = EndRun is null ? null : response;
+        _response = response;
         work.RecordCommandReturn();
-        if (shared.Commands.Context.ReadingRequest == work.Request && work.Secondaries.HaveChanges)
-            throw LostChangesPolicy.DescribeChangeInGet(work.Request);
-
         using CommitGracePeriod grace = shared.StartGracePeriod(cancellationToken);
         try
         {
             await SaveEntitiesAsync(grace.Token).ConfigureAwait(false);
-            if (work.Secondaries.Saves.Keys is { HasKeys: true } keys)
-                keys.RecordResponse(work.Request, response);
             foreach (var participant in Participants)
             {
                 if (await participant(this, grace.Token).ConfigureAwait(false) is { } refusal)
                     return refusal;
             }
 
-            if (work.KeptAttempt is { } kept)
-                throw LostChangesPolicy.DescribeKeptAttempt(kept);
-            if (work.EventFailure is { } caught)
-                throw LostChangesPolicy.DescribeIgnoredEventFailure(work.Request, caught);
+            work.Guards.OnCommitting(new(_response, ResultType.For<TResponse>.Type, _messages));
             return await CommitAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (grace.Token.IsCancellationRequested
@@ -87,13 +83,7 @@ internal sealed class CommitPipeline(
     private async Task SaveEntitiesAsync(CancellationToken cancellationToken)
     {
         await work.RequireAsync(cancellationToken).ConfigureAwait(false);
-        if (work.FailedRequest is { } failed)
-        {
-            throw new InvalidOperationException(
-                $"The changes of {work.Request.Name} cannot be saved, because {failed.Name} has failed in the "
-                + $"same transaction. Return the error of {failed.Name}, or send it in a new service scope.");
-        }
-
+        work.Guards.OnReturned();
         await work.Boundary.RequireOpenAsync(work.Request).ConfigureAwait(false);
         _isBatched = !work.IsEnlisted && new BatchingCapabilities(_context).CanBatchCommit;
 
@@ -101,12 +91,9 @@ internal sealed class CommitPipeline(
         if (!_isBatched)
             await BatchedCommit.RequireNoErrorAsync(work, cancellationToken).ConfigureAwait(false);
 
-        work.NestedSaver.RequireNoneCleared();
-
         // An error now ends the transaction, so no savepoint is needed.
         using AutoSavepointSettingScope savepoints = new(_context, isEnabled: false);
         await work.SaveChangesAsync(isLast: true, cancellationToken).ConfigureAwait(false);
-        work.Scope.Conflicts?.RequireNoneResolved(_earlierConflicts);
 
         // The handlers of domain events have run during the save, and may have caught an error too.
         await work.RequireAsync(cancellationToken).ConfigureAwait(false);
@@ -116,11 +103,10 @@ internal sealed class CommitPipeline(
     private async ValueTask<CatgaError?> StoreRepliesAndMessagesAsync(CancellationToken cancellationToken)
     {
         using AutoSavepointSettingScope savepoints = new(_context, isEnabled: false);
-        OutboxRow[] messages = await work.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
-        work.Secondaries.Saves.Keys.Check(work.Request, messages);
+        _messages = await work.Messages.TakeAsync(_context, cancellationToken).ConfigureAwait(false);
         ReplyRow? marker = canRepeat ? shared.Replies.CreateMarker(work.Request.Name) : null;
         (ReplyRow[] added, ReplyRow[] begun) = work.Replies.Take();
-        TableRow[] rows = [.. marker is null ? added : [marker, .. added], .. messages];
+        TableRow[] rows = [.. marker is null ? added : [marker, .. added], .. _messages];
         if (_isBatched)
         {
             work.UseBatch(new(work, rows, begun));
@@ -128,12 +114,11 @@ internal sealed class CommitPipeline(
         else
         {
             await work.Replies.CompleteAsync(begun, cancellationToken).ConfigureAwait(false);
-            if (messages.Length > 0)
+            if (_messages.Length > 0)
                 await LimitIdleTimeAsync(cancellationToken).ConfigureAwait(false);
             await _context.InsertAsync(rows, cancellationToken).ConfigureAwait(false);
         }
 
-        work.Secondaries.RequireNoChangesOutside();
         Marker = marker;
         return null;
     }
@@ -182,7 +167,7 @@ internal sealed class CommitPipeline(
         catch (Exception failure) when (work.Boundary is OwnedBoundary owned
             && CommitFailureClassifier.IsOpen(failure, _context.Database.GetDbConnection()))
         {
-            work.Logins.MayBeCommitted = true;
+            OutcomeOfFailure = TransactionOutcome.Unknown;
             if (canRepeat)
                 throw;
             return OutcomeUnknown(owned.Id, failure);

@@ -26,7 +26,7 @@ internal sealed class ConnectionLossInterceptor(CurrentTransaction current) : Db
         }
 
         // A query opens its connection before it creates a statement. If its context joins, it has an open one.
-        transaction.Secondaries.Use(eventData.Context);
+        transaction.Contexts.Use(eventData.Context);
         return transaction.Contains(eventData.Context) ? InterceptionResult.Suppress() : result;
     }
 

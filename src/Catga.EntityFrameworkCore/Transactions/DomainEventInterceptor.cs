@@ -60,7 +60,7 @@ internal sealed class DomainEventInterceptor(CurrentTransaction current, IOption
             }
 
             await transaction.PublishAsync(events, depth, cancellationToken).ConfigureAwait(false);
-            transaction.Secondaries.Saves.WatchKeys(context);
+            transaction.Guards.Get<KeyCopyGuard>().WatchSave(context);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Catga.Cluster;
 using Catga.EntityFrameworkCore.Contexts;
@@ -36,6 +35,9 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
     private CommandAttempt<TResponse>? _attempt;
     private (AggregateException Failure, Exception Cause)? _wrappedFailure;
 
+    /// <summary>The request; null for an event.</summary>
+    internal required object? Request { get; init; }
+
     internal CallerEntitySnapshot Caller { get; } = new(requestType, contexts);
 
     /// <summary>Whether the command is new work. Queues limit their own, and begun work must be able to end.</summary>
@@ -58,7 +60,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         if (isEnlisted)
             shared.LostChanges.WatchScope(requestType);
         else if (context.Database.CreateExecutionStrategy().RetriesOnFailure)
-            Caller.Request = FindRequest();
+            Caller.Request = Request;
 
         Caller.Keep(context);
         CatgaResult<TResponse> result;
@@ -86,11 +88,6 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
         await shared.Actions.RunOrPassOnAsync(context, _attempt!.Actions).ConfigureAwait(false);
         return result;
     }
-
-    // The behavior passes the request together with the next step.
-    private object? FindRequest() => state is ITuple items
-        ? Enumerable.Range(0, items.Length).Select(index => items[index]).FirstOrDefault(requestType.IsInstanceOfType)
-        : null;
 
     private async Task<CatgaResult<TResponse>> ExecuteAsync(CancellationToken cancellationToken)
     {
@@ -168,7 +165,7 @@ internal sealed class ExecutionStrategyRunner<TState, TResponse>(
             UsesOtherDatabase =
                 await shared.Primary.IsOtherDatabaseAsync(context, cancellationToken).ConfigureAwait(false),
         };
-        work.Secondaries.Track(shared.Inspector, _changedBySender);
+        work.Contexts.Track(_changedBySender);
         _attempt = new(work, shared, command, Caller, canRepeat) { IsRepeat = isRepeat };
         return await _attempt.RunAsync(token => handler(state, token), cancellationToken).ConfigureAwait(false);
     }

@@ -29,7 +29,7 @@ internal static class KeyLock
         string name = $"{FenceName.KeyLock}{row}";
         await transaction.WriteAsync(each => LockAsync(each, name, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        await transaction.Secondaries.ReloadAsync(keepsVersioned: false, cancellationToken).ConfigureAwait(false);
+        await transaction.Contexts.ReloadAsync(keepsVersioned: false, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<bool> LockAsync(DbContext context, string row, CancellationToken cancellationToken)

@@ -70,7 +70,7 @@ internal sealed class LockHandOff
 
     private bool TryForget(string resource)
     {
-        if (_work is not { State: UnitOfWorkState.NotStarted, Messages.Count: 0, Secondaries.HaveChanges: false })
+        if (_work is not { State: UnitOfWorkState.NotStarted, Messages.Count: 0, Contexts.HaveChanges: false })
             return false;
 
         _pending.TryRemove(resource, out _);

@@ -6,27 +6,27 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>Saves the changes of a handler's nested commands, so that the next command's queries see them.</summary>
+/// <summary>The changes of a nested command are saved before the next one begins, so that it can query them.</summary>
 /// <remarks>
-/// A save also writes the sender's entities, which may be incomplete. So if there are any, the save waits until another
-/// command begins, and if the database rejects it, the commit tries again.
+/// A save also writes the sender's entities, which may be incomplete. So only without those does the save follow the
+/// command at once. If the database rejects a save, the commit tries again.
 /// </remarks>
-internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, TransactionServices shared)
+internal sealed class NestedCommandChangeSaver(UnitOfWork transaction)
 {
     private readonly List<EntityEntry> _leftovers = [];
-    private (Type Request, EntityEntry Entry)[] _clearedOfSenders = [];
     private DbUpdateException? _refusal;
-    private Type? _clearedEntity;
-    private bool _hasUsedSavepoint;
 
     /// <summary>Whether a command has left changes. Later commands then run one at a time, due to the save.</summary>
     internal bool HasChanges { get; private set; }
 
+    private ClearedChangesGuard ClearedChanges => transaction.Guards.Get<ClearedChangesGuard>();
+
     /// <summary>Saves the changes of earlier commands. Returns the entries that are still unsaved.</summary>
     internal async Task<EntryValueSnapshot[]> BeginAsync(Type request, CancellationToken cancellationToken)
     {
-        if (AreLeft() && !await TrySaveAsync(hasOthers: true, cancellationToken).ConfigureAwait(false))
-            ContextLog.HidesChanges(shared.Warnings, _refusal, transaction.Request.Name, request.Name);
+        UpdateLeftovers();
+        if (_leftovers.Count > 0 && !await TrySaveAsync(hasOthers: true, cancellationToken).ConfigureAwait(false))
+            ContextLog.HidesChanges(transaction.Shared.Warnings, _refusal, transaction.Request.Name, request.Name);
         return [.. FindChanged().SelectMany(EntryValueSnapshot.CaptureUnsaved)];
     }
 
@@ -40,35 +40,28 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         Type request, TResponse response, EntryValueSnapshot[] before, bool savesNow,
         CancellationToken cancellationToken)
     {
-        _clearedOfSenders = [.. _clearedOfSenders, .. FindCleared(before).Select(entry => (request, entry))];
+        ClearedChanges.CompareSenderChanges(request, before);
         EntityEntry[] changed = FindChangedSince(before);
         if (changed.Length == 0)
             return;
 
         _leftovers.AddRange(changed);
         HasChanges = true;
-        _hasUsedSavepoint |= transaction.Messages.Savepoints > 0;
+        ClearedChanges.RecordNestedChanges();
         if (savesNow)
             await TrySaveAsync(hasOthers: before.Length > 0, cancellationToken).ConfigureAwait(false);
-        transaction.Secondaries.Saves.Keys.RecordResponse(request, response);
+        transaction.Guards.Get<KeyCopyGuard>().RecordResponse(request, response);
     }
 
-    /// <summary>Refuses to commit if one handler has thrown away the unsaved changes of another.</summary>
-    internal void RequireNoneCleared()
+    /// <summary>Forgets the changes of nested commands that are saved or cleared by now.</summary>
+    internal void UpdateLeftovers()
     {
-        // The sender may have attached its entity again.
-        Func<EntityEntry, EntityEntry?>? findNewest = null;
-        foreach ((Type nested, EntityEntry entry) in _clearedOfSenders)
-        {
-            if ((findNewest ??= CreateNewestFinder())(entry) is null)
-                throw LostChangesPolicy.DescribeClearedByNested(nested, entry.Metadata.ClrType);
-        }
+        if (_leftovers.Count == 0)
+            return;
 
-        _ = AreLeft();
-
-        // After a rollback to its own savepoint, the application is right to clear the context.
-        if (_clearedEntity is not null && !_hasUsedSavepoint)
-            throw LostChangesPolicy.DescribeCleared(transaction.Request, _clearedEntity);
+        Func<EntityEntry, EntityEntry?> findNewest = transaction.Contexts.CreateNewestFinder();
+        ClearedChanges.CompareNestedChanges(_leftovers, findNewest);
+        _leftovers.RemoveAll(entry => !TrackedEntries.IsUnsaved(findNewest(entry)));
     }
 
     /// <summary>Lists the unsaved entries that differ from those that <see cref="BeginAsync"/> returned.</summary>
@@ -87,9 +80,9 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     /// <param name="before">What <see cref="BeginAsync"/> has returned for the commands that are running.</param>
     internal Action CreateSavepoint(IEnumerable<EntryValueSnapshot> before)
     {
-        _ = AreLeft();
-        (EntityEntry[] left, bool exist, Type? cleared) = ([.. _leftovers], HasChanges, _clearedEntity);
-        (Type, EntityEntry)[] clearedOfSenders = _clearedOfSenders;
+        UpdateLeftovers();
+        EntityEntry[] left = [.. _leftovers];
+        bool hadChanges = HasChanges;
         EntryValueSnapshot[][] contexts =
         [
             .. from each in before
@@ -100,10 +93,9 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         ];
         return () =>
         {
-            (HasChanges, _clearedEntity) = (exist, cleared);
-            _clearedOfSenders = clearedOfSenders;
+            HasChanges = hadChanges;
             _leftovers.Clear();
-            _leftovers.AddRange(left.Select(CreateNewestFinder()).OfType<EntityEntry>());
+            _leftovers.AddRange(left.Select(transaction.Contexts.CreateNewestFinder()).OfType<EntityEntry>());
             foreach (EntryValueSnapshot[] entries in contexts)
             {
                 TrackedEntries current = new(entries[0].Entry.Context);
@@ -115,33 +107,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
     }
 
     private IEnumerable<DbContext> FindChanged() =>
-        transaction.Secondaries.Members.Where(UnsavedChangesReporter.HasChanges);
-
-    // An entry keeps its state when the tracker is cleared, which a rollback also does.
-    private IEnumerable<EntityEntry> FindCleared(EntryValueSnapshot[] before) =>
-        before.Length > 0 && CreateNewestFinder() is var findNewest
-            ? before.Select(each => each.Entry).Where(entry => TrackedEntries.IsUnsaved(entry)
-                && findNewest(entry) is null && transaction.Scope.TrackerRepair?.IsStale(entry) != true)
-            : [];
-
-    private bool AreLeft()
-    {
-        if (_leftovers.Count == 0)
-            return false;
-
-        Func<EntityEntry, EntityEntry?> findNewest = CreateNewestFinder();
-        _clearedEntity ??= _leftovers.Find(entry => TrackedEntries.IsUnsaved(entry) && findNewest(entry) is null
-            && transaction.Scope.TrackerRepair?.IsDiscarded(entry) != true)?.Metadata.ClrType;
-        _leftovers.RemoveAll(entry => !TrackedEntries.IsUnsaved(findNewest(entry)));
-        return _leftovers.Count > 0;
-    }
-
-    private Func<EntityEntry, EntityEntry?> CreateNewestFinder()
-    {
-        Lazy<TrackedEntries[]> now =
-            new(() => [.. transaction.Secondaries.Members.Select(context => new TrackedEntries(context))]);
-        return entry => now.Value.Select(each => each.FindNewest(entry)).FirstOrDefault(newest => newest is not null);
-    }
+        transaction.Contexts.Members.Where(UnsavedChangesReporter.HasChanges);
 
     private async Task<bool> TrySaveAsync(bool hasOthers, CancellationToken cancellationToken)
     {
@@ -149,7 +115,7 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
 
         // An interceptor that publishes events would do so again. And a rollback to a savepoint of the application
         // would also undo the sender's earlier changes.
-        if ((transaction.Secondaries.Saves.IsRunning && transaction.EventDepth == 0)
+        if ((transaction.Saver.IsRunning && transaction.EventDepth == 0)
             || (hasOthers && transaction.Messages.Savepoints > 0) || !Savepoint.IsSupported(transaction.Context))
         {
             return false;
@@ -158,16 +124,16 @@ internal sealed class NestedCommandChangeSaver(UnitOfWork transaction, Transacti
         try
         {
             using AutoSavepointSettingScope savepoints = new(transaction.Context, isEnabled: true);
-            using CommitGracePeriod grace = shared.StartGracePeriod(cancellationToken);
+            using CommitGracePeriod grace = transaction.Shared.StartGracePeriod(cancellationToken);
             await transaction.SaveChangesAsync(isLast: false, grace.Token).ConfigureAwait(false);
             _leftovers.Clear();
             return true;
         }
-        catch (DbUpdateException failure)
-            when (transaction.State != UnitOfWorkState.Doomed && failure != transaction.EventFailure)
+        catch (DbUpdateException failure) when (transaction.State != UnitOfWorkState.Doomed
+            && failure != transaction.Guards.Get<DomainEventGuard>().Failure)
         {
             // The handler has not seen this error, so these changes do not count as abandoned.
-            transaction.Secondaries.Saves.Forget();
+            transaction.Guards.Get<RepeatedSaveGuard>().Forget();
             _refusal = failure;
             return false;
         }

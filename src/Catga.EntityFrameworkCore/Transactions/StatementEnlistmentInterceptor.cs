@@ -116,7 +116,7 @@ internal sealed class StatementEnlistmentInterceptor(
 
         work.RecordError(eventData.Exception);
         if (eventData.Exception is NotSupportedException or InvalidCastException
-            && work.Secondaries.Contains(eventData.Context))
+            && work.Contexts.HasJoined(eventData.Context))
         {
             ContextLog.LacksMapping(policy.Warnings, eventData.Context!.GetType().Name, work.Context.GetType().Name);
         }
@@ -136,7 +136,7 @@ internal sealed class StatementEnlistmentInterceptor(
 
     private Task RequireAsync(DbContextEventData source, CancellationToken cancellationToken)
     {
-        current.Transaction?.Secondaries.Use(source.Context);
+        current.Transaction?.Contexts.Use(source.Context);
         return Find(source)?.RequireAsync(cancellationToken) ?? Task.CompletedTask;
     }
 
@@ -148,7 +148,7 @@ internal sealed class StatementEnlistmentInterceptor(
             return rows;
         }
 
-        if (!work.Contains(context) && !work.Secondaries.IsJoinedByHand(context) && !database.IsRunningOwnWork)
+        if (!work.Contains(context) && !work.Contexts.IsJoinedByHand(context) && !database.IsRunningOwnWork)
         {
             work.RecordWriteOutside(context.GetType());
             ContextLog.SavesOutside(policy.Warnings, work.Request.Name, context.GetType().Name);

@@ -99,7 +99,7 @@ internal sealed class TransactionOwnershipInterceptor(
     public override void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
         actions.FindWaiting(eventData.Context)?.HasRolledBack = true;
-        Find(eventData)?.Secondaries.Saves.Forget();
+        Find(eventData)?.Guards.Get<RepeatedSaveGuard>().Forget();
         if (Find(eventData) is { Messages.MayLoseSome: true } work)
             work.Messages.RollBack();
     }

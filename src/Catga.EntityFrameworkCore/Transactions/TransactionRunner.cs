@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Catga.Dispatch;
 using Catga.EntityFrameworkCore.Contexts;
 using Catga.EntityFrameworkCore.Tables;
@@ -40,7 +39,8 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         TState state,
         CancellationToken cancellationToken)
     {
-        if (FindOuter() is { } sending && RequestOf(state) is { } request)
+        object? request = (state as IHasRequest)?.Request;
+        if (FindOuter() is { } sending && request is not null)
             sending.CheckForEmptyKeys($"the command {requestType.Name}", request);
         if (FindOuter() is { NestedSaver.HasChanges: false } enclosing && !HasSavepoints)
             return await JoinAsync(enclosing, requestType, handler, state, cancellationToken).ConfigureAwait(false);
@@ -53,24 +53,24 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         {
             await sender.Follow(own).WaitAsync(cancellationToken).ConfigureAwait(false);
             conflicts = _contexts.ConflictCount;
-            _contexts.Conflicts?.RecordRetry(requestType, RequestOf(state));
+            _contexts.Conflicts?.RecordRetry(requestType, request);
             if (FindOuter() is { } outer)
             {
-                return HasSavepoints
-                    ? await NestAsync(outer, requestType, handler, state, cancellationToken).ConfigureAwait(false)
-                    : await JoinAsync(outer, requestType, handler, state, cancellationToken).ConfigureAwait(false);
+                return await (HasSavepoints
+                    ? NestAsync(outer, requestType, request, handler, state, cancellationToken)
+                    : JoinAsync(outer, requestType, handler, state, cancellationToken)).ConfigureAwait(false);
             }
 
             RunningCommand? command =
                 shared.Commands.FindOwn(requestType, isNested: shared.Current.Transaction is not null);
             using ExecutionStrategyRunner<TState, TResponse> runner =
-                new(context, shared, services, _contexts, requestType, command, handler, state);
-            PrepareRetry(runner.Caller, state);
+                new(context, shared, services, _contexts, requestType, command, handler, state) { Request = request };
+            PrepareRetry(runner.Caller, request);
             return await runner.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateConcurrencyException)
         {
-            _contexts.Conflicts?.RecordFailure(conflicts, RequestOf(state));
+            _contexts.Conflicts?.RecordFailure(conflicts, request);
             throw;
         }
         finally
@@ -96,7 +96,7 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             finally
             {
                 if (!result.IsSuccess)
-                    work?.RecordKeptAttempt(attempt.RequestType);
+                    work?.Guards.Get<FailedAttemptGuard>().Record(attempt.RequestType);
             }
         }
 
@@ -128,13 +128,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         }
     }
 
-    // The behavior passes the request together with the next step.
-    private static object? RequestOf<TState>(TState state) => state is ITuple { Length: 2 } items ? items[0] : null;
-
     // Each attempt of [Retry] is a separate command, whose save can take the events of the entities in its request.
-    private void PrepareRetry<TState>(CallerEntitySnapshot entities, TState state)
+    private void PrepareRetry(CallerEntitySnapshot entities, object? request)
     {
-        if (!_contexts.HasRetried || RequestOf(state) is not { } request
+        if (!_contexts.HasRetried || request is null
             || !_contexts.Retried.TryGetValue(request, out CallerEntitySnapshot? failed))
         {
             return;
@@ -170,14 +167,14 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
                 ? await outer.NestedSaver.BeginAsync(requestType, cancellationToken).ConfigureAwait(false)
                 : null;
             await KeyLock.TakeAsync(outer, shared.Commands, requestType, cancellationToken).ConfigureAwait(false);
-            int saved = outer.Secondaries.Saves.Count;
+            int saved = outer.Saver.SavedCount;
             CatgaResult<TResponse> result = await handler(state, cancellationToken).ConfigureAwait(false);
             before = IsAlone ? before : null;
             if (result.FindError(requestType) is not null)
             {
                 // A sender can go on after a failure in a result type, unless the command has changed something.
                 hasFailed = !result.IsSuccess || (before is not null
-                    && (outer.Secondaries.Saves.Count > saved
+                    && (outer.Saver.SavedCount > saved
                         || outer.NestedSaver.FindChangedSince(before).Length > 0));
                 return result;
             }
@@ -197,13 +194,14 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         {
             Interlocked.Decrement(ref _joinedCount);
             if (hasFailed)
-                outer.RecordFailure(requestType);
+                outer.Guards.Get<FailedRequestGuard>().Record(requestType);
         }
     }
 
     private async ValueTask<CatgaResult<TResponse>> NestAsync<TState, TResponse>(
         UnitOfWork outer,
         Type requestType,
+        object? request,
         Func<TState, CancellationToken, ValueTask<CatgaResult<TResponse>>> handler,
         TState state,
         CancellationToken cancellationToken)
@@ -215,10 +213,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
             : null;
         _sender.Value!.UnsavedAtStart = before ?? [];
         (int replies, int conflicts) = (outer.Replies.Count, _contexts.ConflictCount);
-        int failures = outer.Secondaries.Saves.FailureCount;
+        int failures = outer.Saver.FailureCount;
         UnitOfWorkCheckpoint checkpoint =
             new(outer, requestType, attempt: null) { OnUndone = outer.NestedSaver.CreateSavepoint([]) };
-        PrepareRetry(checkpoint.Entities, state);
+        PrepareRetry(checkpoint.Entities, request);
         CatgaResult<TResponse> result = await checkpoint.RunAsync(
             async token =>
             {
@@ -239,10 +237,10 @@ internal sealed class TransactionRunner(DbContext context, TransactionServices s
         }
 
         // The sender has not seen the error of such a save, so its changes do not count as abandoned.
-        if (before is { Length: > 0 } && outer.Secondaries.Saves.FailureCount > failures)
-            outer.Secondaries.Saves.ForgetFailures();
+        if (before is { Length: > 0 } && outer.Saver.FailureCount > failures)
+            outer.Guards.Get<RepeatedSaveGuard>().ForgetFailures();
         if (!SavesNested)
-            outer.Secondaries.Saves.Keys.RecordResponse(requestType, result.Value);
+            outer.Guards.Get<KeyCopyGuard>().RecordResponse(requestType, result.Value);
         if (before is not null)
         {
             bool savesNow = before.Length == 0 || outer.Replies.Count > replies;

@@ -29,7 +29,7 @@ internal sealed class UnitOfWork(
     private Action<bool>? _onEnded;
     private Func<Task>? _onStarted;
     private Type? _runningAttempt;
-    private bool _hasEvents;
+    private bool _hasDomainEvents;
     private LockHandOff? _handOff;
 
     internal UnitOfWorkState State => _state;
@@ -44,10 +44,16 @@ internal sealed class UnitOfWork(
 
     internal ScopeContexts Scope { get; } = services.GetRequiredService<ScopeContexts>();
 
-    internal SecondaryContextEnlistment Secondaries => field ??= new(Context, Scope, shared.LostChanges, Request)
-    {
-        IsInTransaction = () => shared.Current.Transaction is not null,
-    };
+    internal TransactionServices Shared => shared;
+
+    /// <summary>The services of the handler's scope.</summary>
+    internal IServiceProvider Services => services;
+
+    internal TransactionGuards Guards => field ??= new(this);
+
+    internal TransactionContexts Contexts => field ??= new(this);
+
+    internal ContextSaver Saver => field ??= new(this);
 
     internal SavepointNumbers SavepointNumbers => field ?? LazyInitializer.EnsureInitialized(ref field);
 
@@ -60,6 +66,9 @@ internal sealed class UnitOfWork(
     /// <summary>Whether the application has begun the transaction, and so decides whether it is committed.</summary>
     internal bool IsEnlisted => boundary is EnlistedBoundary;
 
+    /// <summary>The type of the message whose transaction this is.</summary>
+    internal Type Command { get; } = request;
+
     /// <summary>The type of the innermost message whose failure is rolled back.</summary>
     internal Type Request { get; private set; } = request;
 
@@ -67,9 +76,7 @@ internal sealed class UnitOfWork(
 
     internal TransactionReplies Replies { get; } = new(boundary.Context, shared);
 
-    internal FailedLogins Logins { get; } = new(services);
-
-    internal NestedCommandChangeSaver NestedSaver => field ??= new(this, shared);
+    internal NestedCommandChangeSaver NestedSaver => field ??= new(this);
 
     /// <summary>The actions that the handlers have passed to <see cref="IAfterCommit"/>.</summary>
     internal List<Func<Task>> Actions { get; } = [];
@@ -83,14 +90,8 @@ internal sealed class UnitOfWork(
     /// <summary>The length of the chain of domain events that led to those now being published.</summary>
     internal int EventDepth { get; private set; }
 
-    /// <summary>The last exception from a domain event handler. Its events are not published again.</summary>
-    internal Exception? EventFailure { get; private set; }
-
-    /// <summary>The first nested request that has failed without a checkpoint. It prevents the commit.</summary>
-    internal Type? FailedRequest { get; private set; }
-
-    /// <summary>A request whose handler has failed where no savepoint could undo the attempt.</summary>
-    internal Type? KeptAttempt { get; private set; }
+    /// <summary>Whether the transaction has enqueued a message or published a domain event.</summary>
+    internal bool HasEvents => Messages.Count > 0 || _hasDomainEvents;
 
     /// <summary>The statements that are sent with the commit; null if Entity Framework commits alone.</summary>
     internal BatchedCommit? Batch { get; private set; }
@@ -103,10 +104,10 @@ internal sealed class UnitOfWork(
 
     /// <summary>Checks a new event, job or nested command for a key that has not been generated yet.</summary>
     internal void CheckForEmptyKeys(string place, object message) =>
-        Secondaries.Saves.Keys.CheckMessage(Request, place, message);
+        Guards.Get<KeyCopyGuard>().CheckMessage(place, message);
 
     /// <summary>Whether a context takes part in the transaction.</summary>
-    internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Secondaries.Contains(other);
+    internal bool Contains(DbContext? other) => ReferenceEquals(Context, other) || Contexts.HasJoined(other);
 
     /// <summary>Begins the transaction if necessary, and makes sure that the next statement belongs to it.</summary>
     internal async Task RequireAsync(CancellationToken cancellationToken)
@@ -124,7 +125,7 @@ internal sealed class UnitOfWork(
         {
             MoveTo(UnitOfWorkState.Active);
             await boundary.BeginAsync(Request, cancellationToken).ConfigureAwait(false);
-            Secondaries.Begin();
+            Contexts.Begin();
             await (_onStarted?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
         }
 
@@ -189,11 +190,12 @@ internal sealed class UnitOfWork(
     }
 
     /// <summary>Called after the command succeeds. An attempt that a behavior left running is not undone.</summary>
-    internal void RecordCommandReturn() => (HasCommandReturned, KeptAttempt) = (true, KeptAttempt ?? _runningAttempt);
-
-    internal void RecordFailure(Type nested) => FailedRequest ??= nested;
-
-    internal void RecordKeptAttempt(Type handled) => KeptAttempt ??= handled;
+    internal void RecordCommandReturn()
+    {
+        HasCommandReturned = true;
+        if (_runningAttempt is { } attempt)
+            Guards.Get<FailedAttemptGuard>().Record(attempt);
+    }
 
     /// <summary>Records a database error, which the handler may catch. The server may have rolled back.</summary>
     internal void RecordError(Exception failure)
@@ -233,7 +235,9 @@ internal sealed class UnitOfWork(
     {
         events.ForEach(each => Scope.OnHandling?.Invoke(each.GetType()));
         events.ForEach(each => CheckForEmptyKeys($"the domain event {each.GetType().Name}", each));
-        (int before, EventDepth, _hasEvents) = (EventDepth, depth, true);
+        int before = EventDepth;
+        EventDepth = depth;
+        _hasDomainEvents = true;
         try
         {
             await services.GetRequiredService<DomainEventPublisher>().PublishAsync(events, cancellationToken)
@@ -241,7 +245,7 @@ internal sealed class UnitOfWork(
         }
         catch (Exception failure)
         {
-            EventFailure = failure;
+            Guards.Get<DomainEventGuard>().Failure = failure;
             throw;
         }
         finally
@@ -253,9 +257,8 @@ internal sealed class UnitOfWork(
     /// <summary>Makes a nested request the innermost one, and returns what its checkpoint must restore.</summary>
     internal CheckpointState Enter(Type nested, bool isAttempt)
     {
-        CheckpointState saved = new(
-            Request, _runningAttempt, Messages.Count, Replies.Count, Actions.Count, EventFailure, FailedRequest,
-            KeptAttempt);
+        CheckpointState saved =
+            new(Request, _runningAttempt, Messages.Count, Replies.Count, Actions.Count, Guards.PrepareUndo());
         (Request, _runningAttempt) = (nested, isAttempt ? nested : _runningAttempt);
         return saved;
     }
@@ -270,7 +273,7 @@ internal sealed class UnitOfWork(
         Messages.DiscardAfter(saved.Messages);
         Replies.DiscardAfter(saved.Replies);
         Actions.RemoveRange(saved.Actions, Actions.Count - saved.Actions);
-        (EventFailure, FailedRequest, KeptAttempt) = (saved.EventFailure, saved.FailedRequest, saved.Kept);
+        saved.UndoGuards?.Invoke();
     }
 
     internal CallerEntitySnapshot CreateSnapshot(Type nested, object? retried) =>
@@ -295,11 +298,10 @@ internal sealed class UnitOfWork(
     internal async Task SaveChangesAsync(bool isLast, CancellationToken cancellationToken)
     {
         await RequireAsync(cancellationToken).ConfigureAwait(false);
-        Secondaries.Saves.HasEvents = Messages.Count > 0 || _hasEvents;
         OutboxSession session = services.GetRequiredService<OutboxBuffer>().StartSession();
         try
         {
-            await Secondaries.SaveAsync(isLast, cancellationToken).ConfigureAwait(false);
+            await Saver.SaveAllAsync(isLast, cancellationToken).ConfigureAwait(false);
         }
         catch (DbUpdateException) when (Context.Database.AutoSavepointsEnabled && _rollbackCause is null)
         {
@@ -347,12 +349,5 @@ internal sealed class UnitOfWork(
     }
 
     internal readonly record struct CheckpointState(
-        Type Request,
-        Type? Attempt,
-        int Messages,
-        int Replies,
-        int Actions,
-        Exception? EventFailure,
-        Type? FailedRequest,
-        Type? Kept);
+        Type Request, Type? Attempt, int Messages, int Replies, int Actions, Action? UndoGuards);
 }

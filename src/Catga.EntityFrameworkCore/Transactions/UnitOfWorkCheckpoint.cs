@@ -29,9 +29,9 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
     {
         if (!IsAttempt)
             await work.RequireAsync(cancellationToken).ConfigureAwait(false);
-        foreach (DbContext context in work.Secondaries.Members)
+        foreach (DbContext context in work.Contexts.Members)
             Entities.Keep(context);
-        work.Secondaries.OnContextJoined += Entities.Keep;
+        work.Contexts.OnJoined += Entities.Keep;
         OnUndone += work.Scope.DetachedEntities?.CreateSavepoint();
         UnitOfWork.CheckpointState saved = work.Enter(request, IsAttempt);
         _number = work.SavepointNumbers.Take();
@@ -65,7 +65,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
         finally
         {
             Entities.Dispose();
-            work.Secondaries.OnContextJoined -= Entities.Keep;
+            work.Contexts.OnJoined -= Entities.Keep;
             bool isUndone = hasFailed && CanUndo();
             work.Leave(saved, isUndone);
             if (isUndone)
@@ -97,7 +97,7 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
         if ((_savepoint is not null || !work.Boundary.HasBegun) && attempt is not { HasOverlapped: true })
             return true;
 
-        work.RecordKeptAttempt(request);
+        work.Guards.Get<FailedAttemptGuard>().Record(request);
         return false;
     }
 
@@ -105,7 +105,6 @@ internal sealed class UnitOfWorkCheckpoint(UnitOfWork work, Type request, Handle
     {
         try
         {
-            work.Logins.HasRolledBack = true;
             Entities.Restore(failure);
             OnUndone?.Invoke();
             if (_savepoint is not null)

@@ -129,7 +129,8 @@ internal sealed class DeliveryEnqueuer(
         { StartAt = newRuns.NextStart(now), HasOwnId = !isTransactional };
     }
 
-    /// <summary>Finds another line than the usual one, in which an earlier message with the same key waits.</summary>
+    /// <summary>A message joins the line in which an earlier one with its key waits, to keep their order.</summary>
+    /// <returns>That line; null if the usual one applies.</returns>
     /// <remarks>
     /// A handler class has one line per key. Runs that Preview 9 has stored have one per event type. A handler without
     /// a usual queue is a direct one. An absent handler counts as direct if it has been in the shared line before.

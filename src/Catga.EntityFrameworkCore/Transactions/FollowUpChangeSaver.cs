@@ -1,13 +1,14 @@
+using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
 
-namespace Catga.EntityFrameworkCore.Contexts;
+namespace Catga.EntityFrameworkCore.Transactions;
 
 /// <summary>Saves what interceptors and their event handlers change after a command's last save.</summary>
 /// <remarks>
 /// An interceptor can add a row after every save, so the context may never be free of changes. The saves therefore end
 /// when one only repeats an earlier one: it publishes no new event, and leaves the same kinds of changes.
 /// </remarks>
-internal sealed class FollowUpChangeSaver(DbContext context, ScopeContexts scope, RepeatedSaveGuard saves)
+internal sealed class FollowUpChangeSaver(DbContext context, ScopeContexts scope, ContextSaver saves)
 {
     private const int MaxSaves = 10;
 

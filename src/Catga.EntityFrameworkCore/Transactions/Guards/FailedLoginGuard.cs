@@ -7,39 +7,56 @@ using Microsoft.Extensions.Options;
 
 namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>Stores the failed logins that ASP.NET Core Identity has counted in a transaction, after its end.</summary>
-/// <remarks>A wrong password fails its command, and the rollback would otherwise turn off the lockout.</remarks>
-/// <param name="services">The services of the handler's scope.</param>
-internal sealed class FailedLogins(IServiceProvider services)
+/// <summary>A failed login counts toward the lockout of its user, even if its transaction is rolled back.</summary>
+/// <remarks>
+/// A wrong password fails its command, which would undo the count that ASP.NET Core Identity has saved. This guard
+/// stores that count again after the end of the transaction.
+/// </remarks>
+internal sealed class FailedLoginGuard(UnitOfWork work) : TransactionGuard
 {
     private const string Count = "AccessFailedCount";
     private const string End = "LockoutEnd";
 
     private static readonly MethodInfo Store = ((Delegate)StoreAsync<object>).Method.GetGenericMethodDefinition();
 
-    private List<DbContext>? _contexts;
     private Stack<KeyValuePair<(IEntityType, object?), Login>[]>? _saves;
     private Dictionary<(IEntityType Type, object? Id), Login>? _logins;
 
     /// <summary>Whether a nested command or an attempt was rolled back, which a commit does not show.</summary>
-    internal bool HasRolledBack { get; set; }
+    private bool _hasRolledBack;
 
-    /// <summary>Whether the outcome of the commit is unknown, so that the row can contain the count.</summary>
-    internal bool MayBeCommitted { get; set; }
-
-    /// <summary>Records the saves of a context, if its model has users.</summary>
-    internal void Watch(DbContext context)
+    internal override Action? OnBegun(DbContext context)
     {
         if (!context.Model.GetOrAddRuntimeAnnotationValue(
             "Catga:HasUsers", static model => model!.GetEntityTypes().Any(IsUser), context.Model))
         {
-            return;
+            return null;
         }
 
-        (_contexts ??= []).Add(context);
         context.SaveChangesFailed += RecordFailed;
         context.SavingChanges += RecordSaving;
         context.SavedChanges += RecordSaved;
+        return () =>
+        {
+            context.SaveChangesFailed -= RecordFailed;
+            context.SavingChanges -= RecordSaving;
+            context.SavedChanges -= RecordSaved;
+        };
+    }
+
+    internal override Action PrepareUndo() => () => _hasRolledBack = true;
+
+    // A committed command must not seem to have failed. Any other one must not reveal an uncounted attempt.
+    internal override async Task OnEndedAsync(TransactionOutcome outcome)
+    {
+        try
+        {
+            await KeepAsync(outcome).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (outcome == TransactionOutcome.Committed)
+        {
+            work.Shared.LostChanges.ReportUncountedLogin(failure, work.Command);
+        }
     }
 
     /// <summary>Writes each saved count again, if the user's row lacks that failure.</summary>
@@ -47,22 +64,15 @@ internal sealed class FailedLogins(IServiceProvider services)
     /// Concurrent logins save the same count, so a failure that was rolled back is added to the row's count. That needs
     /// a tracked user, because Identity attaches any other after it has counted.
     /// </remarks>
-    internal async Task KeepAsync(bool isCommitted)
+    private async Task KeepAsync(TransactionOutcome outcome)
     {
-        foreach (DbContext context in _contexts ?? [])
-        {
-            context.SaveChangesFailed -= RecordFailed;
-            context.SavingChanges -= RecordSaving;
-            context.SavedChanges -= RecordSaved;
-        }
-
-        if (_logins is null || (isCommitted && !HasRolledBack))
+        if (_logins is null || (outcome == TransactionOutcome.Committed && !_hasRolledBack))
             return;
 
         foreach (((IEntityType type, object? id), Login login) in _logins.Where(each => each.Value.IsCounted))
         {
             // The last allowed failure resets the count. A lockout that an administrator sets rolls back.
-            int added = isCommitted || MayBeCommitted ? 0 : int.Max(0, login.Count - login.Original);
+            int added = outcome == TransactionOutcome.RolledBack ? int.Max(0, login.Count - login.Original) : 0;
             (int From, int To)? earlier = login.Count > 0 ? (0, added > 0 ? int.MaxValue : login.Count - 1)
                 : login.End is not null && FindMaxAttempts() is { } max ? (max - 1, int.MaxValue)
                 : null;
@@ -139,7 +149,7 @@ internal sealed class FailedLogins(IServiceProvider services)
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The name is a constant.")]
     private int? FindMaxAttempts() =>
         Type.GetType("Microsoft.AspNetCore.Identity.IdentityOptions, Microsoft.Extensions.Identity.Core") is { } type
-        && services.GetService(typeof(IOptions<>).MakeGenericType(type)) is IOptions<object> options
+        && work.Services.GetService(typeof(IOptions<>).MakeGenericType(type)) is IOptions<object> options
         && type.GetProperty("Lockout")?.GetValue(options.Value) is { } lockout
             ? lockout.GetType().GetProperty("MaxFailedAccessAttempts")?.GetValue(lockout) as int?
             : null;

@@ -1,42 +1,76 @@
 using System.Runtime.InteropServices;
+using Catga.EntityFrameworkCore.Contexts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
-namespace Catga.EntityFrameworkCore.Contexts;
+namespace Catga.EntityFrameworkCore.Transactions;
 
-/// <summary>Prevents Catga from storing the values that a save sets after its write, such as decrypted text.</summary>
-internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
+/// <summary>Catga does not store a value that a save has set in an entity after writing it.</summary>
+/// <remarks>An interceptor that encrypts for the write, and then decrypts again, would have its text stored.</remarks>
+internal sealed class RewriteGuard(UnitOfWork work) : TransactionGuard
 {
     private readonly List<EntityEntry> _written = [];
     private readonly List<(EntityEntry Entry, IProperty Property, object? Value)> _laterValues = [];
 
-    /// <summary>How many entries the running saves have written.</summary>
-    internal int WrittenCount => _written.Count;
+    /// <summary>For each running save of Catga, how many written entries belong to the saves around it.</summary>
+    private readonly Stack<int> _starts = [];
 
-    internal void RecordWritten(EntityEntry entry) => _written.Add(entry);
-
-    internal void ForgetWritten(DbContext context) =>
-        _written.RemoveAll(entry => ReferenceEquals(entry.Context, context));
-
-    /// <summary>Called when a save has ended. The entries before the first belong to a save that encloses it.</summary>
-    internal void RecordEnd(int first)
+    internal override Action OnBegun(DbContext context)
     {
+        ChangeTracker tracker = context.ChangeTracker;
+        tracker.StateChanged += RecordWritten;
+        context.SavedChanges += RecordEnd;
+        context.SaveChangesFailed += RecordEnd;
+        return () =>
+        {
+            tracker.StateChanged -= RecordWritten;
+            context.SavedChanges -= RecordEnd;
+            context.SaveChangesFailed -= RecordEnd;
+        };
+    }
+
+    internal override void OnSaving(DbContext context)
+    {
+        Check(context);
+        _starts.Push(_written.Count);
+    }
+
+    // This is later than the events of the context, so it also covers an override of SaveChangesAsync.
+    internal override void OnSaved(DbContext context, bool hasSucceeded)
+    {
+        int first = _starts.Pop();
+        if (!hasSucceeded)
+            return;
+
         foreach (EntityEntry entry in CollectionsMarshal.AsSpan(_written)[first..])
             RecordLaterValues(entry);
         _written.RemoveRange(first, _written.Count - first);
     }
 
-    /// <summary>Called when the outermost save of a context has ended. That of another one can still run.</summary>
-    internal void RecordEnd(DbContext context)
+    private void RecordWritten(object? sender, EntityStateChangedEventArgs change)
     {
-        foreach (EntityEntry entry in _written.Where(each => ReferenceEquals(each.Context, context)))
-            RecordLaterValues(entry);
-        ForgetWritten(context);
+        if (work.Saver.IsRunning && change.NewState == EntityState.Unchanged)
+            _written.Add(change.Entry);
     }
 
-    /// <summary>Called before Catga saves. Refuses such values, or omits them if the application has said so.</summary>
-    internal void Check(DbContext context)
+    // Entity Framework raises these events after it has called the interceptors. Only the outermost save counts.
+    private void RecordEnd(object? sender, SaveChangesEventArgs end)
+    {
+        if (work.Saver.IsSaving((DbContext)sender!))
+            return;
+
+        if (end is SavedChangesEventArgs)
+        {
+            foreach (EntityEntry entry in _written.Where(each => ReferenceEquals(each.Context, sender)))
+                RecordLaterValues(entry);
+        }
+
+        _written.RemoveAll(entry => ReferenceEquals(entry.Context, sender));
+    }
+
+    /// <summary>Refuses such values, or omits them if the application has said so.</summary>
+    private void Check(DbContext context)
     {
         if (_laterValues.Count == 0)
             return;
@@ -53,10 +87,10 @@ internal sealed class RewriteDetector(LostChangesPolicy policy, Type request)
                select property,
         ];
         _laterValues.RemoveAll(each => ReferenceEquals(each.Entry.Context, context));
-        if (!policy.Options.SavesFollowUpChanges)
+        if (!work.Shared.Options.SavesFollowUpChanges)
             Array.ForEach(pending, Omit);
         else if (pending.Length > 0)
-            policy.ReportRewrite(request, [.. pending.Select(NameOf)]);
+            work.Shared.LostChanges.ReportRewrite(work.Command, [.. pending.Select(NameOf)]);
     }
 
     private void RecordLaterValues(EntityEntry entry)
