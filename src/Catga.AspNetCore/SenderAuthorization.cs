@@ -19,8 +19,6 @@ namespace Catga.AspNetCore;
 /// </remarks>
 internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope commands, IServiceScopeFactory scopes)
 {
-    private const int Order = BehaviorOrder.Tracing + 1;
-
     private readonly FrozenDictionary<Type, object[]> _attributes = FindProtected(catalog)
         .ToFrozenDictionary(route => route.MessageType, route => EndpointAttributes.Of(route, catalog));
 
@@ -38,7 +36,12 @@ internal sealed class SenderAuthorization(RouteCatalog catalog, CommandScope com
         // Each handler gets the behavior, because it must know whether a send is the outermost one.
         (int Routes, bool HasProtected) known = (-1, false);
         foreach (Type behavior in (Type[])[typeof(Behavior<,>), typeof(StreamBehavior<,>)])
-            catalog.Add(new OpenBehavior(behavior, ServiceLifetime.Singleton, Order) { Applies = Applies });
+        {
+            catalog.Add(new OpenBehavior(behavior, ServiceLifetime.Singleton, BuiltInBehaviors.Authorization)
+            {
+                Applies = Applies,
+            });
+        }
 
         bool Applies(HandlerRoute route)
         {

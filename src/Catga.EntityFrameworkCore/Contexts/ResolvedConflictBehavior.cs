@@ -37,7 +37,8 @@ internal static class ResolvedConflictBehavior
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 
-        catalog.Add(new OpenBehavior(typeof(ResolvedConflictBehavior<,>), ServiceLifetime.Scoped, int.MinValue)
+        catalog.Add(new OpenBehavior(
+            typeof(ResolvedConflictBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.ResolvedConflict)
         {
             DependsOnChain = true,
             Applies = route => !route.IsInternal && catalog.BehaviorsOf(route, declaredOnly: true).Reverse()

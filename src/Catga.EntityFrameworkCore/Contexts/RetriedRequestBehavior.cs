@@ -35,7 +35,8 @@ internal static class RetriedRequestBehavior
             return;
 
         RouteCatalog catalog = RouteCatalog.Of(services);
-        catalog.Add(new OpenBehavior(typeof(RetriedRequestBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.Retry - 1)
+        catalog.Add(new OpenBehavior(
+            typeof(RetriedRequestBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.RetriedRequest)
         {
             DependsOnChain = true,
             Applies = route => catalog.BehaviorsOf(route, declaredOnly: true) is var chain

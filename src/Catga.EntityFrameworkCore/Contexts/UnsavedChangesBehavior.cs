@@ -57,8 +57,6 @@ internal sealed class UnsavedChangesBehavior<TRequest, TResponse>(
 /// <summary>Registers the checks for unsaved changes.</summary>
 internal static class UnsavedChangesBehavior
 {
-    private const int Order = BehaviorOrder.Outbox + 1;
-
     /// <summary>Adds the behavior to the requests that can have a context, and that may have no transaction.</summary>
     internal static void AddTo(IServiceCollection services)
     {
@@ -69,7 +67,8 @@ internal static class UnsavedChangesBehavior
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 
-        RouteCatalog.Of(services).Add(new OpenBehavior(typeof(UnsavedChangesBehavior<,>), ServiceLifetime.Scoped, Order)
+        RouteCatalog.Of(services).Add(new OpenBehavior(
+            typeof(UnsavedChangesBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.UnsavedChanges)
         {
             Applies = route => route is { IsInternal: false, Handler.Lifetime: not ServiceLifetime.Singleton }
                 && !Array.Exists(route.Behaviors, static part => part.Is(typeof(TransactionalBehavior<,>))),

@@ -27,8 +27,7 @@ internal static class CallerLocksBehavior
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 
-        const int Order = BehaviorOrder.OneAtATime - 1;
-        catalog.Add(new OpenBehavior(typeof(CallerLocksBehavior<,>), ServiceLifetime.Scoped, Order)
+        catalog.Add(new OpenBehavior(typeof(CallerLocksBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.CallerLocks)
         {
             Applies = route => catalog.HandlersOf(route).First().Find<OneAtATimeAttribute>() is not null,
         });

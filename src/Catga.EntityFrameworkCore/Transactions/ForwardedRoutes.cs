@@ -26,9 +26,9 @@ internal sealed class ForwardedRoutes(
         if (!RuntimeFeature.IsDynamicCodeSupported)
             return;
 
-        const int Order = BehaviorOrder.ForwardToOwner - 1;
         var catalog = RouteCatalog.Of(services);
-        catalog.Add(new OpenBehavior(typeof(ForwardedSendBehavior<,>), ServiceLifetime.Scoped, Order)
+        catalog.Add(new OpenBehavior(
+            typeof(ForwardedSendBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.ForwardedSend)
         {
             DependsOnChain = true,
 

@@ -66,12 +66,12 @@ public static class ContextRegistrationExtensions
             return services;
 
         var catalog = RouteCatalog.Of(services);
-        catalog.Add(new OpenBehavior(typeof(ContextBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.Forward - 1)
+        catalog.Add(new OpenBehavior(typeof(ContextBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.Context)
         {
             Applies = static route => !route.IsInternal,
         });
         catalog.Add(
-            new OpenBehavior(typeof(OwnerContextBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.ForwardToOwner - 1)
+            new OpenBehavior(typeof(OwnerContextBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.OwnerContext)
             {
                 DependsOnChain = true,
                 Applies = route => Array.Exists(

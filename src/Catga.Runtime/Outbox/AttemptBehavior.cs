@@ -44,7 +44,7 @@ internal sealed class AttemptBehavior(RouteCatalog catalog)
             where TRequest : IRequest<TResponse> => Part = new(
                 typeof(AttemptBehavior<TRequest, TResponse>),
                 ServiceLifetime.Scoped,
-                int.MaxValue,
+                BuiltInBehaviors.Attempt,
                 BehaviorSource.RunTime)
             {
                 Create = static services =>

@@ -15,36 +15,36 @@ internal static class DefaultBehaviors
     /// <summary>Adds validation, transaction, inbox and outbox.</summary>
     internal static void AddTo(IServiceCollection services)
     {
-        Add(services, typeof(ValidationBehavior<,>), BehaviorOrder.Validation, ServiceLifetime.Singleton,
+        Add(services, typeof(ValidationBehavior<,>), BuiltInBehaviors.Validation, ServiceLifetime.Singleton,
             static (_, handler) => !Has<NotValidatedAttribute>(handler));
-        Add(services, typeof(ValidatedStreamBehavior<,>), BehaviorOrder.Validation, ServiceLifetime.Singleton,
+        Add(services, typeof(ValidatedStreamBehavior<,>), BuiltInBehaviors.Validation, ServiceLifetime.Singleton,
             static (_, handler) => !Has<NotValidatedAttribute>(handler));
         RegisteredValidators.AddTo(services);
         AddForInvalidRepeats(services);
-        Add(services, typeof(OneAtATimeBehavior<,>), BehaviorOrder.OneAtATime, ServiceLifetime.Singleton,
+        Add(services, typeof(OneAtATimeBehavior<,>), BuiltInBehaviors.OneAtATime, ServiceLifetime.Singleton,
             static (_, handler) => Has<OneAtATimeAttribute>(handler));
-        Add(services, typeof(TransactionalBehavior<,>), BehaviorOrder.Transaction, ServiceLifetime.Scoped,
+        Add(services, typeof(TransactionalBehavior<,>), BuiltInBehaviors.Transaction, ServiceLifetime.Scoped,
             static (route, handler) => route.IsCommand && !Has<NotTransactionalAttribute>(handler));
-        Add(services, typeof(InboxBehavior<,>), BehaviorOrder.Inbox, ServiceLifetime.Scoped,
+        Add(services, typeof(InboxBehavior<,>), BuiltInBehaviors.Inbox, ServiceLifetime.Scoped,
             static (route, handler) => route.IsCommand
                 && route.MessageType.IsAssignableTo(typeof(IIdentified)) && !Has<NotHandledOnceAttribute>(handler));
-        Add(services, typeof(OutboxBehavior<,>), BehaviorOrder.Outbox, ServiceLifetime.Scoped,
+        Add(services, typeof(OutboxBehavior<,>), BuiltInBehaviors.Outbox, ServiceLifetime.Scoped,
             static (route, _) => route.IsCommand);
     }
 
     /// <summary>Sends commands to the leader, and makes the store reads of queries linearizable by default.</summary>
     internal static void AddForReplicatedStore(IServiceCollection services)
     {
-        Add(services, typeof(ForwardToLeaderBehavior<,>), BehaviorOrder.Forward, ServiceLifetime.Singleton,
+        Add(services, typeof(ForwardToLeaderBehavior<,>), BuiltInBehaviors.Forward, ServiceLifetime.Singleton,
             static (route, handler) => route.IsCommand && !Declares(route, typeof(LeaderOnlyBehavior<,>))
                 && !(Has<BackgroundAttribute>(handler) && Has<NotTransactionalAttribute>(handler)));
-        Add(services, typeof(LinearizableReadBehavior<,>), BehaviorOrder.Transaction, ServiceLifetime.Scoped,
+        Add(services, typeof(LinearizableReadBehavior<,>), BuiltInBehaviors.StoreRead, ServiceLifetime.Scoped,
             static (route, handler) => (!route.IsCommand || Has<NotTransactionalAttribute>(handler))
                 && handler.Needs.Contains(typeof(IStoreReader))
                 && !Declares(route, typeof(LeaseReadBehavior<,>), typeof(LocalReadBehavior<,>))
                 && !Declares(route, typeof(TransactionalBehavior<,>)));
         services.AddSingleton<HandlerContextFinder>();
-        Add(services, typeof(UnsavedDbContextBehavior<,>), BehaviorOrder.Transaction + 1, ServiceLifetime.Scoped,
+        Add(services, typeof(UnsavedDbContextBehavior<,>), BuiltInBehaviors.UnsavedDbContext, ServiceLifetime.Scoped,
             (route, handler) => route.IsCommand && !Has<NotTransactionalAttribute>(handler)
                 && HandlerContextFinder.Find(services, handler).Length > 0);
     }
@@ -54,7 +54,7 @@ internal static class DefaultBehaviors
     {
         RouteCatalog catalog = RouteCatalog.Of(services);
         catalog.Add(new OpenBehavior(
-            typeof(InvalidRepeatBehavior<,>), ServiceLifetime.Scoped, BehaviorOrder.Validation - 1)
+            typeof(InvalidRepeatBehavior<,>), ServiceLifetime.Scoped, BuiltInBehaviors.InvalidRepeat)
         {
             DependsOnChain = true,
             Applies = route => route.MessageType.IsAssignableTo(typeof(IIdentified))

@@ -19,7 +19,7 @@ internal sealed class RegisteredValidators(RouteCatalog catalog)
         services.AddSingleton<RegisteredValidators>();
         foreach (Type behavior in (Type[])[typeof(Validate<,>), typeof(ValidateStream<,>)])
         {
-            catalog.Add(new OpenBehavior(behavior, ServiceLifetime.Scoped, BehaviorOrder.Validation)
+            catalog.Add(new OpenBehavior(behavior, ServiceLifetime.Scoped, BuiltInBehaviors.Validation)
             {
                 DependsOnChain = true,
                 Applies = route => ExistFor(services, route.MessageType)

@@ -1,6 +1,7 @@
 using Catga.Cluster;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Forwarding.Sending;
+using Catga.Dispatch;
 using Catga.Testing.Engines;
 using Catga.Testing.Messages;
 using Microsoft.AspNetCore.TestHost;
@@ -31,9 +32,9 @@ internal sealed class ApplicationFactory(
             .AddSingleton(lostReply)
             .AddSingleton(cluster)
             .AddSingleton(new HostedNode(node))
-            .AddPipelineBehavior(typeof(LostReplyBehavior<,>), LostReplyBehavior<object, object>.Order)
+            .AddPipelineBehavior(typeof(LostReplyBehavior<,>), BuiltInBehaviors.TestLostReply)
             .AddSingleton(activity)
-            .AddPipelineBehavior(typeof(NodeActivityBehavior<,>), NodeActivityBehavior<object, object>.Order)
+            .AddPipelineBehavior(typeof(NodeActivityBehavior<,>), BuiltInBehaviors.TestActivity)
             .Replace(ServiceDescriptor.Singleton<ICommandTransport, NodeActivityTransport>())
             .AddHttpClient(ForwardingOptions.HttpClientName)
             .ConfigurePrimaryHttpMessageHandler(() => new InMemoryNodeHttpHandler(cluster, node));

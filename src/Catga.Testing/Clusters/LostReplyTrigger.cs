@@ -14,8 +14,6 @@ internal sealed class LostReplyTrigger
 internal sealed class LostReplyBehavior<TRequest, TResponse>(
     LostReplyTrigger lost, TestCluster cluster, HostedNode here) : IPipelineBehavior<TRequest, TResponse>
 {
-    public const int Order = BehaviorOrder.LeaderOnly + 1;
-
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>

@@ -37,8 +37,6 @@ internal sealed class NodeActivity
 internal sealed class NodeActivityBehavior<TRequest, TResponse>(NodeActivity activity)
     : IPipelineBehavior<TRequest, TResponse>
 {
-    public const int Order = BehaviorOrder.ForwardToOwner - 1;
-
     public async ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse>
