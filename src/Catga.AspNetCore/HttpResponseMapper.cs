@@ -25,7 +25,11 @@ internal sealed class HttpResponseMapper<TResponse>
     /// <summary>Logs the warnings of a mapped endpoint; null for other callers.</summary>
     internal RuntimeWarnings? RuntimeWarnings { get; init; }
 
-    internal Type BodyType => _kind?.ValueType ?? typeof(TResponse);
+    /// <summary>The type of a success. A union whose cases are all plain values describes them itself.</summary>
+    internal Type BodyType =>
+        _kind is null || (_kind is UnionResult union && union.Cases.SequenceEqual(union.UnknownCases))
+            ? typeof(TResponse)
+            : _kind.ValueType;
 
     private bool IsDetailed => _choice is { Http: ResultTypeHttpMode.Detailed };
 

@@ -132,7 +132,7 @@ internal sealed class RequestEndpoint<TRequest>
             return;
 
         foreach (string lost in UnserializedMemberDetector.DescribeLost(typeof(TRequest), IsSet))
-            _endpoints.ServiceProvider.GetService<RuntimeWarnings>()?.Warn(WarningCode.IgnoredMember, lost);
+            _endpoints.ServiceProvider.GetService<RuntimeWarnings>()?.Warn(WarningCode.MemberLost, lost);
 
         // The identity of a forwarded command travels beside its JSON.
         bool IsSet(string member) => (isEnqueued || !RequestMember.IsOfIdentity(typeof(TRequest), member))

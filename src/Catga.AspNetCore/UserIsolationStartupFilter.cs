@@ -30,16 +30,11 @@ internal sealed class UserIsolationStartupFilter(IOptions<CatgaHttpOptions> opti
     private static void RefuseUnchecked(RouteCatalog catalog, IServiceProvider services)
     {
         string names = StartupReport.List(
-            from route in SenderAuthorization.FindProtected(catalog)
-            where !catalog.BehaviorsOf(route).Any(part => part.Type.Name.Contains("Auth", StringComparison.Ordinal))
-            select TypeNames.Of(route.MessageType));
-        if (names.Length > 0)
-        {
-            services.GetService<RuntimeWarnings>()?.Warn(
-                WarningCode.AuthorizeNotEnforced,
-                $"With Native AOT, Catga cannot enforce [Authorize] for these requests: {names}. Protect the endpoints "
-                + "that send them, and remove the attribute or set Catga:Http:Attributes to Ignore.");
-        }
+            SenderAuthorization.FindProtected(catalog).Select(route => TypeNames.Of(route.MessageType)));
+        services.GetService<RuntimeWarnings>()?.Warn(
+            WarningCode.AuthorizeNotEnforced,
+            $"With Native AOT, Catga cannot enforce [Authorize] for these requests: {names}. Protect the endpoints "
+            + "that send them, or enforce the attribute in a behavior. Then set Catga:Http:Attributes to Ignore.");
     }
 
     private static async Task EnterAsync(HttpContext context, RequestDelegate following)

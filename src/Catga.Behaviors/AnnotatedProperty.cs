@@ -11,7 +11,7 @@ internal sealed class AnnotatedProperty
 {
     private readonly PropertyInfo _property;
     private readonly Lazy<bool> _declaresRules;
-    private readonly bool _needsNoContext;
+    private readonly bool _needsContext;
 
     private AnnotatedProperty(PropertyInfo property)
     {
@@ -24,9 +24,12 @@ internal sealed class AnnotatedProperty
             .Where(parameter => parameter.Name == property.Name && parameter.ParameterType == property.PropertyType)
             .SelectMany(parameter => parameter.GetCustomAttributes<ValidationAttribute>());
         Attributes = [.. Attribute.GetCustomAttributes(property).OfType<ValidationAttribute>(), .. ofParameters];
-        _needsNoContext = Array.TrueForAll(Attributes, attribute =>
-            attribute.GetType().Assembly == typeof(ValidationAttribute).Assembly
-            && attribute is not (CompareAttribute or CustomValidationAttribute));
+        AsyncAttributes = [.. Attributes.OfType<AsyncValidationAttribute>()];
+        SyncAttributes = [.. Attributes.Where(attribute => attribute is not AsyncValidationAttribute)];
+        HasCustomRules = Array.Exists(Attributes, attribute =>
+            attribute.GetType().Assembly != typeof(ValidationAttribute).Assembly
+            || attribute is CustomValidationAttribute);
+        _needsContext = HasCustomRules || Array.Exists(Attributes, attribute => attribute is CompareAttribute);
         CanHoldRules = AnnotationDetector.CanHoldRules(property.PropertyType);
         IsStored = property.DeclaringType.GetField(
             $"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic) is not null;
@@ -34,7 +37,16 @@ internal sealed class AnnotatedProperty
 
     internal string Name => _property.Name;
 
+    internal Type Type => _property.PropertyType;
+
     internal ValidationAttribute[] Attributes { get; }
+
+    internal ValidationAttribute[] SyncAttributes { get; }
+
+    internal ValidationAttribute[] AsyncAttributes { get; }
+
+    /// <summary>True when an annotation runs code of the application.</summary>
+    internal bool HasCustomRules { get; }
 
     /// <summary>True when the value can be or contain an object with annotations.</summary>
     internal bool CanHoldRules { get; }
@@ -48,8 +60,8 @@ internal sealed class AnnotatedProperty
     internal static IEnumerable<AnnotatedProperty> AllOf(Type type) =>
         type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.CanRead && property.GetIndexParameters().Length == 0)
-            .Where(property => !AnnotationDetector.IsFrameworkType(property.DeclaringType!)
-                || AnnotationDetector.IsFrameworkType(type))
+            .Where(property => !FrameworkTypes.Contain(property.DeclaringType!)
+                || FrameworkTypes.Contain(type))
             .Select(property => new AnnotatedProperty(property));
 
     /// <summary>
@@ -61,7 +73,7 @@ internal sealed class AnnotatedProperty
         // As in the validator, the other annotations do not see a value that [Required] rejects.
         foreach (ValidationAttribute attribute in Attributes)
         {
-            if (!_needsNoContext || (attribute is RequiredAttribute && !attribute.IsValid(value)))
+            if (_needsContext || (attribute is RequiredAttribute && !attribute.IsValid(value)))
                 return false;
         }
 

@@ -12,7 +12,7 @@ internal sealed class AnnotatedType
 {
     internal AnnotatedType(Type type)
     {
-        IsFrameworkType = AnnotationDetector.IsFrameworkType(type);
+        IsFrameworkType = FrameworkTypes.Contain(type);
         IsCollection = type.GetInterfaces().Any(each => each == typeof(ICollection)
             || (each.IsGenericType && each.GetGenericTypeDefinition() is { } definition
                 && (definition == typeof(ICollection<>) || definition == typeof(IReadOnlyCollection<>))));
@@ -23,6 +23,8 @@ internal sealed class AnnotatedType
 
         Attributes = [.. type.GetCustomAttributes<ValidationAttribute>(inherit: true)];
         ValidatesItself = type.IsAssignableTo(typeof(IValidatableObject));
+        HasAsyncRules = type.IsAssignableTo(typeof(IAsyncValidatableObject))
+            || Array.Exists(Attributes, attribute => attribute is AsyncValidationAttribute);
         Properties = [.. AnnotatedProperty.AllOf(type).Where(each => each.Attributes.Length > 0 || each.CanHoldRules)];
     }
 
@@ -30,6 +32,9 @@ internal sealed class AnnotatedType
     internal ValidationAttribute[] Attributes { get; } = [];
 
     internal bool ValidatesItself { get; }
+
+    /// <summary>True when a rule for the whole object is asynchronous.</summary>
+    internal bool HasAsyncRules { get; }
 
     /// <summary>The properties with annotations, and those whose values can have some.</summary>
     internal AnnotatedProperty[] Properties { get; } = [];

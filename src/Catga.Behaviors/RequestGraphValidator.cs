@@ -43,30 +43,51 @@ internal sealed class RequestGraphValidator
     private readonly List<(string Field, string Message)> _errors = [];
     private readonly HashSet<object> _containedObjects = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<object> _computedObjects = new(ReferenceEqualityComparer.Instance);
+    private readonly object _request;
+    private readonly IServiceProvider? _services;
+    private PendingRules? _pending;
     private long _steps;
 
-    private RequestGraphValidator(ConcurrentDictionary<Type, AnnotatedType> types) => _types = types;
+    private RequestGraphValidator(
+        object request, ConcurrentDictionary<Type, AnnotatedType> types, IServiceProvider? services)
+    {
+        _request = request;
+        _types = types;
+        _services = services;
+    }
 
     private bool IsFull => _errors.Count > MaxErrors;
 
-    /// <summary>Checks a request, and adds new types to the known ones. Returns null if it is valid.</summary>
-    internal static CatgaError? Run(object request, ConcurrentDictionary<Type, AnnotatedType> types)
+    private int PendingCount => _pending?.Count ?? 0;
+
+    /// <summary>Applies the synchronous rules to a request, and adds new types to the known ones.</summary>
+    /// <returns>Null if the request is valid. Otherwise, <see cref="FinishAsync"/> gives the result.</returns>
+    internal static RequestGraphValidator? Start(
+        object request, ConcurrentDictionary<Type, AnnotatedType> types, IServiceProvider? services)
     {
         if (TypeOf(request, types).IsEmpty)
             return null;
 
-        RequestGraphValidator check = new(types);
-        check.Check(request, request, ValuePath.Request);
-        if (check._errors.Count == 0)
+        RequestGraphValidator validator = new(request, types, services);
+        validator.Check(request, request, ValuePath.Request);
+        return validator is { _errors.Count: 0, _pending: null } ? null : validator;
+    }
+
+    /// <summary>Applies the remaining rules. Returns null if the request is valid.</summary>
+    internal async ValueTask<CatgaError?> FinishAsync(CancellationToken cancellationToken)
+    {
+        if (_pending is not null && !IsFull)
+            await _pending.RunAsync(Report, cancellationToken).ConfigureAwait(false);
+        if (_errors.Count == 0)
             return null;
 
-        CatgaError refusal = CatgaError.Invalid(check._errors.Take(MaxErrors)
-            .GroupBy(error => error.Field.Length == 0 ? request.GetType().Name : error.Field, StringComparer.Ordinal)
+        CatgaError refusal = CatgaError.Invalid(_errors.Take(MaxErrors)
+            .GroupBy(error => error.Field.Length == 0 ? _request.GetType().Name : error.Field, StringComparer.Ordinal)
             .ToDictionary(
                 field => field.Key,
                 IReadOnlyList<string> (field) => [.. field.Select(error => error.Message)],
                 StringComparer.Ordinal));
-        return check.IsFull
+        return IsFull
             ? refusal with { Message = $"{refusal.Message} Only the first {MaxErrors} errors are listed." }
             : refusal;
     }
@@ -95,16 +116,15 @@ internal sealed class RequestGraphValidator
         }
 
         int errorsBefore = _errors.Count;
+        int pendingBefore = PendingCount;
         foreach (AnnotatedProperty property in type.Properties)
             CheckProperty(value, property, path, isComputed);
         if (type.HasItems)
             CheckItems(value, isCreated ? again : null, type, path, isComputed);
 
         // As in the rest of .NET, rules for the whole object can rely on valid properties.
-        if (_errors.Count == errorsBefore && type.Attributes.Length > 0)
-            Report(path, Validate(value, ContextOf(value), type.Attributes));
-        if (_errors.Count == errorsBefore && value is IValidatableObject validatable)
-            Report(path, validatable.Validate(ContextOf(value)));
+        if (_errors.Count == errorsBefore && (type.Attributes.Length > 0 || type.ValidatesItself))
+            CheckWhole(value, type, path, pendingBefore);
 
         if (value is ValueType)
             return;
@@ -116,6 +136,19 @@ internal sealed class RequestGraphValidator
             visited.Remove(value);
         else
             _steps = stepsBefore;
+    }
+
+    private void CheckWhole(object value, AnnotatedType type, ValuePath path, int pendingBefore)
+    {
+        ValidationContext context = ContextOf(value);
+        if (type.HasAsyncRules || PendingCount > pendingBefore)
+        {
+            (_pending ??= new()).Add(path, pendingBefore, token => ValidateWholeAsync(context, type, token));
+            return;
+        }
+
+        List<ValidationResult> failures = Validate(value, context, type.Attributes);
+        Report(path, failures is [] && value is IValidatableObject own ? own.Validate(context) : failures);
     }
 
     private bool IsFirstVisit(object value, bool isComputed) =>
@@ -144,7 +177,7 @@ internal sealed class RequestGraphValidator
         try
         {
             if (!property.Accepts(value))
-                Report(path, Validate(value, ContextOf(owner, property.Name), property.Attributes));
+                CheckAttributes(value, property, ContextOf(owner, property.Name), path);
         }
         catch (Exception failure) when (failure is OverflowException or ArgumentException)
         {
@@ -156,6 +189,15 @@ internal sealed class RequestGraphValidator
 
         if (property.CanHoldRules)
             Check(value, again, path.Property(property.Name, owner.GetType(), isComputed));
+    }
+
+    // As in the rest of .NET, an asynchronous annotation sees only a value that the others accept.
+    private void CheckAttributes(object? value, AnnotatedProperty property, ValidationContext context, ValuePath path)
+    {
+        List<ValidationResult> failures = Validate(value, context, property.SyncAttributes);
+        Report(path, failures);
+        if (failures is [] && property.AsyncAttributes is [_, ..] rules)
+            (_pending ??= new()).Add(path, PendingCount, token => ValidateAsync(value, context, rules, token));
     }
 
     private void CheckItems(object list, object? again, AnnotatedType type, ValuePath path, bool isComputed)
@@ -204,11 +246,51 @@ internal sealed class RequestGraphValidator
     private static bool IsEmptyStruct(object list) =>
         list is ValueType && list.Equals(RuntimeHelpers.GetUninitializedObject(list.GetType()));
 
-    private void Report(ValuePath path, IEnumerable<ValidationResult> results) => _errors.AddRange((
-        from result in results
-        where result != ValidationResult.Success
-        from member in result.MemberNames.DefaultIfEmpty("")
-        select (path.NameOf(member), result.ErrorMessage ?? "The value is not valid.")).Take(MaxErrors + 1));
+    /// <summary>Adds errors, and returns whether there is room for more.</summary>
+    private bool Report(ValuePath path, IEnumerable<ValidationResult> results)
+    {
+        _errors.AddRange((
+            from result in results
+            where result != ValidationResult.Success
+            from member in result.MemberNames.DefaultIfEmpty("")
+            select (path.NameOf(member), result.ErrorMessage ?? "The value is not valid.")).Take(MaxErrors + 1));
+        return !IsFull;
+    }
+
+    private static async Task<List<ValidationResult>> ValidateWholeAsync(
+        ValidationContext context, AnnotatedType type, CancellationToken cancellationToken)
+    {
+        object value = context.ObjectInstance;
+        List<ValidationResult> failures =
+            await ValidateAsync(value, context, type.Attributes, cancellationToken).ConfigureAwait(false);
+        return (failures, value) switch
+        {
+            ([], IAsyncValidatableObject own) => await own.ValidateAsync(context, cancellationToken)
+                .Where(result => result != ValidationResult.Success).Take(MaxErrors + 1)
+                .ToListAsync(cancellationToken).ConfigureAwait(false),
+            ([], IValidatableObject own) =>
+                [.. own.Validate(context).Where(result => result != ValidationResult.Success).Take(MaxErrors + 1)],
+            _ => failures,
+        };
+    }
+
+    // The validator of .NET would start all asynchronous annotations of a value at once.
+    private static async Task<List<ValidationResult>> ValidateAsync(
+        object? value, ValidationContext context, ValidationAttribute[] rules, CancellationToken cancellationToken)
+    {
+        List<ValidationResult> failures =
+            Validate(value, context, Array.FindAll(rules, rule => rule is not AsyncValidationAttribute));
+        foreach (AsyncValidationAttribute rule in failures is [] ? rules.OfType<AsyncValidationAttribute>() : [])
+        {
+            if (await rule.GetValidationResultAsync(value, context, cancellationToken).ConfigureAwait(false)
+                is { } failure)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        return failures;
+    }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = AnnotationDetector.IsPreserved)]
     private static List<ValidationResult> Validate(
@@ -220,6 +302,6 @@ internal sealed class RequestGraphValidator
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = AnnotationDetector.IsPreserved)]
-    private static ValidationContext ContextOf(object value, string? member = null) =>
-        new(value) { MemberName = member };
+    private ValidationContext ContextOf(object value, string? member = null) =>
+        new(value, _services, items: null) { MemberName = member };
 }

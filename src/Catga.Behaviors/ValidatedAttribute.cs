@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Catga.Dispatch;
 
 namespace Catga.Behaviors;
 
@@ -18,7 +19,8 @@ public sealed class ValidatedAttribute : Attribute;
 /// The behavior checks the annotations on properties, positional record parameters and the class, and calls
 /// <see cref="System.ComponentModel.DataAnnotations.IValidatableObject"/>. It also validates the objects in the
 /// request's properties, lists, dictionaries and tuples, using their run-time types. <see cref="CatgaError.Details"/>
-/// contains the errors for each field. Validation stops after 100 errors.
+/// contains the errors for each field. Validation stops after 100 errors. Rules can be asynchronous, and can get the
+/// services of the sender's scope from their validation context.
 /// </para>
 /// <para>
 /// Annotations are read once per type, and circular references are allowed. A request is rejected if its objects or
@@ -28,15 +30,39 @@ public sealed class ValidatedAttribute : Attribute;
 /// </remarks>
 /// <typeparam name="TRequest">The type of the request.</typeparam>
 /// <typeparam name="TResponse">The type of the response.</typeparam>
-public sealed class ValidationBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+public sealed class ValidationBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>, IMayUseScope
 {
-    private readonly ConcurrentDictionary<Type, AnnotatedType> _types = new();
+    private readonly ConcurrentDictionary<Type, AnnotatedType> _types;
+    private readonly IServiceProvider? _services;
+
+    /// <summary>Creates the behavior.</summary>
+    public ValidationBehavior()
+        : this([], services: null)
+    {
+    }
+
+    private ValidationBehavior(ConcurrentDictionary<Type, AnnotatedType> types, IServiceProvider? services)
+    {
+        _types = types;
+        _services = services;
+    }
 
     /// <inheritdoc/>
     public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(
         TRequest request, TNext next, CancellationToken cancellationToken)
         where TNext : struct, INext<TRequest, TResponse> =>
-        RequestGraphValidator.Run(request!, _types) is { } error
-            ? new(error)
+        RequestGraphValidator.Start(request!, _types, _services) is { } validator
+            ? FinishAsync(validator, request, next, cancellationToken)
             : next.InvokeAsync(request, cancellationToken);
+
+    bool IMayUseScope.NeedsScope(Type message) => AnnotationDetector.MayHaveCustomRules(message);
+
+    object IMayUseScope.CreateFor(IServiceProvider services) =>
+        new ValidationBehavior<TRequest, TResponse>(_types, services);
+
+    private static async ValueTask<CatgaResult<TResponse>> FinishAsync<TNext>(
+        RequestGraphValidator validator, TRequest request, TNext next, CancellationToken cancellationToken)
+        where TNext : struct, INext<TRequest, TResponse> =>
+        await validator.FinishAsync(cancellationToken).ConfigureAwait(false)
+            ?? await next.InvokeAsync(request, cancellationToken).ConfigureAwait(false);
 }

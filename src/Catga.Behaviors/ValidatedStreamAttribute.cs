@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Catga.Dispatch;
 
 namespace Catga.Behaviors;
 
@@ -18,19 +19,40 @@ public sealed class ValidatedStreamAttribute : Attribute;
 /// </summary>
 /// <typeparam name="TRequest">The type of the stream request.</typeparam>
 /// <typeparam name="TItem">The type of the items.</typeparam>
-public sealed class ValidatedStreamBehavior<TRequest, TItem> : IStreamPipelineBehavior<TRequest, TItem>
+public sealed class ValidatedStreamBehavior<TRequest, TItem> : IStreamPipelineBehavior<TRequest, TItem>, IMayUseScope
 {
-    private readonly ConcurrentDictionary<Type, AnnotatedType> _types = new();
+    private readonly ConcurrentDictionary<Type, AnnotatedType> _types;
+    private readonly IServiceProvider? _services;
+
+    /// <summary>Creates the behavior.</summary>
+    public ValidatedStreamBehavior()
+        : this([], services: null)
+    {
+    }
+
+    private ValidatedStreamBehavior(ConcurrentDictionary<Type, AnnotatedType> types, IServiceProvider? services)
+    {
+        _types = types;
+        _services = services;
+    }
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<TItem> HandleAsync<TNext>(
         TRequest request, TNext next, [EnumeratorCancellation] CancellationToken cancellationToken)
         where TNext : struct, IStreamNext<TRequest, TItem>
     {
-        if (RequestGraphValidator.Run(request!, _types) is { } error)
+        if (RequestGraphValidator.Start(request!, _types, _services) is { } validator
+            && await validator.FinishAsync(cancellationToken).ConfigureAwait(false) is { } error)
+        {
             throw new CatgaException(error);
+        }
 
         await foreach (TItem item in next.Invoke(request, cancellationToken).ConfigureAwait(false))
             yield return item;
     }
+
+    bool IMayUseScope.NeedsScope(Type message) => AnnotationDetector.MayHaveCustomRules(message);
+
+    object IMayUseScope.CreateFor(IServiceProvider services) =>
+        new ValidatedStreamBehavior<TRequest, TItem>(_types, services);
 }

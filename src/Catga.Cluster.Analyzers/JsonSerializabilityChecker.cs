@@ -43,7 +43,7 @@ internal static class JsonSerializabilityChecker
         if (type.TypeKind == TypeKind.Enum || JsonMembers.HasConverter(type) || ResultSymbols.Contains(type))
             return null;
         if (type.TypeKind == TypeKind.Interface
-            || (type.IsAbstract
+            || (type is { IsAbstract: true, IsClosed: false }
                 && !JsonMembers.HasAttribute(type, "JsonPolymorphicAttribute")
                 && !JsonMembers.HasAttribute(type, "JsonDerivedTypeAttribute")))
         {

@@ -11,7 +11,7 @@ internal sealed class ForwardedMessageCheck(ForwardedMessages messages) : IStart
         foreach (CommandTarget message in messages.All)
         {
             if (UnserializedMemberDetector.DescribeLost(message.Type) is { } lost)
-                report.Add(WarningCode.IgnoredMember, lost);
+                report.Add(WarningCode.MemberLost, lost);
             if (UnserializedMemberDetector.DescribeUnwritable(message.Type) is { } unwritable)
                 report.Add(WarningCode.PrincipalMember, unwritable);
         }

@@ -20,7 +20,7 @@ public sealed class MembershipOptions
     /// </remarks>
     /// <value>
     /// Default: none. Each node's <c>Cluster:LocalNodeEndpoint</c> must use the host and port of its record. To query
-    /// DNS servers other than the machine's, register an <c>ILookupClient</c> from the DnsClient package.
+    /// DNS servers other than the machine's, register a <see cref="System.Net.DnsResolver"/>.
     /// </value>
     public string? DnsService { get; set; }
 

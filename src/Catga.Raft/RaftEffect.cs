@@ -11,7 +11,7 @@ namespace Catga.Raft;
 /// <see cref="Ping"/> and its reply do not wait for entries and snapshots. They wait for <see cref="PersistVote"/>.
 /// Messages can be late or get lost. A crash can interrupt the list at any point.
 /// </remarks>
-public abstract record RaftEffect
+public closed record RaftEffect
 {
     /// <summary>Stores the term and vote. The host responds with <see cref="RaftInput.VotePersisted"/>.</summary>
     /// <param name="Term">The current term.</param>

@@ -7,7 +7,7 @@ namespace Catga.Raft;
 
 /// <summary>An event that the node reacts to.</summary>
 /// <param name="At">The time on a monotonic clock that also counts while the machine sleeps.</param>
-public abstract record RaftInput(TimeSpan At)
+public closed record RaftInput(TimeSpan At)
 {
     /// <summary>The node starts. This is always the first input.</summary>
     /// <param name="At">The time of the event.</param>

@@ -11,15 +11,12 @@ public sealed class CatgaOptions
     public IList<string> NoWarn { get; } = [];
 
     /// <summary>
-    /// The codes of the warnings that Catga treats as errors, such as <c>CATGA7104</c>. Such a warning stops the
+    /// The codes of the warnings that Catga treats as errors, such as <c>CATGA7204</c>. Such a warning stops the
     /// startup, or throws an <see cref="InvalidOperationException"/> before its operation takes effect. Codes are
     /// case-insensitive, and are combined with those in the <c>Catga:WarningsAsErrors</c> setting.
     /// <see cref="NoWarn"/> takes precedence.
     /// </summary>
-    /// <value>
-    /// Default: empty, or the codes of the safety level. An unknown code, or one that can't be an error, causes a
-    /// warning.
-    /// </value>
+    /// <value>Default: empty. An unknown code, or one that can't be an error, causes a warning.</value>
     public IList<string> WarningsAsErrors { get; } = [];
 
     /// <summary>Whether each attempt of a run or a message has a log scope with its ID.</summary>

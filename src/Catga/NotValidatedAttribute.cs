@@ -1,8 +1,8 @@
 namespace Catga;
 
 /// <summary>
-/// Tells Catga to ignore the data annotations on a handler's request. <c>WithDatabase</c> and
-/// <c>WithReplicatedStore</c> do not validate them, and Catga does not warn at startup that they are unchecked.
+/// Tells <c>WithDatabase</c> and <c>WithReplicatedStore</c> not to apply the data annotations and the registered
+/// validators of a handler's request.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class NotValidatedAttribute : Attribute;

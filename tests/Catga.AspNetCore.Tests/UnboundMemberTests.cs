@@ -44,7 +44,7 @@ public sealed class UnboundMemberTests
     [InlineData("PUT")]
     [InlineData("GET")]
     public Task A_member_with_only_JsonIgnore_that_a_query_could_set_stops_the_mapping(string method) => AssertStopsAsync(
-        app => _ = method is "PUT" ? app.MapPut<EditUser>("/{id}") : app.MapGet<EditUser>("/{id}"), "Page", "CATGA1902");
+        app => _ = method is "PUT" ? app.MapPut<EditUser>("/{id}") : app.MapGet<EditUser>("/{id}"), "Page", "CATGA1900");
 
     [Theory]
     [InlineData("PUT")]
@@ -59,7 +59,7 @@ public sealed class UnboundMemberTests
         Assert.Equal("25", answer.Text);
     }
 
-    private static async Task AssertStopsAsync(Action<IEndpointRouteBuilder> map, string member, string code = "CATGA1901")
+    private static async Task AssertStopsAsync(Action<IEndpointRouteBuilder> map, string member, string code = "CATGA1900")
     {
         InvalidOperationException refused =
             await Assert.ThrowsAsync<InvalidOperationException>(() => KestrelTestApplication.StartAsync(map));

@@ -6,20 +6,20 @@ namespace Catga.AspNetCore.Binding;
 internal static class BindingProblems
 {
     internal static InvalidOperationException AlwaysFails(string problem) =>
-        Create(WarningCode.MemberNotReadable, problem);
+        Create(WarningCode.MemberNotBindable, problem);
 
     internal static InvalidOperationException CannotBeSet(string member, string request) => Create(
-        WarningCode.MemberNotSettable,
+        WarningCode.MemberNotBindable,
         $"The member {member} of {request} cannot be set, so the values that clients send for it would be ignored. "
         + "Make it a property with a setter, or add [JsonIgnore] if clients should not set it.");
 
     internal static InvalidOperationException CannotBeRead(string member, string request, string type) => Create(
-        WarningCode.MemberNotReadable,
+        WarningCode.MemberNotBindable,
         $"The member {member} of {request} is never bound, because {type} cannot be parsed from a string. Implement "
         + "IParsable<T>, add [FromForm] to bind it from a form, or add [JsonIgnore] if clients should not set it.");
 
     internal static InvalidOperationException CanBeSet(string member, string request) => Create(
-        WarningCode.IgnoredMemberBound,
+        WarningCode.MemberNotBindable,
         $"The member {member} of {request} has [JsonIgnore], but clients could set it in the query string or a form. "
         + "Add [BindNever] if clients should not set it. Otherwise, add [FromQuery] or [FromForm].");
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Catga.AspNetCore.Binding;
@@ -19,8 +18,7 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
     internal override bool IsRequired =>
         Member.IsRequired && (needsValueTypes || Member.Parameter is null || !Member.Type.IsValueType
             || (json.RefusesNull && !RequiredParameters.CanOmit(Member.Name, Member.Type)
-                && !RequiredParameters.IsOmittedOnPurpose(
-                    Member.Attributes.OfType<JsonIgnoreAttribute>().FirstOrDefault(), Member.Type, json.Options)));
+                && !RequiredParameters.IsOmittedOnPurpose(Member.Declaration, Member.Type, json.Options)));
 
     internal bool IsAlsoInQuery => query is not null;
 
@@ -61,7 +59,7 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
             return ConvertNull(input);
         try
         {
-            return MemberValue.Of(JsonValueReader.Read(value.Span, _type.Value, json.Reader));
+            return MemberValue.Of(JsonValueReader.Read(value.Span, _type.Value, json));
         }
         catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))
         {
@@ -89,7 +87,7 @@ internal sealed class BodySource(RequestMember member, JsonContract json, TextSo
             value = null;
         }
 
-        if (value is not null)
+        if (value is not null && !json.RefusesEmptyUnion(_type.Value))
             return MemberValue.Of(value);
         return json.RefusesNull ? input.Refuse(Name, BindingErrorFactory.Null(Name, Describe())) : MemberValue.Missing;
     }

@@ -42,6 +42,11 @@ internal sealed class JsonContract(JsonSerializerOptions application, Type reque
 
     internal JsonTypeInfo Of(Type type) => _options.GetTypeInfo(type);
 
+    /// <summary>Whether a type is a union without a case for null. The serializer would give it no value.</summary>
+    internal bool RefusesEmptyUnion(JsonTypeInfo type) =>
+        refusesNull && type is { Kind: JsonTypeInfoKind.Union, Type.IsValueType: true }
+        && Nullable.GetUnderlyingType(type.Type) is null && !type.UnionCases.Any(each => each.IsNullable);
+
     /// <summary>Describes a member, with the attributes that it has in the request.</summary>
     internal JsonTypeInfo Of(RequestMember member)
     {

@@ -62,7 +62,7 @@ internal static partial class JsonFormatDescriber
     /// <summary>Lists the members that a body can set, unless derived types disagree about their types.</summary>
     internal static Dictionary<string, JsonTypeInfo> MemberTypesOf(JsonTypeInfo type) => (
         from name in SelfAndDerived(type).SelectMany(NamesOf).Distinct(ComparerOf(type))
-        let found = Find(type, [name])
+        let found = PartsOf(type, name).DistinctBy(Unwrap).ToArray()
         where found.Length == 1
         select (name, found[0])).ToDictionary(ComparerOf(type));
 

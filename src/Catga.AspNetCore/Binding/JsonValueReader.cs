@@ -14,19 +14,23 @@ internal static class JsonValueReader
 
     /// <summary>Reads a value of a type.</summary>
     /// <exception cref="JsonException">The JSON does not fit the type.</exception>
-    internal static object? Read(ReadOnlySpan<byte> json, JsonTypeInfo type, JsonReaderOptions options)
+    internal static object? Read(ReadOnlySpan<byte> json, JsonTypeInfo type, JsonContract contract)
     {
         object? value = JsonSerializer.Deserialize(json, type);
-        Utf8JsonReader reader = new(json, options);
+        Utf8JsonReader reader = new(json, contract.Reader);
         reader.Read();
-        return FindMisread(ref reader, JsonFormatDescriber.Unwrap(type)) is { } path
+        return FindMisread(ref reader, type, contract) is { } path
             ? throw new JsonException("The value is ambiguous.", $"${path}", lineNumber: null, bytePositionInLine: null)
             : value;
     }
 
     /// <summary>Returns the path of the first rejected value inside the current one; null if there is none.</summary>
-    private static string? FindMisread(ref Utf8JsonReader reader, JsonTypeInfo? type)
+    private static string? FindMisread(ref Utf8JsonReader reader, JsonTypeInfo? declared, JsonContract contract)
     {
+        if (reader.TokenType == JsonTokenType.Null && declared is not null && contract.RefusesEmptyUnion(declared))
+            return "";
+
+        JsonTypeInfo? type = declared is null ? null : JsonFormatDescriber.Unwrap(declared);
         while (type is { Kind: JsonTypeInfoKind.Union })
             type = FindCase(reader, type);
 
@@ -37,9 +41,7 @@ internal static class JsonValueReader
             return type is not null && IsMisread(reader, type) ? "" : null;
         }
 
-        JsonTypeInfo? item = type.Kind == JsonTypeInfoKind.Object
-            ? null
-            : JsonFormatDescriber.Unwrap(type.Options.GetTypeInfo(type.ElementType!));
+        JsonTypeInfo? item = type.Kind == JsonTypeInfoKind.Object ? null : type.Options.GetTypeInfo(type.ElementType!);
         for (int index = 0;
             reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray);
             index++)
@@ -50,7 +52,7 @@ internal static class JsonValueReader
 
             JsonTypeInfo? part =
                 item ?? Members.GetValue(type, JsonFormatDescriber.MemberTypesOf).GetValueOrDefault(name ?? "");
-            if (FindMisread(ref reader, part) is { } path)
+            if (FindMisread(ref reader, part, contract) is { } path)
                 return (name is null ? $"[{index}]" : name.ContainsAny('.', '[') ? $"['{name}']" : $".{name}") + path;
         }
 

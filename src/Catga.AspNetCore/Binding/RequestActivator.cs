@@ -28,17 +28,18 @@ internal sealed class RequestActivator
             .. type.GetFields(Instance).Where(field => !field.IsPrivate || IsIncluded(field)),
         ];
         bool requiredIsSet = _constructor?.IsDefined(typeof(SetsRequiredMembersAttribute)) is true;
+        SerializedMembers serialized = new(type, json);
         Members =
         [
             .. parameters.Select(parameter => RequestMember.Of(
-                parameter, declared.FirstOrDefault(member => HasName(member, parameter.Name)), json)),
+                parameter, declared.FirstOrDefault(member => HasName(member, parameter.Name)), serialized)),
             .. declared
                 .Where(member => !Array.Exists(parameters, parameter => HasName(member, parameter.Name)))
                 .DistinctBy(member => member.Name, StringComparer.Ordinal)
                 .Where(member => CanBeSet(member, json))
                 .Select(member => member is PropertyInfo property
-                    ? RequestMember.Of(property, requiredIsSet, json)
-                    : RequestMember.Of((FieldInfo)member, requiredIsSet, json)),
+                    ? RequestMember.Of(property, requiredIsSet, serialized)
+                    : RequestMember.Of((FieldInfo)member, requiredIsSet, serialized)),
         ];
         IgnoredMembers =
         [

@@ -61,7 +61,7 @@ internal static class RequestBody
     {
         try
         {
-            return JsonValueReader.Read(text.Span, type, json.Reader)
+            return JsonValueReader.Read(text.Span, type, json)
                 ?? throw BindingErrorFactory.Of(BindingErrorFactory.WrongBody(type));
         }
         catch (Exception failure) when (BindingErrorFactory.IsOfJson(failure))

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Catga.Messaging;
 using Microsoft.AspNetCore.Mvc.ModelBinding;
@@ -12,7 +11,7 @@ internal sealed class RequestMember
     private readonly MemberInfo? _member;
 
     private RequestMember(
-        ParameterInfo? parameter, MemberInfo? declared, string name, Type type, JsonSerializerOptions json)
+        ParameterInfo? parameter, MemberInfo? declared, string name, Type type, SerializedMembers json)
     {
         Parameter = parameter;
         Owner = parameter?.Member.DeclaringType ?? declared!.ReflectedType!;
@@ -24,10 +23,8 @@ internal sealed class RequestMember
             .. parameter?.GetCustomAttributes() ?? [],
             .. declared?.GetCustomAttributes() ?? [],
         ];
-        JsonName = Attributes.OfType<JsonPropertyNameAttribute>().FirstOrDefault()?.Name
-            ?? json.PropertyNamingPolicy?.ConvertName(declared?.Name ?? name) ?? declared?.Name ?? name;
-        IsJsonIgnored = Attributes.OfType<JsonIgnoreAttribute>().Any(each =>
-            each.Condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenReading);
+        JsonName = json.NameOf(declared, name);
+        IsJsonIgnored = json.IsIgnored(declared);
     }
 
     /// <summary>The type of the request.</summary>
@@ -68,7 +65,7 @@ internal sealed class RequestMember
     /// <summary>Whether the client must send a value.</summary>
     internal bool IsRequired { get; private init; }
 
-    internal static RequestMember Of(ParameterInfo parameter, MemberInfo? declared, JsonSerializerOptions json)
+    internal static RequestMember Of(ParameterInfo parameter, MemberInfo? declared, SerializedMembers json)
     {
         bool acceptsNull =
             AllowsNull(new NullabilityInfoContext().Create(parameter).WriteState, parameter.ParameterType);
@@ -80,7 +77,7 @@ internal sealed class RequestMember
         };
     }
 
-    internal static RequestMember Of(PropertyInfo property, bool requiredIsSet, JsonSerializerOptions json) =>
+    internal static RequestMember Of(PropertyInfo property, bool requiredIsSet, SerializedMembers json) =>
         new(parameter: null, property, property.Name, property.PropertyType, json)
         {
             AcceptsNull = AllowsNull(new NullabilityInfoContext().Create(property).WriteState, property.PropertyType),
@@ -88,7 +85,7 @@ internal sealed class RequestMember
                 && !IsOfIdentity(property.ReflectedType!, property.Name),
         };
 
-    internal static RequestMember Of(FieldInfo field, bool requiredIsSet, JsonSerializerOptions json) =>
+    internal static RequestMember Of(FieldInfo field, bool requiredIsSet, SerializedMembers json) =>
         new(parameter: null, field, field.Name, field.FieldType, json)
         {
             AcceptsNull = AllowsNull(new NullabilityInfoContext().Create(field).WriteState, field.FieldType),

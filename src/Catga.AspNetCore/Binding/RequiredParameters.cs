@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Catga.Messaging;
 
 namespace Catga.AspNetCore.Binding;
 
@@ -31,14 +32,12 @@ internal static class RequiredParameters
         member is { AssociatedParameter: { HasDefaultValue: false, IsNullable: false, IsMemberInitializer: false } }
         && !member.IsExtensionData
         && !CanOmit(member.AssociatedParameter.Name, member.PropertyType)
-        && !IsOmittedOnPurpose(
-            (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>(),
-            member.PropertyType,
-            member.Options);
+        && !IsOmittedOnPurpose(member.AttributeProvider, member.PropertyType, member.Options);
 
     /// <summary>Whether the serializer ignores a member, or omits its zero, so that a client does the same.</summary>
-    internal static bool IsOmittedOnPurpose(JsonIgnoreAttribute? ignore, Type type, JsonSerializerOptions options) =>
-        (ignore?.Condition ?? options.DefaultIgnoreCondition) switch
+    internal static bool IsOmittedOnPurpose(
+        ICustomAttributeProvider? member, Type type, JsonSerializerOptions options) =>
+        (JsonIgnoreConditions.Find(member) ?? options.DefaultIgnoreCondition) switch
         {
             JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenReading => true,
             JsonIgnoreCondition.WhenWritingDefault => type.IsValueType,

@@ -48,8 +48,7 @@ internal sealed class CommandResultEndpoint(
         EndpointRequirements.IsAuthorization(item) || item is IAllowAnonymous or IHostMetadata;
 
     private static bool IsOfAspNetCore(Type? type) => type is not null
-        && (type.Namespace?.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal) == true
-            || IsOfAspNetCore(type.BaseType));
+        && type.Assembly != typeof(object).Assembly && (FrameworkTypes.Contain(type) || IsOfAspNetCore(type.BaseType));
 
     private static async ValueTask<object?> RequireClaimsAsync(
         MemberBinder binder, EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)

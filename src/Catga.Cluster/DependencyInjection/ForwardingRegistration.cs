@@ -143,7 +143,7 @@ internal static class ForwardingRegistration
 
     private static bool IsFilterOfAspNetCore(ServiceDescriptor service) =>
         service.ServiceType == typeof(IStartupFilter) && !service.IsKeyedService
-        && service.ImplementationType?.Namespace?.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) == true;
+        && FrameworkTypes.Contain(service.ImplementationType);
 
     private static RaftClusterConfiguration Settings(IServiceProvider provider) =>
         provider.GetRequiredService<IOptions<RaftClusterConfiguration>>().Value;

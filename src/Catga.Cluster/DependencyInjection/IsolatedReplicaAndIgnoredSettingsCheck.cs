@@ -31,7 +31,7 @@ internal sealed class IsolatedReplicaAndIgnoredSettingsCheck(
         if (cluster.Value.UnknownSettings.Count > 0)
         {
             report.Add(
-                WarningCode.UnknownClusterSetting, SettingsCheck.DescribeUnknown(cluster.Value.UnknownSettings));
+                WarningCode.InvalidSetting, SettingsCheck.DescribeUnknown(cluster.Value.UnknownSettings));
         }
 
         if (database is not null && engine is EmbeddedRaft && cluster.Value.IsAlone)
@@ -47,7 +47,7 @@ internal sealed class IsolatedReplicaAndIgnoredSettingsCheck(
         if (database?.ElectsLeader == true && cluster.Value.Members.Count > 0)
         {
             report.Add(
-                WarningCode.MembersIgnored,
+                WarningCode.UnsupportedByEngine,
                 "Cluster:Members has no effect, because the database elects the leader. To keep the embedded Raft "
                 + $"engine, call AddCatgaCluster() before {report.Call}.");
         }

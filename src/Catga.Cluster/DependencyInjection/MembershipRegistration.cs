@@ -1,3 +1,4 @@
+using System.Net;
 using Catga.Cluster.Control;
 using Catga.Cluster.Engines;
 using Catga.Cluster.Locks;
@@ -5,7 +6,6 @@ using Catga.Cluster.Membership;
 using Catga.Cluster.Operations;
 using Catga.Cluster.SingletonTasks;
 using Catga.Messaging;
-using DnsClient;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Catga.Cluster.DependencyInjection;
@@ -19,6 +19,7 @@ internal static class MembershipRegistration
             return;
 
         services.AddSingleton<MemberChangeRunner>();
+        services.TryAddSingleton(static _ => new DnsResolver());
         services.TryAddSingleton<IClusterMembership, ClusterMembership>();
         services.AddRequestHandler<ChangeMember, ChangeMemberReply, ChangeMemberHandler>()
             .AddForwardToLeaderBehavior<ChangeMember, ChangeMemberReply>();
@@ -83,7 +84,7 @@ internal static class MembershipRegistration
             return new ConfiguredMembers(provider.GetRequiredService<IConfiguration>());
         return settings.Membership.DnsService is { } service
             ? new DnsMembers(
-                provider.GetService<ILookupClient>() ?? new LookupClient(),
+                provider.GetRequiredService<DnsResolver>(),
                 service,
                 new Uri(settings.LocalNodeEndpoint).Scheme)
             : null;

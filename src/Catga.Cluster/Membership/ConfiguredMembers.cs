@@ -1,5 +1,4 @@
-using DnsClient;
-using DnsClient.Protocol;
+using System.Net;
 
 namespace Catga.Cluster.Membership;
 
@@ -13,16 +12,15 @@ internal sealed class ConfiguredMembers(IConfiguration configuration) : IMemberS
 }
 
 /// <summary>Reads the SRV records of a DNS name, each of which has the host and the port of a node.</summary>
-internal sealed class DnsMembers(IDnsQuery dns, string service, string scheme) : IMemberSource
+internal sealed class DnsMembers(DnsResolver dns, string service, string scheme) : IMemberSource
 {
     public async ValueTask<IReadOnlyList<string>> GetMembersAsync(CancellationToken cancellationToken)
     {
-        IDnsQueryResponse response =
-            await dns.QueryAsync(service, QueryType.SRV, cancellationToken: cancellationToken).ConfigureAwait(false);
-        if (response.HasError)
-            throw new InvalidOperationException($"The DNS query for {service} failed: {response.ErrorMessage}.");
-        return [.. response.Answers.SrvRecords().Select(record => AddressOf(record))];
+        DnsResult<SrvRecord> result = await dns.ResolveSrvAsync(service, cancellationToken).ConfigureAwait(false);
+        if (result.ResponseCode != DnsResponseCode.NoError)
+            throw new InvalidOperationException($"The DNS query for {service} failed: {result.ResponseCode}.");
+        return [.. result.Records.Select(AddressOf)];
     }
 
-    private string AddressOf(SrvRecord record) => $"{scheme}://{record.Target.Value.TrimEnd('.')}:{record.Port}";
+    private string AddressOf(SrvRecord record) => $"{scheme}://{record.Target.TrimEnd('.')}:{record.Port}";
 }

@@ -12,6 +12,8 @@ namespace Catga.EntityFrameworkCore.Contexts;
 /// <summary>Finds out from the service registrations how each handler can access a database.</summary>
 internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, MediatorRoot mediator)
 {
+    private const string HttpContextAccessor = "Microsoft.AspNetCore.Http.IHttpContextAccessor";
+
     private readonly ConcurrentDictionary<Type, bool> _usesContext = new();
     private readonly ConcurrentDictionary<Type, Type[]?> _injected = new();
     private readonly ConcurrentDictionary<(Type Message, Type Context), bool> _getsEntity = new();
@@ -43,7 +45,7 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
     internal bool UsesContext(Type message) => _usesContext.GetOrAdd(
         message,
         static (key, self) => self.Reach(key).Any(each => each == ServiceGraph.Any
-            || each.IsAssignableTo(typeof(DbContext)) || each.Name is "IHttpContextAccessor"),
+            || each.IsAssignableTo(typeof(DbContext)) || each.FullName == HttpContextAccessor),
         this);
 
     /// <summary>Whether the handlers of a message inject a context, or a service that can resolve any.</summary>
@@ -72,7 +74,7 @@ internal sealed class HandlerDatabaseAccessInspector(RouteCatalog catalog, Media
 
     private Type[]? FindInjected(Type message) =>
         catalog.Find(message) is null || PartsOf(message).SelectMany(OtherServices.Reach)
-            .Any(each => each == ServiceGraph.Any || each.Name is "IHttpContextAccessor")
+            .Any(each => each == ServiceGraph.Any || each.FullName == HttpContextAccessor)
             ? null
             : [.. Reach(message)];
 

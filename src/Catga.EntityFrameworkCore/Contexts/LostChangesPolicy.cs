@@ -49,7 +49,7 @@ internal sealed class LostChangesPolicy(
         + "or call SaveChangesAsync in the code that makes them.");
 
     internal void ReportRewrite(Type request, string[] properties) => runtimeWarnings?.Warn(
-        WarningCode.SavedEntitySavedAgain,
+        WarningCode.ChangesAfterLastSave,
         $"The save of {TypeNames.Of(request)} has written an entity and then changed it, so Catga would save these "
         + $"properties again: {StartupReport.List(properties.Order(StringComparer.Ordinal))}. If the new values must "
         + "not be stored, such as decrypted text, use a value converter, or set Catga:Database:SavesFollowUpChanges to "

@@ -32,16 +32,14 @@ internal static class RequestEntityFinder
     {
         IDictionary map when type is null => ItemsOf(map.Values),
         IList items when type is null => ItemsOf(items),
-        IReadOnlyCollection<object?> items when IsOfFramework(value.GetType()) => ItemsOf(items),
+        IReadOnlyCollection<object?> items when FrameworkTypes.Contain(value.GetType()) => ItemsOf(items),
         _ => ObjectSnapshot.FieldsOf(type?.ClrType ?? value.GetType()).Select(field => field.GetValue(value)),
     };
 
     private static object?[] ItemsOf(IEnumerable collection) => ObjectSnapshot.ItemsOf(collection) ?? [];
 
-    private static bool IsOfFramework(Type type) => type.Namespace?.Split('.')[0] is "System" or "Microsoft";
-
     private static bool MayHoldEntity(Type type) => type.IsArray
         ? MayHoldEntity(type.GetElementType()!)
-        : !type.IsEnum && (!IsOfFramework(type)
+        : !type.IsEnum && (!FrameworkTypes.Contain(type)
             || type.Namespace is "Microsoft.AspNetCore.Identity" || type.GenericTypeArguments.Any(MayHoldEntity));
 }

@@ -172,7 +172,7 @@ internal sealed class DatabaseCheck(
     {
         if (context.WhyUnusable() is { } reason)
         {
-            report.Add(WarningCode.NonRelationalProvider, reason);
+            report.Add(WarningCode.DatabaseWithoutTransactions, reason);
             return false;
         }
 
@@ -180,7 +180,7 @@ internal sealed class DatabaseCheck(
         if (!ReferenceEquals(other, context) && other.Database.GetDbConnection() == context.Database.GetDbConnection())
         {
             report.Add(
-                WarningCode.SharedConnection,
+                WarningCode.DatabaseWithoutTransactions,
                 $"All instances of {database.ContextType.Name} share one connection, so requests fail whenever Catga "
                 + $"uses it in the background at the same time. {DatabaseProviderExtensions.RemedyForTests}");
         }
@@ -273,7 +273,7 @@ internal sealed class DatabaseCheck(
             {
                 // The other name may be a former name of this service, or the name of its second context.
                 report.Add(
-                    WarningCode.CommandOfOtherService,
+                    WarningCode.TablesOfOtherService,
                     $"The service '{other}' also receives {message.Name}, and has the same tables as '{ServiceName}'. "
                     + $"Each would treat the other's message as a duplicate. {RemedyFor(other)}");
                 return;

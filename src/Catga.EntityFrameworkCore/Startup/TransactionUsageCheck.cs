@@ -17,7 +17,7 @@ internal sealed class TransactionUsageCheck(
     ApplicationDatabase database, LostChangesPolicy policy, IServiceProvider root) : IStartupCheck
 {
     private const string Silence = "[Transactional] on a handler turns off this warning.";
-    private const string Behavior = "IPipelineBehavior`2";
+    private const string SignInService = "Microsoft.AspNetCore.Identity.SignInManager`1";
 
     private readonly WarningFilter _warnings = new(root);
 
@@ -40,7 +40,7 @@ internal sealed class TransactionUsageCheck(
         Part[] unmarked = [.. parts.Where(part => AttributeReader.Find<TransactionalAttribute>(part.Type) is null)];
         CheckHandlers(report, unmarked);
         CheckCookies(report);
-        CheckBehaviors(report, unmarked);
+        LogInnerBehaviors(unmarked);
     }
 
     private void CheckKeyOwners(StartupReport report, DbContext own)
@@ -109,7 +109,8 @@ internal sealed class TransactionUsageCheck(
             && catalog.HasBehavior(route, typeof(InboxBehavior<,>))
         let handler = catalog.HandlersOf(route).First().Type
         where AttributeReader.Find<HandledOnceAttribute>(handler) is null
-        where NeedsOf(handler).Any(need => need.Name == "SignInManager`1")
+        where NeedsOf(handler).Any(need =>
+            need.IsGenericType && need.GetGenericTypeDefinition().FullName == SignInService)
         select new Part(handler, []),
         WarningCode.SignInNotRepeated,
         "These handlers can sign a user in, but a duplicate command gets the stored response without the cookie",
@@ -118,19 +119,17 @@ internal sealed class TransactionUsageCheck(
     private static Type[] NeedsOf(Type type) =>
         [.. type.GetConstructors().SelectMany(each => each.GetParameters()).Select(need => need.ParameterType)];
 
-    private void CheckBehaviors(StartupReport report, Part[] parts)
+    private void LogInnerBehaviors(Part[] parts)
     {
-        Part[] behaviors =
-            [.. parts.Where(part => Array.Exists(part.Type.GetInterfaces(), each => each.Name == Behavior))];
+        string[] behaviors =
+        [
+            .. from part in parts
+               where Array.Exists(part.Type.GetInterfaces(), each =>
+                   each.IsGenericType && each.GetGenericTypeDefinition() == typeof(IPipelineBehavior<,>))
+               select TypeNames.Of(part.Type),
+        ];
         if (behaviors.Length > 0)
-            policy.LogInnerBehaviors(StartupReport.List(behaviors.Select(part => TypeNames.Of(part.Type))));
-        Warn(
-            report,
-            behaviors.Where(part => NeedsOf(part.Type) is var needs && !needs.Contains(typeof(IAfterCommit))
-                && Array.Exists(needs, need => need.Name.Contains("Cache", StringComparison.Ordinal))),
-            WarningCode.CacheInTransaction,
-            "These behaviors use a cache inside a transaction, so it can keep values from before the commit",
-            "Evict the entries with IAfterCommit, or give the behaviors an order below BehaviorOrder.Transaction.");
+            policy.LogInnerBehaviors(StartupReport.List(behaviors));
     }
 
     // Only contexts that are registered in the service collection are tracked by their scope.

@@ -34,7 +34,7 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         else if (sender.HasTransaction)
         {
             shared.RuntimeWarnings?.Warn(
-                WarningCode.LeaderCommandInTransaction,
+                WarningCode.LeaderCommandSharesState,
                 $"A transaction sends {Name}, which the leader commits separately. It would miss the sender's changes, "
                 + "wait for its locks and survive its rollback. Add [ForwardToLeader] to the sending handler, enqueue "
                 + "the command, or send it after the commit.");
@@ -42,14 +42,14 @@ internal sealed class ForwardedSendBehavior<TRequest, TResponse>(
         else if (sender.HasUnsavedChanges)
         {
             shared.RuntimeWarnings?.Warn(
-                WarningCode.LeaderCommandWithUnsavedChanges,
+                WarningCode.LeaderCommandSharesState,
                 $"The sender of {Name} has unsaved changes or domain events, which its handler cannot save, because it "
                 + "has its own context on the leader. Save them first, or make them in the handler.");
         }
         else if (sender.TrackedEntity is { } entity)
         {
             shared.RuntimeWarnings?.Warn(
-                WarningCode.LeaderCommandContainsEntity,
+                WarningCode.LeaderCommandSharesState,
                 $"{Name} contains a {entity.Name} that its sender's context tracks. The handler has its own context on "
                 + "the leader, so it would lose a change to the entity, or insert it again. Pass the entity's ID.");
         }

@@ -61,7 +61,7 @@ internal sealed class RunFactory(
     private bool CheckMembers(Type command)
     {
         if (UnserializedMemberDetector.DescribeLost(command) is { } lost)
-            new WarningFilter(root).Warn(logger, WarningCode.IgnoredMember, lost);
+            new WarningFilter(root).Warn(logger, WarningCode.MemberLost, lost);
         return true;
     }
 

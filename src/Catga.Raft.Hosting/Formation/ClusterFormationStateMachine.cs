@@ -136,7 +136,7 @@ internal abstract record FormationStep
 }
 
 /// <summary>A message about the cluster itself, apart from consensus.</summary>
-internal abstract record FormationMessage
+internal closed record FormationMessage
 {
     /// <summary>The sender has connected to all configured members and is ready to start this cluster.</summary>
     public sealed record Ready(Founding Founding) : FormationMessage;

@@ -69,5 +69,6 @@ internal sealed class FailureResponseStartupCheck(RouteCatalog catalog) : IStart
 
     // Compares names, because the outbox depends on this namespace and a type reference would create a cycle.
     private bool Saves(HandlerRoute route) => Array.Exists(
-        catalog.BehaviorsOf(route), static part => part.Type.Name is "TransactionalBehavior`2" or "OutboxBehavior`2");
+        catalog.BehaviorsOf(route),
+        static part => part.Is(typeof(TransactionalBehavior<,>)) || part.Is("Catga.Outbox.OutboxBehavior`2"));
 }

@@ -32,7 +32,8 @@ internal static class DefaultValuePreserver
 
             Lazy<bool> startsSo = new(() =>
                 member.AssociatedParameter is { IsMemberInitializer: false } parameter && contract.CreateObject is null
-                    ? parameter.DefaultValue is null || Equals(parameter.DefaultValue, omitted)
+                    ? !NeedsObject(member)
+                        && (parameter.DefaultValue is null || Equals(parameter.DefaultValue, omitted))
                     : StartsWith(empty.Value, read, omitted));
             Func<object, object?, bool> isWritten = member.ShouldSerialize ?? ((_, value) => !Equals(value, omitted));
             member.ShouldSerialize =
@@ -40,14 +41,16 @@ internal static class DefaultValuePreserver
         }
     }
 
+    /// <summary>Whether a parameter needs an object, so that JSON without one must be of another release.</summary>
+    internal static bool NeedsObject(JsonPropertyInfo member) => !member.PropertyType.IsValueType
+        && member.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false, IsNullable: false };
+
     [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "A default value needs no constructor.")]
     private static bool IsOmitted(JsonPropertyInfo member, out object? omitted)
     {
         // Without the attribute, a ShouldSerialize condition comes from the application, and is left unchanged.
-        JsonIgnoreCondition condition = member.AttributeProvider
-            ?.GetCustomAttributes(typeof(JsonIgnoreAttribute), inherit: false) is [JsonIgnoreAttribute own]
-            ? own.Condition
-            : member.ShouldSerialize is null ? member.Options.DefaultIgnoreCondition : JsonIgnoreCondition.Never;
+        JsonIgnoreCondition condition = JsonIgnoreConditions.Find(member.AttributeProvider)
+            ?? (member.ShouldSerialize is null ? member.Options.DefaultIgnoreCondition : JsonIgnoreCondition.Never);
         bool hasNull = !member.PropertyType.IsValueType || Nullable.GetUnderlyingType(member.PropertyType) is not null;
         bool isOmitted = condition == JsonIgnoreCondition.WhenWritingDefault
             || (condition == JsonIgnoreCondition.WhenWritingNull && hasNull);

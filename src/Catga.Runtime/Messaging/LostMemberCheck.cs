@@ -23,7 +23,7 @@ internal sealed class LostMemberCheck(
     /// <summary>Checks a command that is enqueued or forwarded.</summary>
     internal void CheckCommand(object command) => Run(command, reportsIgnored: true);
 
-    /// <summary>Whether Catga sets an ignored member of a command itself, or reports it as CATGA7107.</summary>
+    /// <summary>Whether Catga sets an ignored member of a command itself, or reports it at startup.</summary>
     private static bool IsExempt(MemberInfo member, Type command) =>
         member is PropertyInfo property && member.ReflectedType == command
         && (UnserializedMemberDetector.IsSetByServer(property) || IsOfIdentity(command, member.Name));
@@ -51,13 +51,13 @@ internal sealed class LostMemberCheck(
     }
 
     private void RefuseHidden(OmittedMember lost, Type owner) => _warnings.Warn(
-        WarningCode.HiddenMemberLost,
+        WarningCode.MemberLost,
         $"{lost.Name} is not part of the JSON, so its value is lost when {TypeNames.Of(owner)} is stored or sent. Make "
         + "it public, or add [JsonInclude]. If its type computes it, make its setter private. If it is not needed, add "
         + "[JsonIgnore].");
 
     private void RefuseIgnored(OmittedMember lost, Type command) => _warnings.Warn(
-        WarningCode.IgnoredMemberLost,
+        WarningCode.MemberLost,
         $"{lost.Name} has a value and [JsonIgnore], so it arrives empty when {TypeNames.Of(command)} is enqueued or "
         + "forwarded. Remove [JsonIgnore], and always set the member in your endpoint. If the handler does not need "
         + "the value, leave the member empty.");

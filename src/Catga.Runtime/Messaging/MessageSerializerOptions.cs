@@ -25,6 +25,7 @@ public sealed class MessageSerializerOptions
     public JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
     {
         TypeInfoResolver = DefaultResolver(),
+        InferClosedTypePolymorphism = true,
         NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals,
     };
 

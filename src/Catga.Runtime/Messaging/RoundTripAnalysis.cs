@@ -1,3 +1,6 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -11,6 +14,11 @@ namespace Catga.Messaging;
 /// </param>
 internal sealed record RoundTripAnalysis(string? Refusal, bool IsCertain)
 {
+    private static readonly Type[] Stacks =
+    [
+        typeof(Stack<>), typeof(Stack), typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>),
+    ];
+
     /// <summary>
     /// Whether a constructor or a setter can change a value while it is read. Then, each value is compared with a copy,
     /// although all members are in the JSON.
@@ -69,8 +77,10 @@ internal sealed record RoundTripAnalysis(string? Refusal, bool IsCertain)
     /// <summary>Finds what a collection has in addition to its items. The JSON contains only the items.</summary>
     internal static RoundTripAnalysis OfCollection(Type type)
     {
+        // A stack is written from the top, and filled from the bottom, so a round trip reverses it.
+        bool keepsOrder = !Stacks.Contains(type.IsGenericType ? type.GetGenericTypeDefinition() : type);
         if (type.IsArray || type.IsInterface)
-            return Arrives;
+            return new(Refusal: null, IsCertain: keepsOrder);
         if (BackingFieldAccessor.FindOwnMember(type) is { } own)
         {
             return new(
@@ -79,8 +89,6 @@ internal sealed record RoundTripAnalysis(string? Refusal, bool IsCertain)
                 IsCertain: false);
         }
 
-        // A stack is written from the top, and filled from the bottom, so a round trip reverses it.
-        bool keepsOrder = !type.Name.Contains("Stack", StringComparison.Ordinal);
         return new(Refusal: null, IsCertain: BackingFieldAccessor.IsOfTheFramework(type) && keepsOrder);
     }
 

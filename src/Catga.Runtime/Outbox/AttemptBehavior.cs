@@ -34,7 +34,7 @@ internal sealed class AttemptBehavior(RouteCatalog catalog)
 
     private bool HasBehaviorInsideTransaction(HandlerRoute route) => catalog.BehaviorsOf(route, declaredOnly: true)
         .SkipWhile(part => !part.Is(typeof(TransactionalBehavior<,>)))
-        .Any(part => !CatgaPackages.Contain(part.Type) || part.Type.Name.Contains("Retry", StringComparison.Ordinal));
+        .Any(part => !CatgaPackages.Contain(part.Type) || part.Is("Catga.Behaviors.RetryBehavior`2"));
 
     private sealed class PartFactory : IRequestRouteVisitor
     {

@@ -71,8 +71,7 @@ internal sealed class UndeliverableMessageCheck(
                let handler = catalog.HandlersOf(route).First()
                where report.HasPart(ProcessPartKind.Store) && handler.Needs.Contains(typeof(IOutbox))
                where catalog.HasBehavior(route, typeof(OutboxBehavior<,>))
-               where !Array.Exists(
-                   catalog.BehaviorsOf(route), part => part.Type.Name.Contains("Transaction", StringComparison.Ordinal))
+               where !catalog.HasBehavior(route, typeof(TransactionalBehavior<,>))
                where !handler.Type.IsDefined(typeof(NotTransactionalAttribute), inherit: false)
                select Name(handler),
         ];

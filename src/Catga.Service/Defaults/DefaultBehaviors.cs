@@ -1,4 +1,3 @@
-using System.ComponentModel.DataAnnotations;
 using Catga.Behaviors;
 using Catga.Cluster;
 using Catga.Dispatch;
@@ -58,10 +57,10 @@ internal static class DefaultBehaviors
         {
             DependsOnChain = true,
             Applies = route => route.MessageType.IsAssignableTo(typeof(IIdentified))
-                && (route.MessageType.IsAssignableTo(typeof(IValidatableObject))
-                    || RegisteredValidators.ExistFor(services, route.MessageType))
                 && catalog.BehaviorsOf(route, declaredOnly: true) is var chain
                 && Array.Exists(chain, part => part.Is(typeof(InboxBehavior<,>)))
+                && (RegisteredValidators.ExistFor(services, route.MessageType)
+                    || Array.Exists(chain, part => part.FindScoped(route.MessageType) is not null))
                 && !Array.Exists(chain, part => part.Order is >= BehaviorOrder.Validation and <= BehaviorOrder.Inbox
                     && !CatgaPackages.Contain(part.Type)),
         });

@@ -22,8 +22,7 @@ internal sealed class RegisteredValidators(RouteCatalog catalog)
             catalog.Add(new OpenBehavior(behavior, ServiceLifetime.Scoped, BuiltInBehaviors.Validation)
             {
                 DependsOnChain = true,
-                Applies = route => ExistFor(services, route.MessageType)
-                    && new MissingValidationCheck(catalog).LacksValidators(route, declaredOnly: true),
+                Applies = route => ExistFor(services, route.MessageType) && !AreLeftToApplication(catalog, route),
             });
         }
     }
@@ -33,7 +32,19 @@ internal sealed class RegisteredValidators(RouteCatalog catalog)
 
     private static IEnumerable<Type> ListValidators(IServiceCollection services) => services
         .Select(service => service.ServiceType)
-        .Where(service => service.IsConstructedGenericType && MissingValidationCheck.IsValidator(service));
+        .Where(IsValidator);
+
+    private static bool IsValidator(Type service) =>
+        service.IsConstructedGenericType
+        && service.GetGenericTypeDefinition().FullName == "FluentValidation.IValidator`1";
+
+    /// <summary>Whether the handler has opted out, or it or a behavior injects a validator of the request.</summary>
+    private static bool AreLeftToApplication(RouteCatalog catalog, HandlerRoute route) => route.IsInternal
+        || catalog.HandlersOf(route).First().Find<NotValidatedAttribute>() is not null
+        || catalog.HandlersOf(route).Concat(catalog.BehaviorsOf(route, declaredOnly: true))
+            .SelectMany(part => part.Needs)
+            .SelectMany(need => need.GenericTypeArguments.Append(need))
+            .Any(need => IsValidator(need) && need.GenericTypeArguments[0] == route.MessageType);
 
     private async ValueTask<CatgaError?> RunAsync<TRequest>(
         IServiceProvider services, TRequest request, CancellationToken cancellationToken)

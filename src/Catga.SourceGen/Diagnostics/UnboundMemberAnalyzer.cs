@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Catga.SourceGen.Reading;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -104,16 +105,9 @@ internal sealed class UnboundMemberAnalyzer() : CatgaAnalyzer(Rule)
         IArrayTypeSymbol array => UnreadableIn(array.ElementType),
         INamedTypeSymbol { TypeArguments.Length: 1 } generic => UnreadableIn(generic.TypeArguments[0]),
         { TypeKind: TypeKind.Class or TypeKind.Struct, IsAbstract: false }
-            when !IsOfFramework(type) && !HasOwnMethod(type) => type,
+            when !TypeGraph.IsOfFramework(type) && !HasOwnMethod(type) => type,
         _ => null,
     };
-
-    private static bool IsOfFramework(ITypeSymbol type)
-    {
-        string place = type.ContainingNamespace.ToDisplayString();
-        return place.StartsWith("System", StringComparison.Ordinal)
-            || place.StartsWith("Microsoft.", StringComparison.Ordinal);
-    }
 
     private static bool HasOwnMethod(ITypeSymbol type)
     {

@@ -70,7 +70,7 @@ internal static class PreservedTypeReader
         compilation.GetTypeByMetadataName("Catga.Cluster.ForwardingOptions") is null
             ? []
             : compilation.SourceModule.ReferencedAssemblySymbols
-                .Where(assembly => !IsOfFramework(assembly) && !IsOfLibrary(assembly, compilation))
+                .Where(assembly => !TypeGraph.IsOfFramework(assembly) && !IsOfLibrary(assembly, compilation))
                 .Prepend(compilation.Assembly)
                 .SelectMany(TypeSymbolExtensions.AllTypes)
                 .Where(type => type.SelfAndBases().Any(each => each.Is("System.Exception")));
@@ -115,7 +115,7 @@ internal static class PreservedTypeReader
     // A project of contracts can have the application's JSON context without using Catga.
     private static IEnumerable<INamedTypeSymbol> FindPublicJsonContexts(Compilation compilation) =>
         compilation.SourceModule.ReferencedAssemblySymbols
-            .Where(assembly => !IsOfFramework(assembly)
+            .Where(assembly => !TypeGraph.IsOfFramework(assembly)
                 && assembly.Modules.SelectMany(module => module.ReferencedAssemblies)
                     .Any(reference => reference.Name is "System.Text.Json"))
             .SelectMany(TypeSymbolExtensions.AllTypes)
@@ -127,11 +127,9 @@ internal static class PreservedTypeReader
             .Where(assembly => !IsOfLibrary(assembly, compilation) && (ResultLibraries.Contains(assembly.Name)
                 || assembly.Modules.SelectMany(module => module.ReferencedAssemblies)
                     .Any(reference => reference.Name is KnownTypeNames.Library or "Catga.Abstractions"
-                        || (reference.Name is "System.ComponentModel.Annotations" && !IsOfFramework(assembly)))))
+                        || (reference.Name is "System.ComponentModel.Annotations"
+                            && !TypeGraph.IsOfFramework(assembly)))))
             .Prepend(compilation.Assembly);
-
-    private static bool IsOfFramework(IAssemblySymbol assembly) =>
-        assembly.Name.Split('.')[0] is "System" or "Microsoft" or "netstandard" or "mscorlib";
 
     // Catga's own types need no reflection. An application's project can have a similar name, but has a module.
     private static bool IsOfLibrary(IAssemblySymbol? assembly, Compilation compilation) =>

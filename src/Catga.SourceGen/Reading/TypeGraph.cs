@@ -20,13 +20,14 @@ internal sealed class TypeGraph
          select (Parent: parent.OriginalDefinition, Type: type))
         .ToLookup(pair => (ISymbol?)pair.Parent, pair => pair.Type, SymbolEqualityComparer.Default);
 
-    internal static bool IsOfFramework(ITypeSymbol type)
-    {
-        INamespaceSymbol? space = type.ContainingNamespace;
-        while (space is { ContainingNamespace.IsGlobalNamespace: false })
-            space = space.ContainingNamespace;
-        return space?.Name is "System" or "Microsoft";
-    }
+    internal static bool IsOfFramework(ITypeSymbol type) => IsOfFramework(type.ContainingAssembly);
+
+    /// <summary>Whether an assembly is signed as a part of .NET. The library has the same list of keys.</summary>
+    internal static bool IsOfFramework(IAssemblySymbol? assembly) =>
+        assembly is { Identity.PublicKeyToken: { IsEmpty: false } token }
+        && BitConverter.ToString([.. token])
+            is "7C-EC-85-D7-BE-A7-79-8E" or "B0-3F-5F-7F-11-D5-0A-3A" or "B7-7A-5C-56-19-34-E0-89"
+            or "CC-7B-13-FF-CD-2D-DD-51" or "31-BF-38-56-AD-36-4E-35" or "AD-B9-79-38-29-DD-AE-60";
 
     /// <summary>Returns the roots and all types in them, each with the types that contain it directly.</summary>
     /// <param name="roots">The types to start with.</param>

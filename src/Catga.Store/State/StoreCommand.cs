@@ -3,7 +3,7 @@ using Catga.Raft.Hosting.Format;
 namespace Catga.Store.State;
 
 /// <summary>A state change. The leader writes it as one log entry, and every node applies it in log order.</summary>
-internal abstract record StoreCommand
+internal closed record StoreCommand
 {
     /// <summary>Reads one item of a list.</summary>
     protected delegate T ItemReader<T>(ref ByteReader reader);

@@ -25,4 +25,14 @@ public sealed class BehaviorPart(
 
     /// <summary>Whether the class is constructed from a generic type, such as <c>OutboxBehavior&lt;,&gt;</c>.</summary>
     internal bool Is(Type definition) => Type.IsGenericType && Type.GetGenericTypeDefinition() == definition;
+
+    /// <summary>Does the same for a behavior of a package above this one, which is known by its full name.</summary>
+    internal bool Is(string definition) => Type.IsGenericType && Type.GetGenericTypeDefinition().FullName == definition;
+
+    /// <summary>Returns a scoped copy if the behavior needs the sender's services for a message; else null.</summary>
+    internal BehaviorPart? FindScoped(Type message) =>
+        Type.IsAssignableTo(typeof(IMayUseScope)) && Activator.CreateInstance(Type) is IMayUseScope behavior
+        && behavior.NeedsScope(message)
+            ? new(Type, ServiceLifetime.Scoped, Order, Source) { Create = behavior.CreateFor }
+            : null;
 }

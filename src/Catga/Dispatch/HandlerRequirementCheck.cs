@@ -25,8 +25,6 @@ internal sealed class HandlerRequirementCheck(
             CheckManualHandlers(report);
             CheckMessagesFromBus(report);
             CheckIds(report);
-            CheckUnusedIds(report);
-            new MissingValidationCheck(catalog).Run(report);
             CheckUsers(report);
         }
         catch (Exception failure) when (failure is FileNotFoundException or TypeLoadException)
@@ -113,7 +111,7 @@ internal sealed class HandlerRequirementCheck(
             if (missing.Length > 0)
             {
                 report.Add(
-                    WarningCode.IgnoredAttribute,
+                    WarningCode.IgnoredBehavior,
                     $"{handler.Key} is registered manually, so the behaviors that its attributes declare do not run: "
                     + $"{string.Join(", ", missing.Distinct())}. Add them with AddPipelineBehavior<TRequest, "
                     + "TResponse, TBehavior>(order), or with AddStreamPipelineBehavior for a stream. Alternatively, "
@@ -144,48 +142,31 @@ internal sealed class HandlerRequirementCheck(
 
     private void CheckIds(StartupReport report)
     {
-        string[] commands = [.. FindWithoutInbox()
-            .Where(route => route.IsCommand && route.MessageType.IsAssignableTo(typeof(IIdentified)))
-
-            // The leader or the owner recognizes the duplicates of these commands.
-            .Where(route => !catalog.HasBehavior(route, typeof(Cluster.ForwardToLeaderBehavior<,>))
-                && !catalog.HasBehavior(route, typeof(Cluster.ForwardToOwnerBehavior<,>)))
-            .Select(route => TypeNames.Of(route.MessageType))];
-        if (commands.Length == 0)
-            return;
-
-        string text =
-            $"These commands have an ID, but a duplicate runs their handler again: {StartupReport.List(commands)}. "
-            + "Add [HandledOnce] to their handlers, or [NotHandledOnce] if this is intended.";
-        if (IsRegistered("Catga.Inbox.IInboxStore"))
-            report.Refuse(WarningFilter.Format(WarningCode.MissingHandledOnce, text));
-        else
-            report.Add(WarningCode.MissingHandledOnce, text);
-    }
-
-    private void CheckUnusedIds(StartupReport report)
-    {
         if (!IsRegistered("Catga.Inbox.IInboxStore"))
             return;
 
-        string[] commands = [.. FindWithoutInbox()
-            .Where(route => route.IsCommand && !route.MessageType.IsAssignableTo(typeof(IIdentified)))
-            .Where(route => Array.Exists(
-                UnserializedMemberDetector.PropertiesOf(route.MessageType),
-                member => member.Name == nameof(IIdentified.MessageId) && member.PropertyType == typeof(Guid)))
-            .Select(route => TypeNames.Of(route.MessageType))];
+        // The leader or the owner recognizes the duplicates of forwarded commands.
+        string[] commands =
+        [
+            .. from route in catalog.Routes.OfType<HandlerRoute>()
+               where route is { IsInternal: false, IsCommand: true }
+               where route.MessageType.IsAssignableTo(typeof(IIdentified))
+               where !IsHandledOnce(route) && !catalog.IsForwarded(route)
+               where catalog.HandlersOf(route).First().Find<NotHandledOnceAttribute>() is null
+               select TypeNames.Of(route.MessageType),
+        ];
         if (commands.Length > 0)
         {
             report.Add(
-                WarningCode.MissingIdentified,
-                "These commands have a MessageId, but a duplicate runs their handler again: "
-                + $"{StartupReport.List(commands)}. Implement IIdentified on them, or add [NotHandledOnce] to their "
-                + "handlers if the ID has another purpose.");
+                WarningCode.MissingHandledOnce,
+                $"These commands have an ID, but a duplicate runs their handler again: {StartupReport.List(commands)}. "
+                + "Add [HandledOnce] to their handlers, or [NotHandledOnce] if this is intended or your own code "
+                + "detects duplicates.");
         }
     }
 
     private bool IsHandledOnce(HandlerRoute route) =>
-        Array.Exists(catalog.BehaviorsOf(route), part => part.Type.Name == "InboxBehavior`2");
+        Array.Exists(catalog.BehaviorsOf(route), part => part.Is("Catga.Inbox.InboxBehavior`2"));
 
     private void CheckUsers(StartupReport report)
     {
@@ -196,7 +177,7 @@ internal sealed class HandlerRequirementCheck(
                 || catalog.HandlersOf(route).First().Type
                     .CustomAttributes.Any(each => each.AttributeType.FullName == "Catga.Jobs.BackgroundAttribute");
             if (travels && UnserializedMemberDetector.DescribeLost(route.MessageType) is { } lost)
-                report.Add(WarningCode.IgnoredMember, lost);
+                report.Add(WarningCode.MemberLost, lost);
             if ((travels || (comparesContents && IsHandledOnce(route)))
                 && UnserializedMemberDetector.DescribeUnwritable(route.MessageType) is { } unwritable)
             {
@@ -207,16 +188,6 @@ internal sealed class HandlerRequirementCheck(
 
     // Compares names, because the inbox depends on this namespace and a type reference would create a cycle.
     private bool IsRegistered(string service) => catalog.Services.Any(each => each.ServiceType.FullName == service);
-
-    // A part of the name is the only way to detect a custom behavior.
-    private IEnumerable<HandlerRoute> FindWithoutInbox() =>
-        from route in catalog.Routes.OfType<HandlerRoute>()
-        where !route.IsInternal && !Array.Exists(
-            catalog.BehaviorsOf(route),
-            part => part.Type.Name.Contains("Inbox", StringComparison.Ordinal)
-                || part.Type.Name.Contains("Idempot", StringComparison.Ordinal))
-        where !catalog.HandlersOf(route).First().Type.IsDefined(typeof(NotHandledOnceAttribute), inherit: false)
-        select route;
 }
 
 /// <summary>A behavior, attribute or service that a handler uses, and that needs a registration call.</summary>

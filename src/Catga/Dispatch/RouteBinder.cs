@@ -41,8 +41,18 @@ internal sealed class RouteBinder
         Type? replacement = ReplacementFor(route);
         BehaviorPart[] behaviors = _catalog.BehaviorsOf(route);
         ServiceLifetime lifetime = LifetimeOf(replacement ?? route.Handler.Type);
-        foreach (BehaviorPart behavior in behaviors)
-            lifetime = Shorter(lifetime, LifetimeOf(behavior.Type));
+        for (int index = 0; index < behaviors.Length; index++)
+        {
+            if (behaviors[index].FindScoped(messageType) is { } scoped)
+            {
+                behaviors = [.. behaviors];
+                behaviors[index] = scoped;
+            }
+
+            BehaviorPart behavior = behaviors[index];
+            lifetime = Shorter(lifetime, behavior.Create is null ? LifetimeOf(behavior.Type) : behavior.Lifetime);
+        }
+
         return new BoundRoute(messageType, route, lifetime)
         {
             ReplacementHandler = replacement,

@@ -93,8 +93,9 @@ internal sealed class RouteCatalog(IServiceCollection services)
         Array.Exists(BehaviorsOf(route), part => part.Is(behavior));
 
     /// <summary>Whether a request can be forwarded to the leader or to an owner.</summary>
-    internal bool IsForwarded(HandlerRoute route) => Array.Exists(
-        BehaviorsOf(route), part => part.Type.Name is "ForwardToLeaderBehavior`2" or "ForwardToOwnerBehavior`2");
+    internal bool IsForwarded(HandlerRoute route) =>
+        HasBehavior(route, typeof(Cluster.ForwardToLeaderBehavior<,>))
+        || HasBehavior(route, typeof(Cluster.ForwardToOwnerBehavior<,>));
 
     /// <summary>The behaviors that the application added at run time.</summary>
     internal IReadOnlyList<RunTimeBehavior> RunTimeBehaviors => _runTimeBehaviors;

@@ -64,7 +64,7 @@ internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConf
     {
         reader.Mistakes.ForEach(mistake => report.Add(WarningCode.InvalidSetting, mistake));
         if (reader.Warnings.Count > 0)
-            report.Add(WarningCode.UnknownSetting, DescribeUnknown(reader.Warnings));
+            report.Add(WarningCode.InvalidSetting, DescribeUnknown(reader.Warnings));
     }
 
     // A section without the Catga prefix can belong to the application, so unknown names are not reported.
@@ -77,7 +77,7 @@ internal sealed class SettingsCheck(IEnumerable<SettingsSection> sections, IConf
         {
             report.Add(
                 top.Path is "Jobs" or "Store" && name != "MaxConcurrency"
-                    ? WarningCode.TopLevelSetting
+                    ? WarningCode.InvalidSetting
                     : WarningCode.SettingWithoutPrefix,
                 $"Catga does not read {top.Path}:{name}. Rename it to {own.Path}:{name}. If your application uses the "
                 + "setting itself, keep it, and set both.");

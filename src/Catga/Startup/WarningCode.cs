@@ -9,31 +9,21 @@ namespace Catga.Startup;
 internal enum WarningCode
 {
     // Settings
-    UnknownWarningCode = 7001,
+    IneffectiveWarningCode = 7001,
     [Error] InvalidSetting = 7002,
-    [Error] UnknownSetting = 7003,
     UnusedSection = 7004,
     SettingWithoutPrefix = 7005,
-    [Error] TopLevelSetting = 7006,
-    WarningCannotBeError = 7009,
 
     // Handlers
     MissingRegistration = 7101,
     HandlersNotChecked = 7102,
-    [ErrorAtSafetyLevel] MissingHandledOnce = 7103,
-    [ErrorAtSafetyLevel] MissingIdentified = 7104,
-    [ErrorAtSafetyLevel] MissingValidated = 7105,
-    [ErrorAtSafetyLevel] MissingFluentValidated = 7106,
-    [Error] IgnoredMember = 7107,
+    [Error] MissingHandledOnce = 7103,
     PrincipalMember = 7108,
     KeyWithoutText = 7109,
     EmptyKey = 7110,
     UnknownResultType = 7111,
-    [Error] IgnoredAttribute = 7114,
-    [Error] IgnoredBehavior = 7116,
-    [ErrorAtSafetyLevel] StreamNotValidated = 7117,
-    [Error] HiddenMemberLost = 7118,
-    [Error] IgnoredMemberLost = 7119,
+    [Error] IgnoredBehavior = 7114,
+    [Error] MemberLost = 7118,
     HostedHandler = 7801,
     ContextKeptByCircuit = 7802,
     [Error] SharedRootScope = 7803,
@@ -55,12 +45,10 @@ internal enum WarningCode
     MissingTable = 7303,
     [Error] PermissionDenied = 7304,
     [Error] TablesOfOtherService = 7305,
-    [Error] CommandOfOtherService = 7306,
     [Error] OwnerNotRecorded = 7307,
     DatabaseSettingsUnreadable = 7308,
     SmallPool = 7309,
-    [Error] NonRelationalProvider = 7310,
-    [Error] SharedConnection = 7311,
+    [Error] DatabaseWithoutTransactions = 7310,
     LockingReads = 7312,
     MultipleActiveResultSets = 7313,
     [Error] HiLoOutbox = 7314,
@@ -76,18 +64,14 @@ internal enum WarningCode
     [Error] DomainEventsLost = 7405,
     SeparateConnection = 7407,
     SignInNotRepeated = 7412,
-    CacheInTransaction = 7413,
     [Error] HandlerRunsTwice = 7414,
     [LogOnly] IdleTransactionEnded = 7415,
     OwnerBlocksSqlite = 7416,
     [Error] ChangesAfterLastSave = 7417,
-    [Error] SavedEntitySavedAgain = 7427,
     [Error] EmptyGeneratedKey = 7428,
 
     // HTTP
-    [Error] MemberNotSettable = 1900,
-    [Error] MemberNotReadable = 1901,
-    [Error] IgnoredMemberBound = 1902,
+    [Error] MemberNotBindable = 1900,
     [LogOnly] AttributeConflict = 1950,
     [Error] AuthorizeNotEnforced = 7501,
     [Error] TransactionalGet = 7502,
@@ -114,7 +98,6 @@ internal enum WarningCode
     UnencryptedForwarding = 3202,
     [LogOnly] CertificateExpires = 3260,
     [Error] SingletonTaskNotOnLeader = 3280,
-    [Error] UnknownClusterSetting = 3900,
     SecretEndsWithWhiteSpace = 3901,
     LivenessRunsAllChecks = 3951,
     [LogOnly] SharedNodeAddress = 7421,
@@ -123,11 +106,8 @@ internal enum WarningCode
     [LogOnly] RepliesFillStore = 7432,
     HeapTooSmall = 7700,
     [Error] EveryReplicaLeads = 7901,
-    MembersIgnored = 7902,
     [Error] OwnerCommitsSeparately = 7905,
-    [Error] LeaderCommandInTransaction = 7907,
-    [Error] LeaderCommandWithUnsavedChanges = 7908,
-    [Error] LeaderCommandContainsEntity = 7910,
+    [Error] LeaderCommandSharesState = 7907,
     LeaderServiceIsSingleton = 7911,
     [Error] DuplicateLeaderService = 7915,
     MessageContainsEntity = 7918,
@@ -154,7 +134,7 @@ internal enum WarningCode
     MissingBus = 7951,
     [Error] MissingFromBus = 7952,
     [Error] UnreadQueue = 7953,
-    [ErrorAtSafetyLevel] DefaultQueueName = 7955,
+    DefaultQueueName = 7955,
 }
 
 /// <summary>Marks a warning that Catga detects too late to stop the startup or to reject the operation.</summary>
@@ -164,7 +144,3 @@ internal sealed class LogOnlyAttribute : Attribute;
 /// <summary>Marks a code that prevents a wrong result, a loss or a leak. No setting turns it off.</summary>
 [AttributeUsage(AttributeTargets.Field)]
 internal sealed class ErrorAttribute : Attribute;
-
-/// <summary>Marks advice that <c>WithSafetyLevel(1)</c> makes an error. A correct program can cause it.</summary>
-[AttributeUsage(AttributeTargets.Field)]
-internal sealed class ErrorAtSafetyLevelAttribute : Attribute;

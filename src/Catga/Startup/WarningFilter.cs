@@ -24,8 +24,8 @@ internal sealed class WarningFilter(IServiceProvider services)
     /// <summary>Returns the message of an error. For advice, it adds why the advice is an error.</summary>
     internal static string AsError(WarningCode code, string message) => IsAlwaysError(code)
         ? message
-        : message.TrimEnd('.') + ". Catga stopped before this took effect, because Catga:WarningsAsErrors or the "
-            + "safety level lists the code.";
+        : message.TrimEnd('.') + ". Catga stopped before this took effect, because Catga:WarningsAsErrors lists "
+            + "the code.";
 
     internal static bool IsAlwaysError(WarningCode code) => Errors.Codes.Contains(code);
 
@@ -38,14 +38,14 @@ internal sealed class WarningFilter(IServiceProvider services)
             && Errors.Codes.Select(NameOf).Where(_suppressedCodes.Contains).ToArray() is [_, ..] errors)
         {
             report.Add(
-                WarningCode.UnknownWarningCode,
+                WarningCode.IneffectiveWarningCode,
                 $"Catga:NoWarn contains errors, which cannot be suppressed: {string.Join(", ", errors)}. Remove them.");
         }
 
         if (_errors.Count > 0 && LogOnly.Codes.Select(NameOf).Where(_errors.Contains).ToArray() is [_, ..] late)
         {
             report.Add(
-                WarningCode.WarningCannotBeError,
+                WarningCode.IneffectiveWarningCode,
                 "Catga:WarningsAsErrors contains codes that remain warnings, because Catga detects them too late to "
                 + $"refuse the operation: {string.Join(", ", late)}. Remove them, and monitor the log for them.");
         }
@@ -75,7 +75,7 @@ internal sealed class WarningFilter(IServiceProvider services)
     internal static string NameOf(WarningCode code) => $"CATGA{code:D}";
 
     /// <summary>Lists the warnings whose row in the table has an attribute.</summary>
-    internal static IEnumerable<WarningCode> FindMarked<TAttribute>()
+    private static IEnumerable<WarningCode> FindMarked<TAttribute>()
         where TAttribute : Attribute =>
         from row in typeof(WarningCode).GetFields(BindingFlags.Public | BindingFlags.Static)
         where row.IsDefined(typeof(TAttribute))
@@ -88,7 +88,7 @@ internal sealed class WarningFilter(IServiceProvider services)
         if (unknown.Length > 0)
         {
             report.Add(
-                WarningCode.UnknownWarningCode,
+                WarningCode.IneffectiveWarningCode,
                 $"Catga:{setting} contains codes that this release does not have: {string.Join(", ", unknown)}. "
                 + $"Correct or remove them. For an analyzer diagnostic, use {setting} in the project file.");
         }

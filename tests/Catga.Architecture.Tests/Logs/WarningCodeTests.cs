@@ -53,12 +53,12 @@ public sealed partial class WarningCodeTests
 
     private static string MarkOf(EnumMemberDeclarationSyntax member) => string.Concat(
         from attribute in member.AttributeLists.SelectMany(list => list.Attributes)
-        select $"{attribute.Name}" switch { "Error" => "error", "LogOnly" => "log only", _ => "level 1" });
+        select $"{attribute.Name}" == "Error" ? "error" : "log only");
 
     private static IEnumerable<string> FindInSource(Regex pattern) =>
         RepositoryFiles.Source.SelectMany(file => pattern.Matches(file.Text)).Select(match => match.Groups["code"].Value);
 
-    [GeneratedRegex(@"^\| (?<code>CATGA\d+)( \*(?<mark>error|log only|level 1)\*)? \|", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\| (?<code>CATGA\d+)( \*(?<mark>error|log only)\*)? \|", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Row();
 
     [GeneratedRegex(@"WarningCode\.(?<code>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

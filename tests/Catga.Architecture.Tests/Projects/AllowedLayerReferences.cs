@@ -28,18 +28,17 @@ internal sealed partial class AllowedLayerReferences
                   Catga.Cluster.Mediator     -> Catga.Cluster, Mediator.Abstractions, Microsoft.AspNetCore.App
                   Catga.Cluster.DotNext      -> Catga.Cluster, DotNext.*, Microsoft.AspNetCore.App
                   Catga.Cluster.Yarp         -> Catga.Cluster, Yarp.ReverseProxy, Microsoft.AspNetCore.App
-        layer 3   Catga.Cluster              -> Catga.Runtime, Catga.Raft.Hosting, DnsClient, Polly.Core, Microsoft.AspNetCore.App
+        layer 3   Catga.Cluster              -> Catga.Runtime, Catga.Raft.Hosting, Polly.Core, Microsoft.AspNetCore.App
                                                 carries Catga.Cluster.Analyzers
                   Catga.Jobs                 -> Catga.Runtime, Cronos, Microsoft.Extensions.Hosting
                   Catga.RabbitMQ             -> Catga.Runtime, RabbitMQ.Client
                   Catga.AspNetCore           -> Catga.Runtime, Microsoft.AspNetCore.App
-        layer 2   Catga.Runtime              -> Catga, System.IO.Hashing
+        layer 2   Catga.Runtime              -> Catga, Microsoft.Extensions.Diagnostics.HealthChecks, System.IO.Hashing
                   Catga.Behaviors            -> Catga, Polly.Core
                   Catga.FluentValidation     -> Catga, FluentValidation
                   Catga.OpenTelemetry        -> Catga, OpenTelemetry.Api.ProviderBuilderExtensions
                   Catga.Raft.Hosting         -> Catga.Raft, Microsoft.AspNetCore.App
-        layer 1   Catga                      -> Catga.Abstractions, Microsoft.Extensions.*.Abstractions,
-                                                Microsoft.Extensions.Diagnostics.HealthChecks, Microsoft.Extensions.Options
+        layer 1   Catga                      -> Catga.Abstractions
                                                 carries Catga.SourceGen, Catga.CodeFixes
                   Catga.Raft                 -> nothing
                   Catga.SourceGen            -> Microsoft.CodeAnalysis.CSharp

@@ -175,7 +175,7 @@ public sealed class ConfigurationTests
         Exception failure = await Assert.ThrowsAsync<InvalidOperationException>(() => HttpNodeWithFakeRaft.StartAsync(
             FreePortFinder.Endpoints(1)[0], builder => builder.Configuration["Cluster:Region"] = "north"));
 
-        Assert.Contains("CATGA3900", failure.Message);
+        Assert.Contains("CATGA7002", failure.Message);
         Assert.Contains("Cluster:Region", failure.Message);
     }
 

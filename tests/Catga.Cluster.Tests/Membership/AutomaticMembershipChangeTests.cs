@@ -2,7 +2,6 @@ using Catga.Cluster.Membership;
 using Catga.Cluster.Tests.Fakes;
 using Catga.TestKit.Network;
 using Catga.TestKit.Waiting;
-using DnsClient;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -38,7 +37,7 @@ public sealed class AutomaticMembershipChangeTests
         using FakeSrvDnsServer dns = FakeSrvDnsServer.Start();
         dns.Publish([5000, 5001]);
         await using NodeWithFakeRaft node = new(services => services
-            .AddSingleton<ILookupClient>(new LookupClient(dns.Endpoint))
+            .AddSingleton(dns.Resolver)
             .PostConfigure<RaftClusterConfiguration>(settings =>
             {
                 settings.Members = ["http://localhost:5001", "http://localhost:5002"];

@@ -1,6 +1,5 @@
 using Catga.Cluster.Membership;
 using Catga.TestKit.Network;
-using DnsClient;
 
 namespace Catga.Cluster.Tests.Membership;
 
@@ -12,7 +11,7 @@ public sealed class DnsMemberDiscoveryTests
     public async Task The_records_of_a_dns_service_are_the_addresses_of_the_members()
     {
         using FakeSrvDnsServer server = FakeSrvDnsServer.Start();
-        DnsMembers source = new(new LookupClient(server.Endpoint), Service, "https");
+        DnsMembers source = new(server.Resolver, Service, "https");
         server.Publish([5001, 50002]);
 
         Assert.Equal(
@@ -24,7 +23,7 @@ public sealed class DnsMemberDiscoveryTests
     public async Task A_dns_server_that_fails_gives_no_list()
     {
         using FakeSrvDnsServer server = FakeSrvDnsServer.Start();
-        DnsMembers source = new(new LookupClient(server.Endpoint), Service, "http");
+        DnsMembers source = new(server.Resolver, Service, "http");
 
         InvalidOperationException failure = await Assert.ThrowsAsync<InvalidOperationException>(
             async () => await source.GetMembersAsync(TestContext.Current.CancellationToken));

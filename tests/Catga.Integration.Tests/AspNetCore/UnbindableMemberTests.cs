@@ -11,7 +11,7 @@ public sealed class UnbindableMemberTests : ApplicationTest
         WebApplicationBuilder builder = CreateBuilder();
         builder.Services.AddCatga();
         WebApplication app = builder.Build();
-        Assert.Matches("^CATGA1901: .*Key", Assert.Throws<InvalidOperationException>(() => app.MapPost<Sort>("/sort")).Message);
+        Assert.Matches("^CATGA1900: .*Key", Assert.Throws<InvalidOperationException>(() => app.MapPost<Sort>("/sort")).Message);
     }
 
     internal sealed record Sort(IComparable Key) : ICommand<string>;

@@ -28,7 +28,7 @@ public sealed class ForwardedEntityTests : ApplicationTest
 
             Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => sender.SendAsync(new Close(tracked)).AsTask());
 
-            Assert.StartsWith("CATGA7910", refusal.Message);
+            Assert.StartsWith("CATGA7907", refusal.Message);
             Assert.True((await sender.SendAsync(new Close(new() { Id = 2 }))).IsSuccess);
         }
     }

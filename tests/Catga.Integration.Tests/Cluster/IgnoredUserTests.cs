@@ -17,8 +17,8 @@ public sealed class IgnoredUserTests : ApplicationTest
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync<Office>(app));
 
-        Assert.Matches(@"CATGA7107: Forwarded.User .*arrives empty.*\[FromUserClaim\]", Shorten(refusal.Message));
-        Assert.Matches("CATGA7107: Queued.User .*arrives empty", Shorten(refusal.Message));
+        Assert.Matches(@"CATGA7118: Forwarded.User .*arrives empty.*\[FromUserClaim\]", Shorten(refusal.Message));
+        Assert.Matches("CATGA7118: Queued.User .*arrives empty", Shorten(refusal.Message));
     }
 
     internal sealed record Forwarded([property: JsonIgnore, BindNever] string? User) : ICommand<Guid>;

@@ -25,17 +25,17 @@ public sealed class LeaderCommandContextTests : ScriptTest
                 using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
                 await request.SendAsync(new AddNote("order"));
             })),
-            ("CATGA7908", "unsaved changes", request =>
+            ("CATGA7907", "unsaved changes", request =>
             {
                 request.Write("pending");
                 return request.SendAsync(new AddNote("order"));
             }),
-            ("CATGA7908", "a pending domain event", async request =>
+            ("CATGA7907", "a pending domain event", async request =>
             {
                 (await request.LoadSeatAsync()).Events.Add(new Noted("pending"));
                 await request.SendAsync(new AddNote("order"));
             }),
-            ("CATGA7910", "a tracked entity", async request => await request.SendAsync(new Move([new(await request.LoadSeatAsync())]))),
+            ("CATGA7907", "a tracked entity", async request => await request.SendAsync(new Move([new(await request.LoadSeatAsync())]))),
         ];
 
         // Each node refuses each of these sends. Code that is the same on all nodes still runs.

@@ -103,7 +103,7 @@ public sealed class MisuseWarningTests(DatabaseServersFixture servers)
 
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => site.StartAsync(replicas: 1));
 
-        Assert.StartsWith("CATGA7116", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("CATGA7114", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

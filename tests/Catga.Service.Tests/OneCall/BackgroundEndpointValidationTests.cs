@@ -73,7 +73,7 @@ public sealed class BackgroundEndpointValidationTests(TestDatabaseFixture databa
     {
         await using TestService web = Create<IgnoredFile>();
 
-        Assert.Contains("CATGA7107", await web.FailToStartAsync(), StringComparison.Ordinal);
+        Assert.Contains("CATGA7118", await web.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

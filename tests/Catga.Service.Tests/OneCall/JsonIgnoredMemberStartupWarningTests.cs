@@ -27,7 +27,7 @@ public sealed class JsonIgnoredMemberStartupWarningTests(TestDatabaseFixture dat
             _ => app.MapBackground<WithHeader>("/"),
         });
 
-        Assert.StartsWith($"CATGA7107: {nameof(JsonIgnoredMemberStartupWarningTests)}.{member} ", await web.FailToStartAsync(), StringComparison.Ordinal);
+        Assert.StartsWith($"CATGA7118: {nameof(JsonIgnoredMemberStartupWarningTests)}.{member} ", await web.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class JsonIgnoredMemberStartupWarningTests(TestDatabaseFixture dat
             app.MapPost<Local>("/local", static (command, _) => command with { Tenant = "north" });
         }).StartAsync();
 
-        Assert.Equal(0, web.CountWarnings("CATGA7107"));
+        Assert.Equal(0, web.CountWarnings("CATGA7118"));
     }
 
     private TestService Create(Action<WebApplication> map) =>

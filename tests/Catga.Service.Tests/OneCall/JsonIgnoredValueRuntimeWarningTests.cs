@@ -30,7 +30,7 @@ public sealed class JsonIgnoredValueRuntimeWarningTests(TestDatabaseFixture data
         Assert.Equal(HttpStatusCode.InternalServerError, await PostAsync(web, path));
 
         string refusal = Assert.Single(web.CallLog);
-        Assert.StartsWith($"CATGA7119: {nameof(JsonIgnoredValueRuntimeWarningTests)}.{member} ", refusal, StringComparison.Ordinal);
+        Assert.StartsWith($"CATGA7118: {nameof(JsonIgnoredValueRuntimeWarningTests)}.{member} ", refusal, StringComparison.Ordinal);
         Assert.DoesNotContain("north", refusal, StringComparison.Ordinal);
     }
 

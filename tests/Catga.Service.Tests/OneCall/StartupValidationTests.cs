@@ -109,7 +109,7 @@ public sealed class StartupValidationTests(TestDatabaseFixture databases)
 
     [Theory]
     [InlineData(true, "Engine: the embedded Raft")]
-    [InlineData(false, "Warning: CATGA7902: Cluster:Members has no effect")]
+    [InlineData(false, "Warning: CATGA7944: Cluster:Members has no effect")]
     public async Task The_log_reports_which_engine_is_used_if_the_application_has_configured_one(bool isChosenBefore, string text)
     {
         string address = $"http://localhost:{FreePorts.Choose(1)[0]}";

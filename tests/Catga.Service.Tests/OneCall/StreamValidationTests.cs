@@ -16,7 +16,7 @@ public sealed class StreamValidationTests(TestDatabaseFixture databases)
     [InlineData("?take=2&skip=-1", "skip")]
     public async Task An_invalid_stream_gets_400_and_a_valid_one_its_items(string query, string field)
     {
-        await using TestService web = await Create(services => AddFluent(services).WithSafetyLevel(1)).StartAsync();
+        await using TestService web = await Create(services => AddFluent(services)).StartAsync();
 
         using HttpResponseMessage response = await web.Http.GetAsync($"/export{query}", TestToken);
 
@@ -31,25 +31,13 @@ public sealed class StreamValidationTests(TestDatabaseFixture databases)
     [Fact]
     public async Task Annotations_and_validators_apply_by_default()
     {
-        await using TestService web = await Create(static services => services.WithSafetyLevel(1)).StartAsync();
+        await using TestService web = await Create(static _ => { }).StartAsync();
 
         using HttpResponseMessage annotated = await web.Http.GetAsync("/export?take=5000&skip=0", TestToken);
         using HttpResponseMessage validated = await web.Http.GetAsync("/export?take=1&skip=-1", TestToken);
 
         Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.BadRequest), (annotated.StatusCode, validated.StatusCode));
         Assert.Equal("data: 1\n\n", await web.Http.GetStringAsync("/export?take=1&skip=0", TestToken));
-    }
-
-    [Fact]
-    public async Task Without_the_service_setup_the_startup_names_the_missing_attribute()
-    {
-        await using TestService web = new()
-        {
-            Register = static services => services
-                .AddStreamRequestHandler<Export, int, ExportHandler>().AddScoped<IValidator<Export>, ExportValidator>().WithSafetyLevel(1),
-        };
-
-        Assert.Contains("[assembly: FluentValidatedStream]", await web.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     private static IServiceCollection AddFluent(IServiceCollection services) =>

@@ -47,7 +47,7 @@ public sealed class UnserializedMemberWarningTests(TestDatabaseFixture databases
         Exception refusal = await Assert.ThrowsAsync<InvalidOperationException>(
             () => node.SendAsync(new Save(Way.Enqueued, Total: 0, Tenant: "north")));
 
-        Assert.StartsWith("CATGA7119", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("CATGA7118", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("north", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -64,7 +64,7 @@ public sealed class UnserializedMemberWarningTests(TestDatabaseFixture databases
         {
             await node.Services.Get<IClusterCoordinator>().WaitForLeaderAsync(TestToken);
             Assert.StartsWith("CATGA7118", await RefusalOfAsync(node, new() { Total = 6 }), StringComparison.Ordinal);
-            Assert.StartsWith("CATGA7119", await RefusalOfAsync(node, new() { Tenant = "north" }), StringComparison.Ordinal);
+            Assert.StartsWith("CATGA7118", await RefusalOfAsync(node, new() { Tenant = "north" }), StringComparison.Ordinal);
             Assert.Null((await node.SendAsync(new Order([new()]))).Error);
         }
 

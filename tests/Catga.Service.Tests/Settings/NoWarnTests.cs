@@ -43,9 +43,9 @@ public sealed class NoWarnTests(TestDatabaseFixture databases)
     [Fact]
     public async Task A_startup_error_has_its_code_and_cannot_be_suppressed()
     {
-        await using TestService service = WithDatabase("Catga:Theme=dark", "Catga:NoWarn=CATGA7003");
+        await using TestService service = WithDatabase("Catga:Theme=dark", "Catga:NoWarn=CATGA7002");
 
-        Assert.StartsWith("CATGA7003: ", await service.FailToStartAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("CATGA7002: ", await service.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

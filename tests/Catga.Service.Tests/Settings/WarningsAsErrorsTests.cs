@@ -18,7 +18,7 @@ public sealed class WarningsAsErrorsTests
         string error = await service.FailToStartAsync();
 
         Assert.StartsWith(expected, error, StringComparison.Ordinal);
-        Assert.EndsWith("because Catga:WarningsAsErrors or the safety level lists the code.", error, StringComparison.Ordinal);
+        Assert.EndsWith("because Catga:WarningsAsErrors lists the code.", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class WarningsAsErrorsTests
 
     [Theory]
     [InlineData("CATGA9999", "CATGA7001: Catga:WarningsAsErrors contains codes that this release does not have: CATGA9999.")]
-    [InlineData("catga7431", "CATGA7009: Catga:WarningsAsErrors contains codes that remain warnings")]
+    [InlineData("catga7431", "CATGA7001: Catga:WarningsAsErrors contains codes that remain warnings")]
     public async Task A_code_that_cannot_be_an_error_causes_a_warning(string code, string expected)
     {
         await using TestService service = await WithThreeMistakes([$"Catga:WarningsAsErrors={code}"]).StartAsync();

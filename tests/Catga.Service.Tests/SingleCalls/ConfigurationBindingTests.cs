@@ -20,8 +20,8 @@ public sealed class ConfigurationBindingTests(TestDatabaseFixture databases)
     [InlineData("Catga:Store:ReplyWindow=36:00:00", "Catga:Store:ReplyWindow is '36:00:00'; it must be a time span")]
     [InlineData("Cluster:Locks:TimeToLive=5", "Cluster:Locks:TimeToLive is '5'")]
     [InlineData("Cluster:Forwarding:MaxRetry=5", "Cluster:Forwarding:MaxRetry")]
-    [InlineData("Jobs:KeptRuns=3", "CATGA7006: Catga does not read Jobs:KeptRuns. Rename it to Catga:Jobs:KeptRuns.")]
-    [InlineData("Store:MaxStoreBytes=2000000", "CATGA7006: Catga does not read Store:MaxStoreBytes.")]
+    [InlineData("Jobs:KeptRuns=3", "CATGA7002: Catga does not read Jobs:KeptRuns. Rename it to Catga:Jobs:KeptRuns.")]
+    [InlineData("Store:MaxStoreBytes=2000000", "CATGA7002: Catga does not read Store:MaxStoreBytes.")]
     public async Task An_invalid_setting_stops_startup(string setting, string text)
     {
         await using TestService service = WithStore(setting);

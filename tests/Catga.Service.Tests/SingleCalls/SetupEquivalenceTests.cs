@@ -32,7 +32,7 @@ public sealed class SetupEquivalenceTests(TestDatabaseFixture databases)
     {
         await using TestService service = Create(setup, settings: "Catga:Theme=dark");
 
-        Assert.StartsWith("CATGA7003: ", await service.FailToStartAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("CATGA7002: ", await service.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class SetupEquivalenceTests(TestDatabaseFixture databases)
     {
         await using TestService service = Create(setup, static app => app.MapGet<Find>("/find"));
 
-        Assert.StartsWith("CATGA1902: ", await service.FailToStartAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("CATGA1900: ", await service.FailToStartAsync(), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Catga.TestKit.Processes;
 
 namespace Catga.TestKit.Network;
 
@@ -15,19 +16,31 @@ public sealed class FakeSrvDnsServer : IDisposable
 
     private readonly UdpClient _udp = new(new IPEndPoint(IPAddress.Loopback, 0));
     private volatile int[]? _ports;
+    private DnsResolver? _resolver;
 
     private FakeSrvDnsServer() => _ = AnswerAsync();
 
     public IPEndPoint Endpoint => (IPEndPoint)_udp.Client.LocalEndPoint!;
 
+    /// <summary>A resolver that asks only this server.</summary>
+    public DnsResolver Resolver => _resolver ??= new(new() { Servers = { Endpoint } });
+
     /// <summary>Starts a server, which answers with an error until it has records.</summary>
-    public static FakeSrvDnsServer Start() => new();
+    public static FakeSrvDnsServer Start()
+    {
+        PlatformSkip.SkipOnWindows("The resolver of Windows asks only port 53.");
+        return new();
+    }
 
     /// <summary>Sets the records: one for each port of <c>localhost</c>.</summary>
     /// <param name="ports">The ports; null to answer with an error.</param>
     public void Publish(IEnumerable<int>? ports) => _ports = ports?.ToArray();
 
-    public void Dispose() => _udp.Dispose();
+    public void Dispose()
+    {
+        _resolver?.Dispose();
+        _udp.Dispose();
+    }
 
     private async Task AnswerAsync()
     {

@@ -3,7 +3,6 @@ using Catga;
 using Catga.Cluster.DependencyInjection;
 using Catga.Cluster.Locks;
 using Catga.Raft.Hosting;
-using DnsClient;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -60,7 +59,7 @@ internal sealed class ProbeStartup : IHostingStartup
         if (context.Configuration[CounterSetting] == "true")
             services.AddCounters();
         if (context.Configuration.GetValue<int?>(DnsSetting) is { } port)
-            services.AddSingleton<ILookupClient>(new LookupClient(IPAddress.Loopback, port));
+            services.AddSingleton(_ => new DnsResolver(new() { Servers = { new(IPAddress.Loopback, port) } }));
         services.AddNotes();
         services.AddVisits();
         services.AddSingleton<IStartupFilter, OrderRequestCountEndpoint>();

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Catga.Cluster.Forwarding.Values;
 
-/// <summary>Inspects one value, finds what JSON serialization would lose, and estimates the JSON's size.</summary>
+/// <summary>Inspects one value, finds what cannot be sent as JSON, and estimates the size of the JSON.</summary>
 /// <remarks>
 /// Serializing the value would be exact. But it would call the application's getters and enumerate its sequences, which
 /// a local command has never done, and its cost would grow with the value. The inspection reads only fields, and only a
@@ -49,7 +49,7 @@ internal struct SerializationInspector(ValueShapes shapes)
             ReadOnlyMemory<byte> bytes => bytes.Length * 4.0 / 3,
             Guid => 38,
             DateTime or DateTimeOffset => 22,
-            _ when shape is { ItemType: null, SentMembers: [], Hidden: [] } => Scalar,
+            _ when shape is { ItemType: null, SentMembers: [] } => Scalar,
             _ when owners?.Contains(value) == true => ReportCycle(name),
             IEnumerable items when shape.ItemType is { } item => VisitItems(items, item, name, new(value, owners)),
             _ => VisitMembers(value, shape, new(value, owners)),
@@ -58,16 +58,6 @@ internal struct SerializationInspector(ValueShapes shapes)
 
     private double VisitMembers(object value, ValueShape shape, Owner owners)
     {
-        foreach (HiddenMember member in shape.Hidden)
-        {
-            if (member.Field.GetValue(value) is { } set and not ("" or ICollection { Count: 0 })
-                && member.Default?.Equals(set) != true)
-            {
-                Add($"{member.Name} is not part of the JSON, so its value is lost. Make it public, or add "
-                    + "[JsonInclude]. If the receiver does not need it, add [JsonIgnore].");
-            }
-        }
-
         double bytes = 1;
         foreach (SentMember member in shape.SentMembers)
         {

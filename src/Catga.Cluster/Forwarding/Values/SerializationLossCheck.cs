@@ -19,6 +19,7 @@ internal sealed class SerializationLossCheck(
     private readonly ForwardingOptions _options = cluster.Value.Forwarding;
     private readonly ValueShapes _shapes = new(messageOptions.Value.Json);
     private readonly ValueShapes _responseShapes = new(messageOptions.Value.ResponseJson);
+    private readonly LostMemberFinder _lostInResponses = new(messageOptions.Value.ResponseJson);
     private readonly ConcurrentDictionary<Type, bool> _checkedTypes = new();
 
     public CatgaError? CheckRequest(object request)
@@ -59,9 +60,15 @@ internal sealed class SerializationLossCheck(
         SerializationInspector inspector = new(_responseShapes);
         double bytes = inspector.Run(response, declared);
         Warn(request, inspector.Problems);
+        if (response is not null && _lostInResponses.CanLoseMembers(response.GetType(), withIgnored: false))
+            Warn(request, [.. _lostInResponses.FindIn(response).Where(each => !each.IsIgnored).Select(Describe)]);
         if (bytes > _options.MaxReplyBytes)
             WarnOfLimit(request, $"Its response is about {bytes:F0} bytes", "MaxReplyBytes", _options.MaxReplyBytes);
     }
+
+    private static string Describe(OmittedMember lost) =>
+        $"{lost.Name} is not part of the JSON, so its value is lost. Make it public, or add [JsonInclude]. If the "
+        + "receiver does not need it, add [JsonIgnore].";
 
     private bool Fits(object request)
     {

@@ -1,15 +1,12 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Catga.Messaging;
 
 namespace Catga.Cluster.Forwarding.Values;
 
-/// <summary>Caches for each type which fields hold its values, and which of them the JSON omits.</summary>
-[UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "A default value needs no constructor.")]
+/// <summary>Caches for each type which fields hold the values in its JSON.</summary>
 internal sealed class ValueShapes(JsonSerializerOptions json)
 {
     /// <summary>The only problem that forwarding would not reveal by failing.</summary>
@@ -76,14 +73,8 @@ internal sealed class ValueShapes(JsonSerializerOptions json)
             }
         }
 
-        IEnumerable<HiddenMember> hidden = LostMemberFinder.FindHidden(contract).Select(each =>
-            new HiddenMember($"{contract.Type.Name}.{each.Member.Name}", each.Field, DefaultOf(each.Field.FieldType)));
-        return new() { SentMembers = [.. sent], Hidden = [.. hidden] };
+        return new() { SentMembers = [.. sent] };
     }
-
-    private static object? DefaultOf(Type type) => type.IsValueType && Nullable.GetUnderlyingType(type) is null
-        ? RuntimeHelpers.GetUninitializedObject(type)
-        : null;
 }
 
 /// <summary>How a type is serialized to JSON. A value without members and items is not inspected further.</summary>
@@ -94,12 +85,8 @@ internal sealed record ValueShape
 
     public SentMember[] SentMembers { get; init; } = [];
 
-    public HiddenMember[] Hidden { get; init; } = [];
-
     /// <summary>The declared type of the items, if the value is a collection that is safe to read.</summary>
     public Type? ItemType { get; init; }
 }
 
 internal sealed record SentMember(string Name, int NameBytes, Type Type, FieldInfo Field);
-
-internal sealed record HiddenMember(string Name, FieldInfo Field, object? Default);

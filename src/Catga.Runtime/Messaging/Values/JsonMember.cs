@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -25,11 +24,12 @@ internal sealed class JsonMember
             && member.Options.DefaultIgnoreCondition == JsonIgnoreCondition.Never;
 
         // The JSON lacks a null or a zero if the application has chosen to omit those.
-        JsonIgnoreCondition omits = (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
-            ?.Condition ?? member.Options.DefaultIgnoreCondition;
+        JsonIgnoreCondition omits =
+            JsonIgnoreConditions.Find(member.AttributeProvider) ?? member.Options.DefaultIgnoreCondition;
         bool omitsZero = member.ShouldSerialize is not null
             && omits is JsonIgnoreCondition.WhenWritingNull or JsonIgnoreCondition.WhenWritingDefault;
-        IsMandatory = member.IsRequired ? !omitsZero : isCarried && member.ShouldSerialize is null
+        bool isWritten = member.ShouldSerialize is null || (omitsZero && DefaultValuePreserver.NeedsObject(member));
+        IsMandatory = member.IsRequired ? !omitsZero : isCarried && isWritten
             && member.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false, IsNullable: false };
 
         // Generated JSON code sets an init member even if it is absent, which overwrites its initial value with zero.

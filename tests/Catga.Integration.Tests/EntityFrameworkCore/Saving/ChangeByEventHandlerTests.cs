@@ -28,7 +28,7 @@ public sealed class ChangeByEventHandlerTests : ScriptTest
 
                 Exception? failure = await Record.ExceptionAsync(() => request.SendAsync(() => handle(request, new() { Text = "new" })));
 
-                Assert.Equal(saves ? null : "CATGA7427", failure?.Message[..9]);
+                Assert.Equal(saves ? null : "CATGA7417", failure?.Message[..9]);
                 Assert.Equal(saves ? ["confirmed"] : [], await request.ReadNotesAsync());
             });
 

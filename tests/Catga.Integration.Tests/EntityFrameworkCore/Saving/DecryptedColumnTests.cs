@@ -28,7 +28,7 @@ public sealed class DecryptedColumnTests : ScriptTest
 
                 Exception? failure = await Record.ExceptionAsync(() => request.SendAsync(() => handle(request, note)));
 
-                Assert.Equal(stored is [] ? "CATGA7427" : null, failure?.Message[..9]);
+                Assert.Equal(stored is [] ? "CATGA7417" : null, failure?.Message[..9]);
                 Assert.Equal(stored, await request.ReadNotesAsync());
                 Assert.DoesNotContain("top secret", string.Concat([.. Log, failure?.Message]));
             });

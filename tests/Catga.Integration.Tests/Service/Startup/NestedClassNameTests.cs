@@ -14,13 +14,12 @@ public sealed class NestedClassNameTests : ApplicationTest
         WebApplicationBuilder builder = CreateBuilder().WithDatabase();
         await StartAsync<Office>(builder.BuildWithLogins());
 
-        Assert.Equal(1, Logged("Warning", "CATGA7104", ": Create.Command."));
         Assert.Equal(1, Logged("Warning", "CATGA7108", "Edit.Command.User"));
     }
 
     internal static class Create
     {
-        public record Command(Guid MessageId) : ICommand<Guid>;
+        public record Command(string Name) : ICommand<Guid>;
 
         public class Handler : Tickets<Command>;
     }

@@ -4,16 +4,14 @@ using FluentValidation;
 
 namespace Catga.Integration.Tests.Service.Startup;
 
-/// <summary>
-/// The service runs a validator that neither a behavior nor the handler takes. Without the service, the start names it.
-/// </summary>
+/// <summary>The service runs a validator that neither a behavior nor the handler takes, whatever their names are.</summary>
 public sealed class RegisteredValidatorTests : ApplicationTest
 {
     [Fact]
-    public async Task A_registered_validator_runs_or_is_reported()
+    public async Task A_registered_validator_runs_unless_the_application_injects_it()
     {
         WebApplicationBuilder builder = CreateBuilder().WithDatabase();
-        AddValidators(builder.Services);
+        AddValidators(builder.Services.AddPipelineBehavior(typeof(TenantValidationBehavior<,>)));
         WebApplication app = builder.Build();
         await StartAsync<Office>(app);
 
@@ -22,16 +20,11 @@ public sealed class RegisteredValidatorTests : ApplicationTest
         Assert.True((await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Ping("a")))).IsSuccess);
         Assert.True((await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Unchecked("")))).IsSuccess);
         Assert.False((await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Checked("")))).Value);
-        Assert.Equal(0, Logged("CATGA7106"));
-
-        WebApplicationBuilder plain = CreateBuilder();
-        AddValidators(plain.Services.AddCatga());
-        await StartAsync(plain.Build());
-
-        Assert.Equal(1, Logged("Warning", "requests: Ping.", "FluentValidated"));
+        Assert.Equal(CatgaErrorCodes.Invalid, (await InScopeAsync(app, async (ISender sender) => await sender.SendAsync(new Other("")))).Error?.Code);
 
         static void AddValidators(IServiceCollection services) => services
             .AddScoped<IValidator<Ping>, TextValidator<Ping>>()
+            .AddScoped<IValidator<Other>, TextValidator<Other>>()
             .AddScoped<IValidator<Checked>, TextValidator<Checked>>()
             .AddScoped<IValidator<Unchecked>, TextValidator<Unchecked>>();
     }
@@ -50,6 +43,20 @@ public sealed class RegisteredValidatorTests : ApplicationTest
     {
         public async ValueTask<CatgaResult<bool>> HandleAsync(Checked request, CancellationToken cancellationToken) =>
             (await validator.ValidateAsync(request, cancellationToken)).IsValid;
+    }
+
+    internal sealed class TenantValidationBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
+    {
+        public ValueTask<CatgaResult<TResponse>> HandleAsync<TNext>(TRequest request, TNext next, CancellationToken cancellationToken)
+            where TNext : struct, INext<TRequest, TResponse> => next.InvokeAsync(request, cancellationToken);
+    }
+
+    internal sealed record Other(string Text) : Note(Text), ICommand<bool>;
+
+    internal sealed class OtherHandler(IValidator<Ping> validator) : IRequestHandler<Other, bool>
+    {
+        public async ValueTask<CatgaResult<bool>> HandleAsync(Other request, CancellationToken cancellationToken) =>
+            (await validator.ValidateAsync(new Ping("a"), cancellationToken)).IsValid;
     }
 
     internal sealed record Ping(string Text) : Note(Text), ICommand<Guid>;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -149,6 +150,24 @@ public sealed partial class WholeValueTests
 
         Assert.Contains("'vatRate'", Refusal<WithRate>(new Totaled(70)));
     }
+
+    [Theory]
+    [InlineData(JsonIgnoreCondition.WhenWritingNull)]
+    [InlineData(JsonIgnoreCondition.WhenWritingDefault)]
+    public void A_new_text_is_still_missing_if_the_options_omit_nulls(JsonIgnoreCondition condition)
+    {
+        _options = Configure(services => services.Configure<MessageSerializerOptions>(options => options.Json.DefaultIgnoreCondition = condition));
+
+        Assert.Contains("'currency'", Refusal<Priced>(new Totaled(70)));
+        AssertArrives(new Priced(70, null!));
+    }
+
+    [Fact]
+    public void A_null_that_its_type_omits_is_read_as_it_was_written() => AssertArrives(new Terse { Zone = null });
+
+    [Fact]
+    public void A_stack_behind_an_interface_is_refused_instead_of_reversed() =>
+        Assert.Throws<NotSupportedException>(() => Send<Box<IImmutableStack<int>>>(new Box<IImmutableStack<int>>(ImmutableStack.Create(1, 2))));
 
     [Fact]
     public void A_property_that_the_constructor_sets_arrives_although_read_only_ones_are_ignored()
@@ -324,6 +343,14 @@ public sealed partial class WholeValueTests
     {
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public required string Zone { get; init; }
+    }
+
+    private sealed record Priced(decimal Total, string Currency);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    private sealed record Terse
+    {
+        public string? Zone { get; init; } = "north";
     }
 
     private sealed record Fixed(int Number)
