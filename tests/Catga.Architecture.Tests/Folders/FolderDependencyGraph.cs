@@ -50,9 +50,12 @@ internal static class FolderDependencyGraph
         select new FolderDependency(
             FolderOf(file), folder, $"{file.Path}:{name.GetLocation().GetLineSpan().StartLinePosition.Line + 1}", type.Name);
 
-    // Like the root folder, the released namespace Catga.Cluster contains types for users.
+    // The root namespace and the released namespace Catga.Cluster contain the types for users.
     private static string FolderOf(SourceFile file) =>
-        file is { Project: "Catga" or "Catga.Runtime", Folders: ["Cluster"] } ? "" : file.TopFolder;
+        file is { Project: "Catga" or "Catga.Runtime", Folders: ["Cluster"] }
+        || (file.TopFolder != "DependencyInjection" && file.Text.Contains($"namespace {file.Project};", StringComparison.Ordinal))
+            ? ""
+            : file.TopFolder;
 
     private static INamedTypeSymbol? TypeOf(ISymbol? symbol) => symbol switch
     {

@@ -4,17 +4,21 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Catga.Architecture.Tests.Naming;
 
 /// <summary>Checks that the namespace of a file is the name of its project and its folders.</summary>
+/// <remarks>A subfolder of the library can keep the namespace around it, so that moving a file renames no type.</remarks>
 internal static class NamespaceRule
 {
     internal static IEnumerable<RuleViolation> Check(IEnumerable<SourceFile> files) =>
         from file in files
         from declaration in file.Root.DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>()
         let name = declaration.Name.ToString()
-        where name != Expected(file)
+        where name != Expected(file) && !(file.IsIn("src") && IsAround(name, file))
         where !IsRegistration(file, name) && !IsForTheCompiler(name) && !IsUnderTest(file, declaration)
         select file.Wrong(declaration, $"namespace {name}", $"The project and the folder need {Expected(file)}");
 
     private static string Expected(SourceFile file) => string.Join('.', [RootOf(file), .. file.Folders]);
+
+    private static bool IsAround(string name, SourceFile file) =>
+        Enumerable.Range(0, file.Folders.Length).Any(depth => name == string.Join('.', [RootOf(file), .. file.Folders[..depth]]));
 
     // These projects share the namespaces of another one.
     private static string RootOf(SourceFile file) => file.Project switch
